@@ -66,11 +66,7 @@ public final class Timestamps {
     return millis;
   }
 
-  /**
-   * Validates a number of milliseconds since the epoch and returns it.
-   *
-   * @throws IllegalArgumentException if the number could also be seconds
-   */
+  /** Returns the given epoch milliseconds. Throws {@link IllegalArgumentException} if they could also be seconds. */
   public static long requireMillis(long number) {
     if (number >= FIRST_SECONDS && number < AFTER_SECONDS) {
       throw new IllegalArgumentException(number + " could be seconds or milliseconds since 1970: write " + number

@@ -46,7 +46,7 @@ public final class NodeApplication {
     this(source, roles, _ -> {});
   }
 
-  /** @param fallbacks adds values for settings that the environment lacks */
+  /** Creates an application whose {@code fallbacks} add values for settings that the environment lacks. */
   public NodeApplication(Class<?> source, Set<Role> roles, Consumer<ConfigurableEnvironment> fallbacks) {
     this.source = source;
     this.roles = roles;
@@ -129,10 +129,7 @@ public final class NodeApplication {
     return roles.stream().sorted().map(role -> role.name().toLowerCase(Locale.ROOT)).toList();
   }
 
-  /**
-   * Returns the address properties of Spring Boot's web servers. On a controller, the management server is the only
-   * one.
-   */
+  /** Returns the address properties of the web servers. A controller has only the management server. */
   private static Map<String, Object> servers(NodeConfig config) {
     if (!config.has(Role.BROKER)) {
       return Map.of("server.address", config.managementHost(), "server.port", config.managementPort(),

@@ -2,10 +2,7 @@ package io.ottla.common.boot;
 
 import org.springframework.boot.SpringBootExceptionReporter;
 
-/**
- * Suppresses Spring Boot's long report of a start-up failure. {@link NodeApplication} reports the failure in one line
- * instead.
- */
+/** Suppresses Spring Boot's long start-up failure report; {@link NodeApplication} prints one line instead. */
 final class QuietReporter implements SpringBootExceptionReporter {
   @Override
   public boolean reportException(Throwable failure) {

@@ -18,8 +18,8 @@ final class SigtermExit {
   }
 
   /**
-   * Uses reflection because javac warns about every direct use of {@code sun.misc.Signal}, which has no supported
-   * replacement.
+   * Installs the handler by reflection, because javac warns about every direct use of {@code sun.misc.Signal}, which
+   * has no supported replacement.
    */
   static void installIfRequested() {
     if (!Boolean.getBoolean(PROPERTY)) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record AllowedOrigin(@Nullable String listener, String origin) {
   private static final Pattern FORM = Pattern.compile("(?:([A-Z]+)=)?(\\*|https?://[^/\\s]+)");
 
-  /** Parses one element of the setting's value. */
+  /** Parses one element of {@code http.cors.allowed.origins}. */
   public static AllowedOrigin valueOf(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {

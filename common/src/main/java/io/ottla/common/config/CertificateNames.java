@@ -20,11 +20,7 @@ public final class CertificateNames {
 
   private record Rule(Pattern pattern, String replacement, String letters) {}
 
-  /**
-   * Parses a comma-separated list of rules.
-   *
-   * @throws IllegalArgumentException if a rule is malformed
-   */
+  /** Parses a comma-separated list of rules. Throws {@link IllegalArgumentException} if a rule is malformed. */
   public CertificateNames(String text) {
     Matcher rule = RULE.matcher(text);
     int end = 0;

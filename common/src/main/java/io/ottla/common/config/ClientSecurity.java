@@ -77,7 +77,6 @@ public record ClientSecurity(
 
   // @formatter:on
 
-  /** The values of the {@code authorizer} setting. */
   public enum Authorizer {
     /** Authorization is disabled, and every operation is allowed. */
     NONE,
@@ -98,12 +97,10 @@ public record ClientSecurity(
     return sslBundle != null && !protocols.contains(listener.name() + PLAINTEXT);
   }
 
-  /** Returns whether clients without credentials are accepted. */
   public boolean anonymousAllowed() {
     return anonymous == null ? mechanisms.isEmpty() : anonymous;
   }
 
-  /** Returns the rules that map certificate names to user names. */
   public CertificateNames certificateNames() {
     return new CertificateNames(certificateRules);
   }
@@ -115,10 +112,8 @@ public record ClientSecurity(
   }
 
   /**
-   * Validates the dependencies between the settings.
-   *
-   * @param listeners the client listeners
-   * @throws ConfigException if the settings are inconsistent; the message names the setting and the remedy
+   * Throws {@link ConfigException}, naming the setting and the remedy, if the settings are inconsistent with each other
+   * or with the given client listeners.
    */
   void check(Collection<Listener> listeners) {
     for (String protocol : protocols) {

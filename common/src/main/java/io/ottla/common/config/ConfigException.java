@@ -1,9 +1,6 @@
 package io.ottla.common.config;
 
-/**
- * Thrown when a node's settings are invalid, which prevents the node from starting. The message names the setting and
- * the remedy.
- */
+/** Thrown when invalid settings prevent a node from starting. The message names the setting and the remedy. */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,9 +1,6 @@
 package io.ottla.common.config;
 
-/**
- * The Kafka REST proxy that a listener is compatible with. The proxies use the same paths but differ in their
- * responses.
- */
+/** The Kafka REST proxy that a listener imitates. The proxies use the same paths but return different responses. */
 public enum Dialect {
   /** Confluent's REST Proxy, and Karapace. */
   CONFLUENT,

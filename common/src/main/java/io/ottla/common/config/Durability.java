@@ -4,13 +4,10 @@ import java.util.Locale;
 
 /**
  * Defines when a record counts as written for {@code acks=all}. All nodes of a cluster must use the same mode, because
- * the classification of a broker's restart (whether it may have lost data) depends on the mode.
+ * the mode determines whether a restarted broker may have lost data.
  */
 public enum Durability {
-  /**
-   * Every in-sync replica flushes the record before it is acknowledged. The record survives a power failure of all
-   * nodes.
-   */
+  /** Every in-sync replica flushes the record before the acknowledgement, so it survives power loss on all nodes. */
   SYNC,
   /**
    * The record is acknowledged once it is in the page cache of every in-sync replica, and is flushed every
@@ -23,7 +20,6 @@ public enum Durability {
    */
   OS;
 
-  /** Returns whether an acknowledgement waits for a flush. */
   public boolean flushesBeforeAck() {
     return this == SYNC;
   }

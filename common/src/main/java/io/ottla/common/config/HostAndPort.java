@@ -2,7 +2,6 @@ package io.ottla.common.config;
 
 /** A network address in the form {@code host:port}. */
 public record HostAndPort(String host, int port) {
-  /** Parses {@code host:port}. */
   public static HostAndPort valueOf(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1) {

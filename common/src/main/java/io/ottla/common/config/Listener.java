@@ -11,7 +11,6 @@ public record Listener(String name, String host, int port) {
   /** The name of the listener for requests between nodes. */
   public static final String INTERNAL = "INTERNAL";
 
-  /** Parses {@code NAME://host:port}. */
   public static Listener valueOf(String text) {
     int scheme = text.indexOf("://");
     if (scheme < 1) {

@@ -349,7 +349,6 @@ public record NodeConfig(
     return List.copyOf(all);
   }
 
-  /** Returns the directory of the metadata log, or its default if it is not set. */
   @Override
   public Path metadataDir() {
     return Objects.requireNonNull(metadataDir);
@@ -364,12 +363,10 @@ public record NodeConfig(
     return find(listeners, name);
   }
 
-  /** Returns the advertised address of the named listener. */
   public Listener advertised(String name) {
     return find(advertised, name);
   }
 
-  /** Returns the client listeners, each with its dialect. */
   public Map<Listener, Dialect> clientListeners() {
     Map<Listener, Dialect> clients = new LinkedHashMap<>();
     Dialect main = dialect == null ? Dialect.CONFLUENT : dialect;
@@ -378,10 +375,7 @@ public record NodeConfig(
     return clients;
   }
 
-  /**
-   * Returns whether the dialect of a client listener was chosen explicitly, by the listener's name or by
-   * {@code http.api.dialect}.
-   */
+  /** Returns whether the listener's name or {@code http.api.dialect} explicitly selects a REST proxy to imitate. */
   public boolean namesDialect(Listener listener) {
     return dialect != null || !listener.name().equals(Listener.CLIENT);
   }
@@ -391,10 +385,7 @@ public record NodeConfig(
     return allowedOrigins.stream().filter(one -> one.appliesTo(listener)).map(AllowedOrigin::origin).toList();
   }
 
-  /**
-   * Returns the listener's address from {@code advertised.listeners}, or null if that address is unset or equals the
-   * default.
-   */
+  /** Returns the listener's address from {@code advertised.listeners}, or null if it is unset or the default. */
   public @Nullable Listener published(Listener listener) {
     Listener advertised = advertised(listener.name());
     return advertised.equals(byDefault(listener, hostName)) ? null : advertised;
@@ -425,9 +416,8 @@ public record NodeConfig(
   }
 
   /**
-   * Validates the dependencies between settings. The individual values have already been validated.
-   *
-   * @throws ConfigException if the settings are inconsistent; the message names the setting and the remedy
+   * Throws {@link ConfigException}, naming the setting and the remedy, if the settings are inconsistent with each
+   * other. The individual values have already been validated.
    */
   void check() {
     listener(Listener.INTERNAL);

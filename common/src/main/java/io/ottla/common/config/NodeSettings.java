@@ -31,10 +31,7 @@ public final class NodeSettings {
       "OTTLA_CONTROLLERS", "OTTLA_DATA_DIR", "OTTLA_TAG", "OTTLA_JVM_OPTS", "OTTLA_USER", "OTTLA_PASSWORD_FILE",
       "OTTLA_TOKEN_FILE", "OTTLA_CA_FILE", "OTTLA_CERT_FILE", "OTTLA_KEY_FILE", "OTTLA_JAVA_HOME", "OTTLA_NO_BUILD",
       "OTTLA_NO_AOT");
-  /**
-   * Matches the variables ({@code NAME=value}) that Kubernetes sets for each Service whose name starts with
-   * {@code ottla}.
-   */
+  /** Matches the variables ({@code NAME=value}) that Kubernetes sets for each Service named {@code ottla*}. */
   private static final Pattern SERVICE_LINK = Pattern.compile(
       "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)=.*"
           + "|\\w+_PORT=(tcp|udp|sctp)://.*");
@@ -48,11 +45,7 @@ public final class NodeSettings {
   private NodeSettings() {
   }
 
-  /**
-   * Returns the node's validated configuration.
-   *
-   * @throws ConfigException if a setting is invalid; the message names the setting and the remedy
-   */
+  /** Returns the validated configuration, or throws a {@link ConfigException} that names the setting and the remedy. */
   public static NodeConfig read(ConfigurableEnvironment environment) {
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof OriginTrackedMapPropertySource file) {
@@ -147,10 +140,7 @@ public final class NodeSettings {
     }
   }
 
-  /**
-   * Returns true for a node setting and false for a Spring Boot property. Throws {@link ConfigException} for any other
-   * name.
-   */
+  /** Returns true for a node setting and false for a Spring Boot property; otherwise throws {@link ConfigException}. */
   private static boolean requireKnown(String name, Function<Setting, String> spelling, String given,
       List<String> framework) {
     if (isSetting(name)) {

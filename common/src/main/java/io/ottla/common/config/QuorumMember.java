@@ -5,7 +5,6 @@ package io.ottla.common.config;
  * controller's INTERNAL listener.
  */
 public record QuorumMember(int nodeId, String host, int port) {
-  /** Parses {@code id@host:port}. */
   public static QuorumMember valueOf(String text) {
     int at = text.indexOf('@');
     if (at < 1 || !text.substring(0, at).chars().allMatch(Character::isDigit)) {

@@ -24,15 +24,11 @@ public record Setting(String name, String defaultValue, String meaning) {
     return ALL;
   }
 
-  /** Returns the name of the environment variable for this setting. */
   public String environmentName() {
     return "OTTLA_" + name.replace('.', '_').toUpperCase(Locale.ROOT);
   }
 
-  /**
-   * Returns the settings that a record defines. A component of record type without {@link Doc} is a nested group of
-   * settings.
-   */
+  /** Returns the settings that a record defines. A record-typed component without {@link Doc} is a nested group. */
   private static Stream<Setting> definedBy(Class<?> properties) {
     Parameter[] components = properties.getDeclaredConstructors()[0].getParameters();
     return Arrays.stream(components).flatMap(component -> {

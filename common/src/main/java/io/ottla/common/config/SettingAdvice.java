@@ -8,10 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/**
- * Explains what to do about an unknown node setting: a Kafka setting gets its counterpart, and a typo gets the correct
- * spelling.
- */
+/** Suggests a fix for an unknown node setting: the counterpart of a Kafka setting, or the correction of a typo. */
 final class SettingAdvice {
   private static final String REMOVE = "; remove it";
   private static final List<Rule> KAFKA_SETTINGS = List.of(
@@ -45,14 +42,17 @@ final class SettingAdvice {
   private SettingAdvice() {
   }
 
-  /** @param spelling how a setting is written in the place where the unknown name was found */
+  /**
+   * Returns advice for an unknown setting name. {@code spelling} formats a suggested setting in the style of the source
+   * (argument, environment variable or file) that contained the name.
+   */
   static String forUnknown(String name, Function<Setting, String> spelling) {
     return KAFKA_SETTINGS.stream().filter(rule -> rule.names().matcher(name).matches()).map(Rule::advice).findFirst()
         .or(() -> topicDefault(name, spelling)).or(() -> typo(name, spelling))
         .orElse("docs/reference/settings.md lists all node settings");
   }
 
-  /** Kafka reads the defaults for topics from each broker's settings. Ottla keeps them in the metadata log. */
+  /** Returns advice for a topic default, which Kafka reads from broker settings and Ottla from the metadata log. */
   private static Optional<String> topicDefault(String name, Function<Setting, String> spelling) {
     return TopicConfigs.keyOfAnyName(name).flatMap(key -> ClusterConfigs.isDynamic(key.clusterName())
         ? Optional.of("this is a default for topics, which you set on the running cluster: ottla configs alter"

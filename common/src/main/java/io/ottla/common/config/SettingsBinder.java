@@ -28,13 +28,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.core.convert.ConversionFailedException;
 
-/**
- * Binds and validates a {@link NodeConfig}, and translates binding and validation errors into messages for operators.
- */
+/** Binds and validates a {@link NodeConfig}, and translates errors into messages for operators. */
 final class SettingsBinder implements BindHandler {
-  /**
-   * The parsers for list elements. Paths need one because Spring's own conversion would search the class path first.
-   */
+  /** The parsers for list elements. Paths have their own, because Spring would search the class path first. */
   private static final Map<Class<?>, Function<String, Object>> ELEMENTS = Map.of(Path.class, Path::of, Role.class,
       text -> Role.valueOf(text.toUpperCase(Locale.ROOT)), Mechanism.class,
       text -> Mechanism.valueOf(text.toUpperCase(Locale.ROOT)), Listener.class, Listener::valueOf, QuorumMember.class,
@@ -53,9 +49,7 @@ final class SettingsBinder implements BindHandler {
   private SettingsBinder() {
   }
 
-  /**
-   * @throws ConfigException if settings are invalid; the message names the settings and the remedy
-   */
+  /** Binds and validates the settings. A {@link ConfigException} names the invalid settings and the remedy. */
   static NodeConfig bind(Iterable<ConfigurationPropertySource> sources, @Nullable PlaceholdersResolver placeholders) {
     NodeConfig config;
     try {
@@ -134,10 +128,7 @@ final class SettingsBinder implements BindHandler {
     return failure.getCause() == null ? String.valueOf(failure.getMessage()) : rootMessage(failure.getCause());
   }
 
-  /**
-   * Describes a constraint violation. The message of a constraint on several settings already names them and is
-   * returned unchanged.
-   */
+  /** Describes a constraint violation. A message that covers several settings names them itself and is used as is. */
   private static String describe(ConstraintViolation<NodeConfig> violation) {
     String property = "";
     for (Node node : violation.getPropertyPath()) {

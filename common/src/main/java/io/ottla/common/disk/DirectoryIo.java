@@ -26,11 +26,14 @@ import org.jspecify.annotations.Nullable;
  * close. Thread-safe.
  */
 public final class DirectoryIo {
-  /** How long a thread that serves several log directories waits for one of them. */
+  /** How long a thread that serves several log directories waits for a blocked file operation in one directory. */
   public static final long SHORT_STALL_MS = 250;
-  /** How long client requests and metadata changes wait. A healthy disk can take seconds to flush a full segment. */
+  /**
+   * How long client requests and metadata changes wait for a blocked file operation. A healthy disk can take seconds to
+   * flush a full segment.
+   */
   public static final long LONG_STALL_MS = 5_000;
-  /** The maximum number of concurrent hand-offs from virtual threads. */
+  /** The maximum number of operations that virtual threads may run concurrently on this directory's threads. */
   static final int MAX_HAND_OFFS = 32;
   private static final long CHECK_MS = 20;
 
@@ -40,13 +43,11 @@ public final class DirectoryIo {
   private final Semaphore permits = new Semaphore(MAX_HAND_OFFS);
   private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
-  /** One call of the file system. */
   @FunctionalInterface
   public interface Operation<T extends @Nullable Object> {
     T run() throws IOException;
   }
 
-  /** One call of the file system that has no result. */
   @FunctionalInterface
   public interface Action {
     void run() throws IOException;
@@ -113,8 +114,9 @@ public final class DirectoryIo {
   // ---- tasks of several operations
 
   /**
-   * Runs all file operations of a client request with a single hand-off. The task must not wait for a lock that a
-   * virtual thread can hold during I/O, because that thread may be waiting for the task's permit.
+   * Runs all file operations of a client request as one task on a platform thread. The task must not wait for a lock
+   * that a virtual thread can hold during I/O, because that thread may be waiting for the semaphore permit that the
+   * task holds.
    *
    * @throws OttlaException {@link #stalled()} if the directory is stalled and all its threads are busy; the task has
    *     not run
@@ -133,15 +135,12 @@ public final class DirectoryIo {
     }
   }
 
-  /**
-   * Starts a task on a platform thread without waiting for a permit. The caller limits how many such tasks it has in
-   * flight.
-   */
+  /** Starts a task on a platform thread, bypassing {@link #MAX_HAND_OFFS}. The caller must limit such tasks. */
   public <T> CompletableFuture<T> start(Supplier<T> task) {
     return CompletableFuture.supplyAsync(task, threads);
   }
 
-  /** Waits for the result, ignoring interrupts as a blocked system call would, and releases the caller's permit. */
+  /** Runs the operation on a platform thread, waits uninterruptibly like a system call, and releases the permit. */
   private <T extends @Nullable Object> T handOff(Operation<T> operation) throws IOException {
     CompletableFuture<Operation<T>> outcome = new CompletableFuture<>();
     try {
@@ -152,7 +151,7 @@ public final class DirectoryIo {
     }
   }
 
-  /** Runs the operation, and returns one that yields the same result or throws the same exception. */
+  /** Runs the operation now, and returns a new operation that replays its result or exception. */
   private static <T extends @Nullable Object> Operation<T> outcomeOf(Operation<T> operation) {
     try {
       T result = operation.run();
@@ -193,8 +192,8 @@ public final class DirectoryIo {
   }
 
   /**
-   * Acquires a lock whose holder may be blocked in this directory. Returns false, without the lock, once the directory
-   * is stalled.
+   * Acquires a lock whose holder may be blocked in file I/O. Gives up and returns false once an operation in this
+   * directory has been running for {@code stallMs}.
    */
   public boolean lockUnlessStalled(Lock lock, long stallMs) {
     return lock.tryLock() || acquire(lock::tryLock, stallMs);
@@ -223,7 +222,7 @@ public final class DirectoryIo {
     }
   }
 
-  /** The retriable error for a request that was rejected because of a stall. */
+  /** Returns the retriable error for a request that is rejected because a file operation is blocked. */
   public OttlaException stalled() {
     return new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's log directory " + name
         + " has not completed a file operation within " + LONG_STALL_MS

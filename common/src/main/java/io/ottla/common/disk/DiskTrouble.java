@@ -14,22 +14,14 @@ import java.util.function.BooleanSupplier;
  * which data has reached the disk.
  */
 public enum DiskTrouble {
-  /**
-   * The device is full or the disk quota is exceeded. Existing data is intact, and space may become available again.
-   */
+  /** The device is full or the disk quota is exceeded. Existing data is intact, and space may be freed later. */
   NO_SPACE,
-  /**
-   * The process or the machine is out of file descriptors or memory. There is no evidence of a disk failure, and a
-   * retry may succeed.
-   */
+  /** File descriptors or memory are exhausted. There is no evidence of a disk failure, and a retry may succeed. */
   NO_RESOURCES,
   /** The disk has failed. */
   BROKEN;
 
-  /**
-   * The error messages of the C library, in the wording of glibc and musl. Nodes are started with
-   * {@code LC_ALL=C.UTF-8}, so the messages are in English.
-   */
+  /** The error messages of glibc and musl. They are in English, because nodes run with {@code LC_ALL=C.UTF-8}. */
   private static final List<String> NO_SPACE_MESSAGES = List.of("no space left", "quota exceeded");
   private static final List<String> NO_RESOURCES_MESSAGES = List.of("too many open files", "no file descriptors "
       + "available",

@@ -1,7 +1,4 @@
-/**
- * Disk utilities shared by controllers and brokers: the I/O threads of a log directory and the classification of disk
- * errors.
- */
+/** Disk utilities for controllers and brokers: the I/O threads of a log directory and disk error classification. */
 @NullMarked
 package io.ottla.common.disk;
 

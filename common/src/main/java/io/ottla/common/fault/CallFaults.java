@@ -15,7 +15,6 @@ public record CallFaults(String peer, boolean dropRequests, boolean dropAnswers,
     long delayAnswersMs) {
   /** The wildcard peer, which matches all peers without a specific rule. */
   public static final String EVERYONE = "*";
-  /** No network faults. */
   public static final CallFaults NONE = new CallFaults(EVERYONE, false, false, 0, 0);
   private static final long MAX_DELAY_MS = 60_000;
 

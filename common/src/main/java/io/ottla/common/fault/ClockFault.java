@@ -6,6 +6,5 @@ package io.ottla.common.fault;
  * @param aheadMs how far the clock is ahead, in milliseconds; negative if it is behind
  */
 public record ClockFault(long aheadMs) {
-  /** No clock skew. */
   public static final ClockFault NONE = new ClockFault(0);
 }

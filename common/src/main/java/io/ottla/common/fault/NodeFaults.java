@@ -31,11 +31,7 @@ public final class NodeFaults {
     this.enabled = enabled;
   }
 
-  /**
-   * Returns an instance with no active faults.
-   *
-   * @param enabled the value of the setting {@code faults.enabled}
-   */
+  /** Returns an instance with no active faults. {@code enabled} is the value of {@code faults.enabled}. */
   public static NodeFaults of(boolean enabled) {
     if (!enabled) {
       return OFF;
@@ -45,12 +41,10 @@ public final class NodeFaults {
     return new NodeFaults(true);
   }
 
-  /** Returns whether faults can be injected into this node. */
   public boolean isEnabled() {
     return enabled;
   }
 
-  /** Returns the current storage faults. */
   public StorageFaults storage() {
     return storage;
   }
@@ -67,7 +61,6 @@ public final class NodeFaults {
     return own != null ? own : rules.getOrDefault(CallFaults.EVERYONE, CallFaults.NONE);
   }
 
-  /** Replaces the storage faults. */
   public void storage(StorageFaults faults) {
     requireEnabled();
     storage = faults;
@@ -83,12 +76,10 @@ public final class NodeFaults {
     LOG.warn("event=call_faults {}", rules);
   }
 
-  /** Returns the current clock skew. */
   public ClockFault clock() {
     return clock;
   }
 
-  /** Sets the clock skew. */
   public void clock(ClockFault fault) {
     requireEnabled();
     clock = fault;
@@ -118,8 +109,9 @@ public final class NodeFaults {
   }
 
   /**
-   * Blocks a write while its log directory is hung. As in the kernel, a virtual thread keeps its carrier and interrupts
-   * have no effect. The wait runs inside a stack walk because the walk's native frame pins the virtual thread.
+   * Blocks a write while an injected fault makes its log directory hang. As in a blocked system call, a virtual thread
+   * keeps its carrier and interrupts have no effect. The wait runs inside a stack walk because the walk's native frame
+   * pins the virtual thread.
    */
   public void beforeWrite(UUID directory) {
     if (directory.equals(storage.hungDirectory())) {

@@ -18,11 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
     boolean full, @Nullable UUID hungDirectory) {
-  /** No storage faults. */
   public static final StorageFaults NONE = new StorageFaults(false, 0, 0, false, false);
   private static final long MAX_DELAY_MS = 60_000;
 
-  /** Creates faults without a hung directory. */
   public StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
       boolean full) {
     this(dropUnforced, writeBackPercent, forceDelayMs, failForces, full, null);

@@ -30,7 +30,10 @@ final class CallerCheck {
   private static final String CHECK = "io.ottla.check";
   /** The path prefix for requests between controllers. Brokers and tools may only send GET requests to these paths. */
   private static final String RAFT = "/raft/";
-  /** Backups read it with either secret. Resetting or restoring users needs the controllers' secret. */
+  /**
+   * The path for stored credentials. Backups may GET it with any node secret; resetting or restoring users requires the
+   * controllers' secret.
+   */
   private static final String CREDENTIALS = "/cluster/v1/credentials";
 
   private final NodeCredentials credentials;
@@ -48,10 +51,7 @@ final class CallerCheck {
     return Objects.requireNonNull(refused.get(reason)).sum();
   }
 
-  /**
-   * Authenticates a request. Returns the response object that the handler must use, or null if this method has already
-   * responded.
-   */
+  /** Authenticates a request. Returns the response that the handler must use, or null if one has already been sent. */
   @Nullable
   HttpServletResponse admit(HttpServletRequest request, HttpServletResponse response) throws NodeAuthException {
     if (!credentials.present()) {
@@ -165,7 +165,7 @@ final class CallerCheck {
       signed = true;
     }
 
-    /** A streamed body is not buffered, so the signature does not cover it. Record batches have their own checksums. */
+    /** Signs the response without covering its streamed body, which is not buffered. Record batches have checksums. */
     @Override
     public ServletOutputStream getOutputStream() throws IOException {
       if (!signed) {

@@ -35,21 +35,15 @@ public record CertifiedNode(List<String> names, Consumer<String> onRejection) {
     }
   }
 
-  /**
-   * Rejects a request whose caller claims to be a node that its certificate does not name.
-   *
-   * @throws OttlaException NOT_AUTHORIZED, with the claimed and the certified names
-   */
+  /** Throws {@link OttlaException} (NOT_AUTHORIZED) if the caller's certificate names nodes, but not the given one. */
   public void require(String clusterId, Role role, int nodeId) {
     String claimed = start(clusterId, role) + nodeId;
     require(names.contains(claimed), claimed);
   }
 
   /**
-   * Rejects the request unless the certificate permits the given role. Used for requests that nodes of this role may
-   * forward on behalf of each other.
-   *
-   * @throws OttlaException NOT_AUTHORIZED
+   * Throws {@link OttlaException} (NOT_AUTHORIZED) if the caller's certificate names nodes, but none with this role.
+   * Used for requests that nodes of this role may forward on behalf of each other.
    */
   public void require(String clusterId, Role role) {
     String start = start(clusterId, role);

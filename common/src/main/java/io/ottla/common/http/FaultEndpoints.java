@@ -59,10 +59,7 @@ public final class FaultEndpoints {
     return new Status(faults.storage(), faults.calls(), faults.clock());
   }
 
-  /**
-   * Parses the body. The JSON reader wraps validation errors from a record's constructor, so they are rejected as a
-   * malformed body.
-   */
+  /** Parses the body. A value that the record's constructor rejects is reported as a malformed body. */
   private static <T> T body(HttpServletRequest request, Class<T> type) throws IOException {
     return InternalExchange.json(request, MAX_BYTES, type);
   }

@@ -25,10 +25,7 @@ public final class HostNames {
     return NameResolverProvider.builder().cacheMaxTimeToLive(Duration.ofSeconds(CACHE_TTL_SECONDS));
   }
 
-  /**
-   * Limits the JDK's DNS cache, which the rest of this process uses. Must be called before the JDK resolves its first
-   * name.
-   */
+  /** Limits the JDK's process-wide DNS cache to one second. Must be called before the JDK resolves its first name. */
   public static void expireSoon() {
     Security.setProperty("networkaddress.cache.ttl", Integer.toString(CACHE_TTL_SECONDS));
     Security.setProperty("networkaddress.cache.negative.ttl", Integer.toString(CACHE_TTL_SECONDS));

@@ -4,7 +4,7 @@ import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
 
 /**
- * The mapping from the error catalogue to HTTP.
+ * The HTTP representation of an {@link ErrorCode}.
  *
  * @param status the status of a request that fails as a whole
  * @param errorCode the {@code error_code} in the body, as Kafka's REST proxies define it

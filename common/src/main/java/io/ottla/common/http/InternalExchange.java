@@ -29,18 +29,12 @@ public final class InternalExchange {
     return CallerCheck.certified(request);
   }
 
-  /**
-   * Reads the whole body without reserving memory. Use it for small bodies, or if their memory is limited elsewhere.
-   */
+  /** Reads the whole body without charging the memory budget. For small bodies, or those that are limited elsewhere. */
   public static byte[] body(HttpServletRequest request, int maxBytes) throws IOException {
     return body(request, maxBytes, HeldMemory.unlimited());
   }
 
-  /**
-   * Reserves memory for the body and reads all of it.
-   *
-   * @throws OttlaException BUSY if the memory cannot be reserved, in which case nothing has been read
-   */
+  /** Reserves memory for the body and reads it. Throws BUSY, before reading, if the memory cannot be reserved. */
   public static byte[] body(HttpServletRequest request, int maxBytes, HeldMemory memory) throws IOException {
     long length = request.getContentLengthLong();
     if (length > maxBytes) {
@@ -89,7 +83,7 @@ public final class InternalExchange {
     write(response, 200, "application/json", json);
   }
 
-  /** Responds with status 200 and writes the header of a frame. The caller writes the payload, if any. */
+  /** Responds with status 200 and writes the header of a {@link BinaryFrame}. The caller writes the payload, if any. */
   public static void startFrame(HttpServletResponse response, byte[] head, long payloadLength) throws IOException {
     response.setStatus(200);
     response.setContentType(BinaryFrame.MEDIA_TYPE);
@@ -97,7 +91,6 @@ public final class InternalExchange {
     response.getOutputStream().write(head);
   }
 
-  /** Sends an error response. */
   public static void reject(HttpServletResponse response, ErrorCode code, String message,
       @Nullable LeaderAddress leader)
       throws IOException {

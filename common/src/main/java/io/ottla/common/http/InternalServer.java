@@ -51,10 +51,8 @@ public final class InternalServer implements AutoCloseable {
   }
 
   /**
-   * Binds the port and starts the server.
+   * Binds the port (0 for any free port) and starts a server that authenticates callers with the credentials.
    *
-   * @param port the port, or 0 for any free port
-   * @param credentials the credentials with which callers are authenticated
    * @throws IllegalStateException if the port is in use
    */
   public static InternalServer start(String host, int port, NodeCredentials credentials) {
@@ -76,7 +74,6 @@ public final class InternalServer implements AutoCloseable {
     }
   }
 
-  /** Returns the bound port. */
   public int port() {
     return tomcat.listener().port();
   }
@@ -86,7 +83,7 @@ public final class InternalServer implements AutoCloseable {
     return credentials;
   }
 
-  /** Returns the number of requests that were rejected for the given reason. */
+  /** Returns the number of requests that failed authentication for the given reason. */
   public long refused(NodeAuthFailure reason) {
     return callers.refused(reason);
   }

@@ -78,9 +78,7 @@ public final class NodeCredentials implements AutoCloseable {
     }
   };
 
-  /**
-   * @param asController whether the peer must authenticate with the controllers' secret
-   */
+  /** Identifies a session: the peer's address, and whether the peer must have the controllers' secret. */
   private record Peer(String address, boolean asController) {}
 
   private NodeCredentials(@Nullable Path controllerFile, @Nullable Path brokerFile, String clusterId, boolean required,
@@ -99,11 +97,7 @@ public final class NodeCredentials implements AutoCloseable {
     return of(config, new DefaultSslBundleRegistry());
   }
 
-  /**
-   * Loads the secrets and the certificate that the settings specify.
-   *
-   * @throws ConfigException if they cannot be read or are invalid
-   */
+  /** Loads the configured secrets and certificate. Throws {@link ConfigException} if they are unreadable or invalid. */
   public static NodeCredentials of(NodeConfig config, SslBundles bundles) {
     NodeConfig.Secrets settings = config.secrets();
     if (settings.brokerFile() == null) {
@@ -164,7 +158,6 @@ public final class NodeCredentials implements AutoCloseable {
     }
   }
 
-  /** Reloads the secrets from their files. */
   void reload() {
     try {
       NodeSecrets now = read();
@@ -280,10 +273,7 @@ public final class NodeCredentials implements AutoCloseable {
     return hello(secrets);
   }
 
-  /**
-   * Returns the handshake message for a controller. If this node has the controllers' secret, the peer must have it
-   * too.
-   */
+  /** Returns the handshake message for a controller, which must prove the controllers' secret if this node has it. */
   CallerSession.Hello helloToController() {
     NodeSecrets known = secrets;
     return hello(known.controllers().isEmpty() ? known : new NodeSecrets(known.controllers(), List.of()));

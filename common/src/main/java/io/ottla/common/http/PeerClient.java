@@ -47,10 +47,7 @@ import reactor.util.context.Context;
  */
 public final class PeerClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
-  /**
-   * The Reactor context key of the handler for failures that occur after a request was cancelled. Reactor's default
-   * handler logs an error.
-   */
+  /** The Reactor context key of the handler for failures after cancellation. The default handler logs an error. */
   private static final String LATE_FAILURE_HOOK = "reactor.onErrorDropped.local";
   private static final int CONNECT_TIMEOUT_MS = 1_000;
   /**
@@ -59,7 +56,7 @@ public final class PeerClient implements AutoCloseable {
    */
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration IDLE = Duration.ofSeconds(60);
-  /** How long an exchange keeps waiting for its connection or response, even if the caller has already timed out. */
+  /** The timeout of a request over TLS that continues in the background after its caller has timed out. */
   private static final Duration LATE_TIMEOUT = Duration.ofSeconds(5);
 
   private final WebClient client;
@@ -86,10 +83,7 @@ public final class PeerClient implements AutoCloseable {
     this(trafficClass, host, port, maxConnections, loops, faults, credentials, false);
   }
 
-  /**
-   * Creates a client for requests from one controller to another. A peer that has only the brokers' secret is not
-   * accepted.
-   */
+  /** Creates a client for requests between controllers, which rejects a peer that has only the brokers' secret. */
   public static PeerClient betweenControllers(String trafficClass, String host, int port, int maxConnections,
       LoopResources loops, NodeFaults faults, NodeCredentials credentials) {
     return new PeerClient(trafficClass, host, port, maxConnections, loops, faults, credentials, true);
@@ -167,10 +161,7 @@ public final class PeerClient implements AutoCloseable {
         .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
   }
 
-  /**
-   * Drains the body of a rejected or unsigned response. No caller reads such a body, so it would otherwise keep its
-   * connection out of the pool.
-   */
+  /** Drains a rejected or unsigned response, which no caller reads, so that its connection returns to the pool. */
   private static Mono<ResponseEntity<Flux<DataBuffer>>> readable(Optional<Signature> signature,
       ResponseEntity<Flux<DataBuffer>> reply) {
     int status = reply.getStatusCode().value();
@@ -247,10 +238,7 @@ public final class PeerClient implements AutoCloseable {
     return new IllegalStateException("HTTP " + status + " response is not signed with the cluster's secret");
   }
 
-  /**
-   * Applies injected faults, which delay or drop the request or its response. The caller's timeout keeps running during
-   * a delay.
-   */
+  /** Delays or drops the request or its response as the injected faults specify. Delays count toward the timeout. */
   private <T> Mono<T> faulty(SendState sendState, Mono<T> call) {
     if (!faults.isEnabled()) {
       return call;
@@ -331,11 +319,7 @@ public final class PeerClient implements AutoCloseable {
     return PeerException.noResponse(baseUrl + " " + what, error);
   }
 
-  /**
-   * Waits for the response on the calling (virtual) thread.
-   *
-   * @throws PeerException if no response is received
-   */
+  /** Waits for the response on the calling (virtual) thread. Throws {@link PeerException} if none is received. */
   public static <T> T await(CompletableFuture<T> call) throws PeerException, InterruptedException {
     try {
       return call.get();
@@ -368,9 +352,7 @@ public final class PeerClient implements AutoCloseable {
     private byte[] bytes;
     private int length;
 
-    /**
-     * @param announced the content length, or 0 if it is unknown
-     */
+    /** Reserves memory for the {@code announced} content length, which is 0 if the length is unknown. */
     ResponseBody(long announced, HeldMemory memory) {
       this.memory = memory;
       memory.add(announced);

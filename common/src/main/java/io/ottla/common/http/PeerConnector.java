@@ -14,10 +14,7 @@ import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
 
-/**
- * Connects to one peer, using TLS if this node has a certificate. Request URLs use the {@code http} scheme in both
- * cases. This class is thread-safe.
- */
+/** Connects to one peer, with TLS if this node has a certificate. URLs always use {@code http}. Thread-safe. */
 final class PeerConnector implements ClientHttpConnector {
   private final HttpClient http;
   private final String peer;
@@ -25,9 +22,7 @@ final class PeerConnector implements ClientHttpConnector {
   private final ClientHttpConnector plain;
   private volatile @Nullable Encrypted encrypted;
 
-  /**
-   * @param certificate the SSL context with the certificate that this node presents to the peer
-   */
+  /** A TLS connector, and the SSL context with the certificate that it presents to the peer. */
   private record Encrypted(SslContext certificate, ClientHttpConnector connector) {}
 
   PeerConnector(HttpClient http, String peer, NodeCredentials credentials) {

@@ -16,10 +16,7 @@ public final class PeerException extends IOException {
     this.refused = refused;
   }
 
-  /**
-   * Returns an exception for a request that the peer definitely did not process, for example because there was no
-   * connection.
-   */
+  /** Returns an exception for a request that the peer definitely did not process, such as after a failed connect. */
   public static PeerException notSent(boolean refused, String message, @Nullable Throwable cause) {
     return new PeerException(false, refused, message, cause);
   }

@@ -5,19 +5,13 @@ import io.ottla.common.wire.ErrorReply;
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;
 
-/**
- * An HTTP response from a peer.
- *
- * @param status the HTTP status
- * @param body the whole body, which the receiver must not modify
- */
+/** An HTTP response from a peer, with its whole body. The receiver must not modify the body. */
 public record PeerResponse(int status, byte[] body) {
-  /** Returns whether the request succeeded. */
   public boolean ok() {
     return status == 200;
   }
 
-  /** Parses the body as a wire message. */
+  /** Parses the body as JSON. */
   public <T> T json(Class<T> type) throws IOException {
     return WireJson.read(body, type);
   }

@@ -44,9 +44,7 @@ final class PeerSession {
     }
   }
 
-  /**
-   * @param session the session, or empty if the peer has no secret
-   */
+  /** The result of a handshake. The session is empty if the peer has no secret. */
   private record Established(Optional<CallerSession> session, long atNanos) {
     boolean isExpired() {
       return session.isEmpty() && System.nanoTime() - atNanos > OPEN_NANOS;
@@ -91,10 +89,7 @@ final class PeerSession {
     };
   }
 
-  /**
-   * Returns the current session. Starts a new one if there is none, or if the current one is the session in which the
-   * peer rejected a request.
-   */
+  /** Returns the current session, or starts a new one if there is none or the peer has rejected the current one. */
   private Mono<Established> established(@Nullable Established rejected) {
     synchronized (state) {
       Established latest = state.latest;

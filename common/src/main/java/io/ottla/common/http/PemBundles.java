@@ -143,8 +143,8 @@ public final class PemBundles implements SslBundles {
   }
 
   /**
-   * Reads its files on first use, as Spring Boot's bundles do, so that an update handler sees the failure and can keep
-   * the old certificate.
+   * An SSL bundle that reads its files on first use, as Spring Boot's bundles do, so that an update handler sees a read
+   * failure and can keep the old certificate.
    */
   private record LazyBundle(SingletonSupplier<SslBundle> loaded) implements SslBundle {
     @Override

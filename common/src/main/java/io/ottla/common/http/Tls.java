@@ -55,12 +55,10 @@ public final class Tls implements MeterBinder {
   private final InstantSource clock;
   private final BiConsumer<Runnable, Duration> scheduler;
   private volatile Current current;
-  /** Counts the changes of the files, so that a deferred renewal can tell whether it is still the latest. */
+  /** Counts certificate file changes, so that a deferred renewal can detect that a newer one has superseded it. */
   private long updates;
 
-  /**
-   * @param chain the certificate chain, with the leaf first
-   */
+  /** The bundle in use, with its certificate chain (leaf first) and its client-side SSL context. */
   private record Current(SslBundle bundle, List<X509Certificate> chain, SslContext clientContext) {}
 
   /**
@@ -95,7 +93,6 @@ public final class Tls implements MeterBinder {
     }
   }
 
-  /** Enables TLS on a listener. */
   public synchronized void secure(TomcatListener listener) {
     listener.useTls(current.bundle(), password(current.bundle()), clientAuth);
     servers.add(listener);
@@ -143,8 +140,8 @@ public final class Tls implements MeterBinder {
   }
 
   /**
-   * Rejects a chain with a certificate that is expired or not valid yet. A certificate that is already being served
-   * makes nothing worse, and passes.
+   * Rejects a chain with a certificate that is expired or not valid yet. A certificate that is already in use is
+   * exempt, because keeping it makes nothing worse.
    *
    * @param retry runs when a certificate that is not valid yet becomes valid, because the files will not change again
    */

@@ -10,8 +10,8 @@ import io.ottla.common.error.OttlaException;
  */
 public final class HeldMemory implements AutoCloseable {
   /**
-   * A page uses at most 1/PAGE_SHARE of the available memory, so that many readers get smaller pages before any reader
-   * gets none.
+   * One read uses at most 1/PAGE_SHARE of the available memory, so that under memory pressure all readers get less data
+   * before any reader is rejected.
    */
   private static final int PAGE_SHARE = 8;
   private static final int MIN_PAGE = 64 * 1024;
@@ -35,19 +35,12 @@ public final class HeldMemory implements AutoCloseable {
     return MemoryBudget.unlimited().open(MemoryUse.READ);
   }
 
-  /**
-   * Sets the held amount to {@code bytes}. Returns false, without changing anything, if the budget does not allow an
-   * increase.
-   */
+  /** Sets the held amount to {@code bytes}. Returns false, changing nothing, if the budget denies the increase. */
   public boolean tryHold(long bytes) {
     return change(bytes, false);
   }
 
-  /**
-   * Sets the held amount to {@code bytes}.
-   *
-   * @throws OttlaException BUSY if the budget does not allow an increase
-   */
+  /** Sets the held amount to {@code bytes}. Throws {@link OttlaException} (BUSY) if the budget denies the increase. */
   public void hold(long bytes) {
     if (!change(bytes, false)) {
       throw busy();
@@ -61,10 +54,7 @@ public final class HeldMemory implements AutoCloseable {
     }
   }
 
-  /**
-   * Like {@link #add}, but caps the total at what this request could hold if only the open connections shared the
-   * budget with it.
-   */
+  /** Like {@link #add}, but caps the total at {@link #largest()} minus the memory of the open connections. */
   public void addUpToAll(long bytes) {
     add(Math.clamp(largest() - budget.connectionBytes() - bytes(), 0, bytes));
   }
@@ -92,11 +82,7 @@ public final class HeldMemory implements AutoCloseable {
     return Math.max(bytes, reserved);
   }
 
-  /**
-   * Checks that {@code more} additional bytes are available now, without reserving them.
-   *
-   * @throws OttlaException BUSY if they are not available
-   */
+  /** Throws {@link OttlaException} (BUSY) unless {@code more} additional bytes are available now. Reserves nothing. */
   public synchronized void expect(long more) {
     if (!budget.fits(use, taken(held), taken(held) + more)) {
       throw busy();
@@ -129,7 +115,7 @@ public final class HeldMemory implements AutoCloseable {
     return closed ? 0 : budget.available(use, taken(held), true);
   }
 
-  /** Returns how many of the wanted bytes to read in one page, given the available memory. */
+  /** Returns how many of the wanted bytes to read at once; fewer if the available memory is low. */
   public int page(int wanted) {
     return (int) Math.min(wanted, Math.max(MIN_PAGE, available() / PAGE_SHARE));
   }
@@ -139,7 +125,6 @@ public final class HeldMemory implements AutoCloseable {
     return budget.largestHolding();
   }
 
-  /** Returns the number of bytes held. */
   public synchronized long bytes() {
     return held;
   }

@@ -18,10 +18,7 @@ import java.util.function.LongSupplier;
  */
 @SuppressWarnings("EnumOrdinal") // The arrays have one counter for each use.
 public final class MemoryBudget {
-  /**
-   * The fixed overhead of a request in progress, in addition to its request and response data: its thread and the
-   * server's buffers and objects.
-   */
+  /** The memory that a request in progress uses besides its data: its thread and the server's buffers and objects. */
   public static final int REQUEST_BYTES = 112 * 1024;
   /** Each use is guaranteed 1/SHARE of the limit. */
   private static final int SHARE = 16;
@@ -42,9 +39,6 @@ public final class MemoryBudget {
   private final long[] retryReserve = new long[MemoryUse.values().length];
   private final long[] retryReserveUntil = new long[MemoryUse.values().length];
 
-  /**
-   * @param limit the total size of the budget, in bytes
-   */
   public MemoryBudget(long limit) {
     this(limit, System::nanoTime);
   }
@@ -74,7 +68,7 @@ public final class MemoryBudget {
     return limit - (used.length - 1) * (limit / SHARE) - limit / FOR_SMALL;
   }
 
-  /** Reserves memory for a listener's open connections. The budget cannot reject it; the listener must bound it. */
+  /** Charges a listener's open connections to the budget. This never fails, so the listener must bound the amount. */
   public void reserveForConnections(LongSupplier bytes) {
     connections.add(bytes);
   }
@@ -88,7 +82,6 @@ public final class MemoryBudget {
     return bytes;
   }
 
-  /** Returns the number of bytes that are currently held for the given use. */
   public synchronized long used(MemoryUse use) {
     return used[use.ordinal()];
   }
@@ -114,8 +107,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns whether a reservation can change from one size to another. If it cannot and the use is indivisible, the
-   * memory is kept free for a retry.
+   * Returns whether a reservation can change from one size to another. If it cannot, and the request cannot proceed
+   * with less memory ({@link MemoryUse#indivisible}), the memory is kept free for a retry.
    */
   synchronized boolean fits(MemoryUse use, long from, long to) {
     if (to <= from || to <= available(use, from, to > SMALL_BYTES)) {
@@ -129,9 +122,7 @@ public final class MemoryBudget {
     return false;
   }
 
-  /**
-   * Resizes a reservation. Returns false, leaving its size unchanged, if there is not enough memory for an increase.
-   */
+  /** Resizes a reservation. Returns false, leaving it unchanged, if there is not enough memory for an increase. */
   synchronized boolean change(MemoryUse use, long from, long to) {
     if (!fits(use, from, to)) {
       return false;

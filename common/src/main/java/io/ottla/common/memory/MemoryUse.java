@@ -4,21 +4,16 @@ package io.ottla.common.memory;
 public enum MemoryUse {
   /** Requests that write or change something: their bodies, their records and the batches built from them. */
   PRODUCE(true),
-  /**
-   * Read requests: the stored batches, their records and the response, including the time that a slow client takes to
-   * receive it.
-   */
+  /** Read requests: the stored batches, their records, and the response until the client has received it. */
   READ(false),
   /** Batches that other brokers forward, until they are acknowledged. */
   FORWARDED_PRODUCE(true),
   /** Reads that other brokers forward. */
   FORWARDED_READ(false),
-  /**
-   * Replica fetches, both as leader and as follower. When memory is low, they get smaller pages but are never rejected.
-   */
+  /** Replica fetches, as leader and as follower. When memory is low, they return less data but are never rejected. */
   REPLICATION(false);
 
-  /** Whether a request needs all the memory that it requests. Reads can use smaller pages instead. */
+  /** Whether a request fails unless it gets all the memory that it needs. A read can return less data instead. */
   final boolean indivisible;
 
   MemoryUse(boolean indivisible) {

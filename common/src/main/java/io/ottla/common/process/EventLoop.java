@@ -27,7 +27,7 @@ public final class EventLoop {
 
   private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
   private static final long STALL_MS = 20;
-  /** The back-off as a multiple of the duration of the stalled iteration. */
+  /** After a stall, the loop rejects tasks for this multiple of the stalled iteration's duration. */
   private static final int BACKOFF_FACTOR = 10;
   private static final long MAX_BACKOFF_MS = 10_000;
 
@@ -39,15 +39,15 @@ public final class EventLoop {
   public enum Phase {
     /** Appends and reads. */
     TASK,
-    /** Socket writes and thread wake-ups. They precede the flush, so that followers flush at the same time. */
+    /** Socket writes and thread wake-ups. They precede the disk flush, so leader and followers flush in parallel. */
     WRITE,
     /** Disk flushes and the tasks that must follow them. */
     FLUSH
   }
 
-  /** The threads and the timer behind a loop. No method may block. The defaults suit a loop that is run by hand. */
+  /** Supplies a loop's threads and timer. No method may block. The defaults suit a manually driven loop. */
   public interface Driver {
-    /** Ends the current or the next wait of the loop's thread. */
+    /** Wakes up the loop's thread, or makes its next wait return immediately. */
     default void wakeUp() {
     }
 
@@ -79,7 +79,7 @@ public final class EventLoop {
   private boolean watched;
   private boolean closed;
 
-  /** Starts no thread. */
+  /** Creates a loop without starting a thread. */
   public EventLoop(MonotonicClock clock, Driver driver) {
     this.clock = clock;
     this.driver = driver;
@@ -138,7 +138,7 @@ public final class EventLoop {
     }
   }
 
-  /** Runs tasks that are too long for the loop, or that it has rejected, each on its own thread. */
+  /** Returns a thread-per-task executor for tasks that are too long for the loop or that the loop has rejected. */
   public Executor workers() {
     return driver::handOff;
   }
@@ -200,7 +200,10 @@ public final class EventLoop {
     return queue.poll();
   }
 
-  /** The flushes run as the tasks of the next pass, so that the responses after them share a write too. */
+  /**
+   * Queues the pending flushes as the next pass's tasks, so that the responses that follow them also share a socket
+   * write. Returns whether another pass is needed.
+   */
   private synchronized boolean repeat() {
     tasks.addAll(flushes);
     flushes.clear();
@@ -218,7 +221,7 @@ public final class EventLoop {
     return true;
   }
 
-  /** One timer covers many iterations, and an idle loop has none. */
+  /** Replaces the loop's thread after a stall. One timer covers many iterations, and an idle loop has no timer. */
   private synchronized void checkStall() {
     if (runner != null && clock.millis() - startedMs >= STALL_MS) {
       runner = null;
@@ -247,7 +250,7 @@ public final class EventLoop {
     }
   }
 
-  /** A failure, such as a write to a closed socket, must not affect the tasks of other requests. */
+  /** Runs a task and logs its failure, such as a write to a closed socket, so that other requests are unaffected. */
   private static void runLogged(Runnable task) {
     try {
       task.run();

@@ -67,9 +67,7 @@ public final class NodeThreads {
     return ofNode(name).unstarted(work);
   }
 
-  /**
-   * Waits for a thread that has been asked to stop. The thread is not interrupted, because it may be doing file I/O.
-   */
+  /** Waits up to 10 s for a stopping thread to exit. Does not interrupt it, because it may be doing file I/O. */
   public static void join(Thread thread) {
     if (thread == Thread.currentThread()) {
       return;

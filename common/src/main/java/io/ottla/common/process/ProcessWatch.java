@@ -37,11 +37,7 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
   private final Map<K, WatchedProcess<K>> watched = new HashMap<>();
   private boolean closed;
 
-  /**
-   * Creates a detector with no targets.
-   *
-   * @param clock supplies the timestamps of reports
-   */
+  /** Creates a detector with no targets. The clock supplies the timestamps of reports. */
   public ProcessWatch(MonotonicClock clock, Listener<K> listener) {
     this(CONFIRM_MS, clock, listener);
   }

@@ -41,7 +41,6 @@ public interface ProcessWatcher<K> extends AutoCloseable {
   }
 
   interface Factory {
-    /** Creates a watcher with no targets. */
     <K> ProcessWatcher<K> create(Listener<K> listener);
   }
 }

@@ -47,7 +47,6 @@ public final class RefusalTracker {
     record Unclear(long pauseMs) implements Verdict {}
   }
 
-  /** Records a successful connection. */
   public void connected() {
     proven = true;
     refusingSinceMs = NONE;
@@ -66,11 +65,7 @@ public final class RefusalTracker {
     return excess <= 0 ? 0 : Math.min(MAX_SHORT_LIFE_PAUSE_MS, 5L << Math.min(excess, 10));
   }
 
-  /**
-   * Records an attempt in which every address refused the connection.
-   *
-   * @param startMs the time at which the attempt started
-   */
+  /** Records a connection attempt, started at {@code startMs}, in which every address refused the connection. */
   public Verdict refused(long startMs) {
     if (refusingSinceMs == NONE) {
       refusingSinceMs = startMs;

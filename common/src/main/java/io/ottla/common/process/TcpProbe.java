@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import jdk.net.ExtendedSocketOptions;
 
-/**
- * Probes an address with a TCP connection to find out whether a process is listening. The methods block and are
- * thread-safe.
- */
+/** Opens TCP connections to find out whether a process is listening. The methods block and are thread-safe. */
 final class TcpProbe {
   /**
    * The connect timeout, which is far below the operating system's own (at least 3 s). A {@link ConnectException} means
@@ -24,17 +21,13 @@ final class TcpProbe {
    * throws a different exception, so a ConnectException always means a refused connection.
    */
   static final int TIMEOUT_MS = 500;
-  /**
-   * TCP keep-alive options that close the connection to a machine that has disappeared, after about ten seconds of
-   * silence.
-   */
+  /** TCP keep-alive options that close the connection to an unreachable machine after about ten seconds of silence. */
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE = Map.of(ExtendedSocketOptions.TCP_KEEPIDLE, 4,
       ExtendedSocketOptions.TCP_KEEPINTERVAL, 2, ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
   private TcpProbe() {
   }
 
-  /** The result of a connection attempt. */
   sealed interface Outcome {
     /** The operating system accepted the connection. */
     record Connected(Socket socket) implements Outcome {}
@@ -46,19 +39,12 @@ final class TcpProbe {
     record Unclear(String reason) implements Outcome {}
   }
 
-  /**
-   * Returns all addresses of the host.
-   *
-   * @throws IOException if the name cannot be resolved
-   */
+  /** Returns all addresses of the host. Throws {@link IOException} if the name cannot be resolved. */
   static List<InetSocketAddress> resolve(String host, int port) throws IOException {
     return Arrays.stream(InetAddress.getAllByName(host)).map(address -> new InetSocketAddress(address, port)).toList();
   }
 
-  /**
-   * Tries the addresses in order until one accepts the connection. The result is {@code Refused} only if all of them
-   * refuse.
-   */
+  /** Tries the addresses in order until one accepts. Returns {@code Refused} only if all of them refuse. */
   static Outcome connect(List<InetSocketAddress> addresses) {
     List<String> unclear = new ArrayList<>();
     for (InetSocketAddress address : addresses) {
@@ -112,7 +98,6 @@ final class TcpProbe {
     return socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
   }
 
-  /** Closes the socket and ignores any error. */
   static void closeQuietly(Socket socket) {
     try {
       socket.close();

@@ -3,8 +3,8 @@ package io.ottla.common.random;
 import java.util.UUID;
 
 /**
- * The source of random numbers for the deterministic cores. Simulations supply a seeded implementation. It is used only
- * on the caller's thread.
+ * The source of random numbers for deterministic state machines. Simulations supply a seeded implementation. It is used
+ * only on the caller's thread.
  */
 public interface RandomSource {
   /** Returns a random number in {@code [0, bound)}. */

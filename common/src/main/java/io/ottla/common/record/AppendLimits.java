@@ -16,7 +16,6 @@ public record AppendLimits(int maxBatchBytes, TimestampRules times, boolean keys
     this(maxBatchBytes, new TimestampRules(false, Long.MAX_VALUE, maxTimestampAheadMs), false);
   }
 
-  /** Rejects a size limit that no batch could satisfy. */
   public AppendLimits {
     if (maxBatchBytes < BatchFormat.RECORDS) {
       throw new IllegalArgumentException(

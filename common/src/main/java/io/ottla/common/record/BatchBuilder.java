@@ -50,32 +50,27 @@ public final class BatchBuilder {
   }
 
   /**
-   * Allows records without a timestamp, which the leader later sets to its own time ({@link LeaderTime}). Must be
+   * Allows records without a timestamp, to which the leader later assigns its own time ({@link LeaderTime}). Must be
    * called before any record is added.
    */
   public void leaderGivesTimes() {
     leaderGivesTimes = true;
   }
 
-  /** Returns the number of records added. */
   public int count() {
     return count;
   }
 
-  /** Returns the current size of the batch. */
   public int sizeInBytes() {
     return position;
   }
 
-  /**
-   * Returns an upper bound for the bytes that a record adds to a batch, so that the caller can check in advance whether
-   * it fits.
-   */
+  /** Returns an upper bound for the bytes that a record adds to a batch, so the caller can check whether it fits. */
   public static long maxRecordSize(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
     return maxRecordSize((long) length(key) + length(value), headers);
   }
 
-  /** Returns the same upper bound for a record whose key and value total {@code payloadBytes}. */
+  /** Returns an upper bound for the encoded size of a record whose key and value total {@code payloadBytes}. */
   public static long maxRecordSize(long payloadBytes, List<Header> headers) {
     long size = 5L * Varint.MAX_INT_BYTES + Varint.MAX_LONG_BYTES + 1 + payloadBytes;
     for (int i = 0; i < headers.size(); i++) {
@@ -144,10 +139,7 @@ public final class BatchBuilder {
     return compression == Compression.NONE ? plain : BatchCompression.recompress(plain, compression);
   }
 
-  /**
-   * Returns the batch in a new buffer, with base offset 0 and no leader epoch. At least one record must have been
-   * added.
-   */
+  /** Returns the batch, which must not be empty, in a new buffer, with base offset 0 and no leader epoch. */
   public ByteBuffer build() {
     return batch(Arrays.copyOf(buffer, position));
   }

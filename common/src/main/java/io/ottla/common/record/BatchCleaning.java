@@ -13,7 +13,7 @@ public final class BatchCleaning {
   private BatchCleaning() {
   }
 
-  /** Returns a vacancy: an empty batch without a producer that covers a range of offsets without records. */
+  /** Returns an empty placeholder batch, without a producer, for a range of offsets that compaction has removed. */
   public static ByteBuffer vacancy(long baseOffset, long lastOffset, int leaderEpoch) {
     ByteBuffer batch = ByteBuffer.allocate(BatchFormat.RECORDS);
     batch.putLong(BatchFormat.BASE_OFFSET, baseOffset);
@@ -29,20 +29,20 @@ public final class BatchCleaning {
     return withChecksum(batch);
   }
 
-  /** Returns whether the valid batch at {@code at} is a vacancy. */
+  /** Returns whether the valid batch at {@code at} is an empty placeholder for offsets that compaction has removed. */
   public static boolean isVacancy(ByteBuffer buffer, int at) {
     return isVacancy(new RecordBatch(buffer, at));
   }
 
-  /** Returns whether the batch is a vacancy, which only covers offsets without records. */
+  /** Returns whether the batch is an empty placeholder for offsets that compaction has removed. */
   public static boolean isVacancy(RecordBatch batch) {
     return batch.count() == 0 && batch.producerId() < 0 && !batch.isControl();
   }
 
   /**
-   * Advances the base offset of a vacancy in place, so that a log that ends inside the vacancy can append the
-   * remainder. A batch with records never needs this, because a log always ends at the boundary of an originally
-   * produced batch.
+   * Advances the base offset of an empty placeholder batch ({@link #vacancy}) in place, so that a log that ends inside
+   * its offset range can append the remainder. A batch with records never needs this, because a log always ends at the
+   * boundary of an originally produced batch.
    */
   public static void beginAt(ByteBuffer buffer, int at, long baseOffset) {
     long last = BatchFormat.lastOffset(buffer, at);

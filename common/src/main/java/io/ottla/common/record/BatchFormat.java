@@ -99,7 +99,6 @@ public final class BatchFormat {
     return baseOffset(buffer, at) + lastOffsetDelta(buffer, at);
   }
 
-  /** Returns the number of records. */
   public static int count(ByteBuffer buffer, int at) {
     return buffer.getInt(at + COUNT);
   }
@@ -133,25 +132,18 @@ public final class BatchFormat {
     return buffer.getShort(at + ATTRIBUTES) & 0xFFFF;
   }
 
-  /**
-   * Returns whether the batch uses LogAppendTime, so that all records have the time at which the leader appended them.
-   */
+  /** Returns whether the batch uses LogAppendTime, in which case all records have the leader's append time. */
   public static boolean hasAppendTime(ByteBuffer buffer, int at) {
     return (attributes(buffer, at) & LOG_APPEND_TIME_BIT) != 0;
   }
 
-  /**
-   * Sets the base offset and the leader epoch, as the leader does on append. The checksum does not cover these fields.
-   */
+  /** Sets the base offset and the leader epoch, as the leader does on append. The checksum covers neither. */
   public static void stamp(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
     buffer.putLong(at + BASE_OFFSET, baseOffset);
     buffer.putInt(at + PARTITION_LEADER_EPOCH, leaderEpoch);
   }
 
-  /**
-   * Sets the producer id, epoch and sequence, as an idempotent producer does before sending a batch. The checksum
-   * covers these fields and is recomputed.
-   */
+  /** Sets the id, epoch and sequence of an idempotent producer, and recomputes the checksum, which covers them. */
   public static void stampProducer(ByteBuffer buffer, int at, long producerId, short producerEpoch, int baseSequence) {
     buffer.putLong(at + PRODUCER_ID, producerId);
     buffer.putShort(at + PRODUCER_EPOCH, producerEpoch);
@@ -171,7 +163,6 @@ public final class BatchFormat {
     return (int) crc.getValue();
   }
 
-  /** Returns whether the stored checksum matches the batch's bytes. */
   public static boolean isCrcValid(ByteBuffer buffer, int at) {
     return buffer.getInt(at + CRC) == computeCrc(buffer, at);
   }

@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates a batch before it is appended to a log or after it is read from a log. It never moves the buffer's
- * position.
- */
+/** Validates a batch before it is appended to a log or after it is read. It never moves the buffer's position. */
 public final class BatchValidator {
   private BatchValidator() {
   }

@@ -4,7 +4,6 @@ import java.util.Optional;
 
 /** The compression codec of a batch, as stored in its attributes. The compressed formats are the same as Kafka's. */
 public enum Compression {
-  /** The records are not compressed. */
   NONE(0),
   /** The gzip format (RFC 1952). */
   GZIP(1),
@@ -51,7 +50,6 @@ public enum Compression {
     };
   }
 
-  /** Returns the codec of a batch with the given attributes. */
   static Compression ofAttributes(int attributes) {
     return BY_CODE[attributes & BatchFormat.COMPRESSION_MASK];
   }

@@ -60,9 +60,7 @@ public final class LeaderTime {
         : builder.build(Compression.ofAttributes(BatchFormat.attributes(batch, 0)));
   }
 
-  /**
-   * Applies {@code LogAppendTime} in place, so that all records of the batch at {@code at} have the time {@code nowMs}.
-   */
+  /** Applies {@code LogAppendTime} in place, so that all records of the batch have the timestamp {@code nowMs}. */
   public static void stampAll(ByteBuffer buffer, int at, long nowMs) {
     buffer.putShort(at + BatchFormat.ATTRIBUTES,
         (short) (BatchFormat.attributes(buffer, at) | BatchFormat.LOG_APPEND_TIME_BIT));

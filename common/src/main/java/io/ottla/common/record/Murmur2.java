@@ -1,9 +1,6 @@
 package io.ottla.common.record;
 
-/**
- * The murmur2 key hash of Kafka's default partitioner, so that a key maps to the same partition as with Kafka's
- * clients.
- */
+/** The murmur2 hash of Kafka's default partitioner, so that a key maps to the same partition as in Kafka's clients. */
 public final class Murmur2 {
   private static final int SEED = 0x9747b28c;
   private static final int M = 0x5bd1e995;
@@ -11,7 +8,6 @@ public final class Murmur2 {
   private Murmur2() {
   }
 
-  /** Returns the 32-bit hash of the bytes. */
   public static int hash(byte[] data) {
     return hash(data, 0, data.length);
   }

@@ -57,7 +57,6 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     return fields[(first + Objects.checkIndex(index, count)) * FIELDS + field];
   }
 
-  /** Returns the record's offset in the partition. */
   public long offset(int index) {
     return field(index, OFFSET);
   }
@@ -92,7 +91,6 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     return (int) field(index, SIZES);
   }
 
-  /** Returns the record's headers in order. */
   public List<Header> headers(int index) {
     return first + index < headers.size() ? headers.get(first + index) : List.of();
   }
@@ -201,12 +199,10 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
       return shared.length - used;
     }
 
-    /** Returns the number of records added. */
     public int count() {
       return count;
     }
 
-    /** Returns the records added so far. */
     public PackedRecords build() {
       return new PackedRecords(fields, chunks.toArray(byte[][]::new), List.copyOf(headers), 0, count);
     }

@@ -13,10 +13,7 @@ public final class RecordBatch implements Iterable<Record> {
   private final ByteBuffer buffer;
   private final int at;
 
-  /**
-   * The caller must have checked that a whole batch starts at {@code at}, for example with
-   * {@link BatchValidator#problem}.
-   */
+  /** The caller must have checked, as {@link BatchValidator#problem} does, that a whole batch starts at {@code at}. */
   RecordBatch(ByteBuffer buffer, int at) {
     this.buffer = buffer;
     this.at = at;
@@ -35,7 +32,6 @@ public final class RecordBatch implements Iterable<Record> {
     return lastOffset() + 1;
   }
 
-  /** Returns the number of records. */
   public int count() {
     return BatchFormat.count(buffer, at);
   }

@@ -31,8 +31,7 @@ public final class RecordBatches {
   }
 
   /**
-   * Verifies the batches between the buffer's position and limit, including their checksums. The buffer's position is
-   * unchanged.
+   * Verifies the batches between the buffer's position and limit, including checksums, without moving the position.
    *
    * @throws MalformedBatchException if a batch is incomplete or invalid
    */

@@ -83,7 +83,6 @@ public final class RecordCursor {
     return offsetDelta;
   }
 
-  /** Returns the record's offset in the partition. */
   public long offset() {
     return baseOffset + offsetDelta;
   }
@@ -141,10 +140,7 @@ public final class RecordCursor {
     System.arraycopy(records.bytes, valueAt, target, at + keyBytes, Math.max(0, valueSize));
   }
 
-  /**
-   * Returns the encoded size of the key, value and headers, which is the part of the record that does not depend on its
-   * offset and timestamp.
-   */
+  /** Returns the encoded size of the key, value and headers: the part of a record after its offset and timestamp. */
   int restSize() {
     return end - restAt;
   }

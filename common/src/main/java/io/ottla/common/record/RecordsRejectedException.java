@@ -9,9 +9,7 @@ public final class RecordsRejectedException extends OttlaException {
 
   private final transient List<RecordError> records;
 
-  /**
-   * @param records the rejected records; must not be empty
-   */
+  /** The list of rejected records must not be empty. */
   public RecordsRejectedException(List<RecordError> records) {
     super(records.getFirst().code(), records.getFirst().message());
     this.records = List.copyOf(records);

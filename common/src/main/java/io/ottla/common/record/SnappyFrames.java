@@ -49,10 +49,7 @@ final class SnappyFrames {
     return source.length - at >= HEADER_BYTES && Arrays.equals(source, at, at + MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  /**
-   * Decompresses one block into {@code target} at position {@code length}, and returns the array, which is grown if
-   * necessary.
-   */
+  /** Decompresses one block into {@code target} at {@code length}, and returns that array or an enlarged copy. */
   private static byte[] block(byte[] source, int at, int size, byte[] target, int length, int limit)
       throws IOException {
     int more = Snappy.uncompressedLength(source, at, size);

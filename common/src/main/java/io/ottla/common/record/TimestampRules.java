@@ -16,7 +16,6 @@ public record TimestampRules(boolean appendTime, long beforeMaxMs, long afterMax
   /** The value for a record without a timestamp. */
   public static final long NONE = -1;
 
-  /** Rejects negative limits. */
   public TimestampRules {
     if (beforeMaxMs < 0 || afterMaxMs < 0) {
       throw new IllegalArgumentException(

@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 
 /** The zigzag-encoded variable-length integers that the records in a batch use. */
 final class Varint {
-  /** The maximum encoded size of an int. */
   static final int MAX_INT_BYTES = 5;
-  /** The maximum encoded size of a long. */
   static final int MAX_LONG_BYTES = 10;
 
   private Varint() {

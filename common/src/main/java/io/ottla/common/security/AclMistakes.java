@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Detects ACLs that do not match what their author meant. The controller rejects a new ACL with such a mistake. Stored
- * ones still load and can be deleted, and brokers report them.
+ * Detects ACLs that do not match what their author meant. The controller rejects a new ACL with such a mistake. An ACL
+ * that is already stored still loads and can be deleted, and brokers report it.
  */
 public final class AclMistakes {
   private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");

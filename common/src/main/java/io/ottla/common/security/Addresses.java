@@ -4,12 +4,9 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Compares IP addresses by value instead of by spelling. It parses literals only, and never queries DNS or the network
- * interfaces.
- */
+/** Compares IP addresses by value instead of by spelling. It never queries DNS or the network interfaces. */
 public final class Addresses {
-  /** Leading zeros are excluded, because some tools read them as octal and others as decimal. */
+  /** Matches an IPv4 address without leading zeros, which some tools read as octal and others as decimal. */
   private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
   private static final Pattern IPV6 = Pattern.compile("(?=.*:)[0-9a-fA-F:.]{2,45}");
 
@@ -31,10 +28,7 @@ public final class Addresses {
     }
   }
 
-  /**
-   * Whether two texts are equal or denote the same address. The zone of a link-local address ({@code %eth0}) is
-   * ignored.
-   */
+  /** Returns whether two texts are equal or denote the same address, ignoring a link-local zone ({@code %eth0}). */
   public static boolean same(String one, String other) {
     if (one.equals(other)) {
       return true;

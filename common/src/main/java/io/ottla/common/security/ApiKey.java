@@ -16,10 +16,9 @@ import java.util.Base64;
  * @param expiresMs the expiry time, or {@link #NEVER}
  */
 public record ApiKey(String id, String user, String hash, String description, long createdMs, long expiresMs) {
-  /** The expiry time of a key that never expires. */
   public static final long NEVER = -1;
 
-  /** Returns the hash of a secret in the form in which clients send it. */
+  /** Returns the Base64 SHA-256 hash of a key's secret, which is given exactly as clients send it. */
   public static String hashOf(String secret) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));

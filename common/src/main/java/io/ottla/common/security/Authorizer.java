@@ -66,14 +66,9 @@ public final class Authorizer {
     acls.forEach(acl -> entries.computeIfAbsent(acl.type(), _ -> new Entries()).add(acl));
   }
 
-  /**
-   * The result of an authorization.
-   *
-   * @param by the entry that determined the result, or null if there was none
-   */
+  /** The result of an authorization. {@code by} is the ACL that determined the result, or null if there was none. */
   public record Decision(boolean allowed, @Nullable Acl by) {}
 
-  /** Decides whether the caller may perform the operation on the resource. */
   public Decision decide(Caller caller, AclOperation operation, ResourceType type, String name) {
     if (isSuperUser(caller)) {
       return new Decision(true, null);

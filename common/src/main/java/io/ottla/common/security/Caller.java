@@ -22,7 +22,6 @@ public record Caller(String principal, Set<String> groups, String host) {
     return new Caller("User:" + name, Set.of(), host);
   }
 
-  /** Returns a caller for an unauthenticated client. */
   public static Caller anonymous(String host) {
     return new Caller(ANONYMOUS, Set.of(), host);
   }

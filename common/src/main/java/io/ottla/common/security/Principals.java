@@ -17,9 +17,9 @@ public final class Principals {
   }
 
   /**
-   * Returns why a principal matches no client, as the rest of a sentence that starts with the principal.
+   * Returns why a principal matches no client, worded to follow the principal in an error message.
    *
-   * @param howToList the advice for naming several principals
+   * @param howToList the advice to give if the principal is a list of several principals
    */
   public static Optional<String> problem(String principal, String howToList) {
     if (!TYPED.matcher(principal).matches()) {
@@ -32,7 +32,7 @@ public final class Principals {
     return nameProblem(name);
   }
 
-  /** Returns why a name without {@code User:} or {@code Group:} matches no client, as the rest of a sentence. */
+  /** Returns why a user or group name (without its type prefix) matches no client, as the end of an error message. */
   public static Optional<String> nameProblem(String name) {
     if (name.isBlank()) {
       return Optional.of("has an empty name");

@@ -21,10 +21,7 @@ public record QuotaEntity(@Nullable String user, @Nullable String clientId,
   private static final Comparator<QuotaEntity> ORDER = Comparator.comparing(QuotaEntity::user, ABSENT_FIRST)
       .thenComparing(QuotaEntity::clientId, ABSENT_FIRST).thenComparing(QuotaEntity::ip, ABSENT_FIRST);
 
-  /**
-   * Returns a sentence that explains why this entity matches no user and how to correct it, or empty if it can match a
-   * user.
-   */
+  /** Returns why this entity can match no user and how to correct it, or empty if it can match a user. */
   public Optional<String> mistake() {
     if (user == null) {
       return Optional.empty();

@@ -1,6 +1,4 @@
-/**
- * Users, API keys, ACLs and quotas as they are stored in the metadata, and the authorizer. This package does no I/O.
- */
+/** Users, API keys, ACLs and quotas as stored in the metadata, and the authorizer. This package does no I/O. */
 @NullMarked
 package io.ottla.common.security;
 

@@ -84,7 +84,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     return response;
   }
 
-  /** Returns whether the peer has accepted the upgrade. */
+  /** Returns whether the peer has accepted the HTTP upgrade to the stream protocol. */
   boolean isOpen() {
     return key != null;
   }
@@ -93,7 +93,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     return calls.acceptsCalls();
   }
 
-  /** Returns whether the peer has announced that it accepts binary headers. */
+  /** Returns whether the peer has announced that it accepts binary message headers in addition to JSON. */
   boolean acceptsBinary() {
     return acceptsBinary;
   }
@@ -282,10 +282,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     }
   }
 
-  /**
-   * Thrown when the peer responds to HTTP requests but declines the upgrade, because its version has no streams or it
-   * is still starting.
-   */
+  /** Thrown when the peer declines the HTTP upgrade, because it predates the stream protocol or is still starting. */
   static final class NoStreamException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -51,18 +51,12 @@ public final class FrameReader {
     }
   }
 
-  /**
-   * @param receiver the callback, which runs on the reading thread
-   */
+  /** The receiver is called on the reading thread. */
   public FrameReader(Receiver receiver) {
     this.receiver = receiver;
   }
 
-  /**
-   * Consumes all remaining bytes of the buffer.
-   *
-   * @throws IOException if the bytes are not valid frames, in which case the connection must be closed
-   */
+  /** Consumes the whole buffer. An {@link IOException} means invalid frames, and the connection must be closed. */
   public void read(ByteBuffer bytes) throws IOException {
     while (true) {
       Incoming message = current;

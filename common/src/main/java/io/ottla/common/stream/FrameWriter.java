@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FrameWriter {
   static final int BUFFER_BYTES = 64 * 1024;
 
-  /** The event loop must return to its sockets, however much other threads queue meanwhile. */
+  /** Limits the socket writes per flush on the event loop, so that other threads' messages cannot monopolize it. */
   private static final int MAX_WRITES_IN_LOOP = 2;
 
   private final SendQueue queue;
@@ -40,7 +40,7 @@ final class FrameWriter {
     this.output = output;
   }
 
-  /** Sends the queued messages. The messages of one iteration of the loop share a write. */
+  /** Sends the queued messages. Messages that are queued in one event-loop iteration share a socket write. */
   void queued(EventLoop loop) {
     if (!loop.defer(Phase.WRITE, flushInLoop)) {
       flush();

@@ -31,10 +31,7 @@ import reactor.netty.resources.LoopResources;
  */
 final class HttpCalls implements AutoCloseable {
   private static final MediaType FRAME = MediaType.parseMediaType(BinaryFrame.MEDIA_TYPE);
-  /**
-   * A request occupies its connection until the response arrives, so each kind of request has its own pool of this
-   * size.
-   */
+  /** The pool size for each kind of request. A request occupies its connection until the response arrives. */
   private static final int CONNECTIONS = 256;
 
   private final LoopResources loops = PeerClient.loops("http-calls", 1);

@@ -13,9 +13,7 @@ final class Message {
   private int taken;
   private boolean started;
 
-  /**
-   * @param release called when the body is no longer needed, whether or not it was sent
-   */
+  /** {@code release} is called when the body is no longer needed, whether or not it was sent. */
   Message(int kind, long id, Runnable release, ByteBuffer... body) {
     this.kind = kind;
     this.id = id;

@@ -36,9 +36,7 @@ public final class PendingCalls implements FrameReader.Receiver {
   private record Call(long id, Message message, long startMs, long deadlineMs, HeldMemory memory,
       CompletableFuture<PeerResponse> response) {}
 
-  /**
-   * @param peer the peer's address, for error messages
-   */
+  /** {@code peer} is the peer's address, for error messages. */
   public PendingCalls(String peer, SendQueue queue, long nowMs) {
     this.peer = peer;
     this.heardMs = nowMs;
@@ -159,10 +157,7 @@ public final class PendingCalls implements FrameReader.Receiver {
     closed = true;
   }
 
-  /**
-   * Fails all in-flight requests because the connection has closed. A request that was not written completely is
-   * reported as not sent.
-   */
+  /** Fails all in-flight requests of the closed connection. Those not written completely are reported as not sent. */
   public void close(@Nullable Throwable cause) {
     List<Call> left;
     synchronized (this) {

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * The queue of outgoing messages for one connection. Small messages have priority over large ones, whose frames are
- * sent round-robin. Every buffer reserves some space for large messages, so that they are not starved. This class is
- * thread-safe.
+ * sent round-robin. Part of each write buffer is reserved for large messages, so that they are not starved. This class
+ * is thread-safe.
  */
 public final class SendQueue {
   private final long maxBytes;
@@ -18,9 +18,7 @@ public final class SendQueue {
   private long bytes;
   private boolean closed;
 
-  /**
-   * @param maxBytes the maximum number of queued bytes; a larger message is accepted if the queue is empty
-   */
+  /** Creates a queue that holds at most {@code maxBytes}. A larger message is accepted if the queue is empty. */
   public SendQueue(long maxBytes) {
     this.maxBytes = maxBytes;
   }
@@ -73,9 +71,7 @@ public final class SendQueue {
     }
   }
 
-  /**
-   * Closes the queue and discards the queued messages. The peer never processes a message that was sent only in part.
-   */
+  /** Closes the queue and discards its messages. The peer never processes a partly sent message. */
   public void close() {
     List<Message> left = new ArrayList<>();
     synchronized (this) {

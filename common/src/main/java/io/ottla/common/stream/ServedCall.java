@@ -11,9 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The server-side handle of a peer's request, through which exactly one response is sent. This class is thread-safe.
- */
+/** The server-side handle of a peer's request, through which exactly one response is sent. Thread-safe. */
 public final class ServedCall {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
 
@@ -22,12 +20,9 @@ public final class ServedCall {
   private final Runnable done;
   private final AtomicBoolean responded = new AtomicBoolean();
 
-  /** Delivers a response to the caller. */
   @FunctionalInterface
   interface Responder {
-    /**
-     * @param done runs when the response has been sent, or when the caller no longer waits for it
-     */
+    /** Sends a response, and runs {@code done} when it has been sent or the caller no longer waits for it. */
     void send(int kind, Runnable done, ByteBuffer... body);
   }
 

@@ -27,10 +27,7 @@ public final class ServerConnection extends UpgradedSocket
       FrameWriter.Output,
       StreamLoop.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
-  /**
-   * The maximum bytes of responses queued for a peer that is not reading. Each response also counts against the memory
-   * budget.
-   */
+  /** The maximum bytes of responses queued for a peer that is not reading. The memory budget also counts them. */
   private static final long MAX_WAITING_BYTES = 256L * 1024 * 1024;
   private static final long IDLE_MS = 300_000;
   /** After this many reads, the loop reads other connections first. */
@@ -169,10 +166,7 @@ public final class ServerConnection extends UpgradedSocket
     }
   }
 
-  /**
-   * Flushes the socket and returns whether it is full. If it is full, the container calls back when it is writable
-   * again.
-   */
+  /** Flushes the socket and returns whether it is full. If so, Tomcat calls back when it is writable again. */
   private boolean isStuck() throws IOException {
     boolean left = !flushSocket();
     if (!left) {

@@ -46,10 +46,7 @@ public final class StreamClient {
     return call(kind, timeout, memory, _ -> body);
   }
 
-  /**
-   * Encodes a request body once the connection has been chosen, because the peer may have been replaced by an older
-   * version.
-   */
+  /** Encodes a request body only once the connection is chosen, because the peer may now run an older version. */
   @FunctionalInterface
   public interface Body {
     /**
@@ -65,9 +62,7 @@ public final class StreamClient {
         : send(kind, timeout, memory, body);
   }
 
-  /**
-   * Starts opening the connection before a request needs it. A failure is not reported; the next request tries again.
-   */
+  /** Starts opening the connection before a request needs it. A failure is not reported; the next request retries. */
   public void open() {
     ClientConnection current = connection;
     if ((current == null || !current.acceptsCalls()) && !loop.isClosed()) {
@@ -75,10 +70,7 @@ public final class StreamClient {
     }
   }
 
-  /**
-   * Applies injected faults, which delay or drop the request or its response. The caller's timeout keeps running during
-   * a delay.
-   */
+  /** Delays or drops the request or its response as the injected faults specify. Delays count toward the timeout. */
   private CompletableFuture<PeerResponse> faulty(Supplier<CompletableFuture<PeerResponse>> call, Duration timeout) {
     String peer = host + ":" + port;
     CompletableFuture<PeerResponse> response = new CompletableFuture<>();

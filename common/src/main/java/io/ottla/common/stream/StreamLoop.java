@@ -43,12 +43,7 @@ public final class StreamLoop implements AutoCloseable {
   private @Nullable HttpCalls http;
   private volatile boolean closed;
 
-  /**
-   * Creates the loop and starts its thread.
-   *
-   * @param faults the faults that tests inject into requests
-   * @param credentials this node's credentials
-   */
+  /** Creates the loop and starts its thread. */
   public StreamLoop(NodeFaults faults, NodeCredentials credentials) {
     this.credentials = credentials;
     this.faults = faults;

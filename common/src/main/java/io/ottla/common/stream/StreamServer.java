@@ -35,7 +35,6 @@ public final class StreamServer implements InternalHandler {
   private final StreamLoop loop;
   private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
 
-  /** Handles requests of one kind. */
   @FunctionalInterface
   public interface Handler {
     /**
@@ -53,10 +52,7 @@ public final class StreamServer implements InternalHandler {
     }
   }
 
-  /**
-   * @param memory the budget to which requests are charged
-   * @param loop the loop that reads from the peers
-   */
+  /** Creates a server that charges requests to {@code memory} and reads from its peers on {@code loop}. */
   public StreamServer(MemoryBudget memory, StreamLoop loop) {
     this.memory = memory;
     this.loop = loop;

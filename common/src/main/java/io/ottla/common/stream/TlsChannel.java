@@ -62,10 +62,7 @@ final class TlsChannel implements ByteChannel {
     }
   }
 
-  /**
-   * Decrypts one TLS record, or reads from the socket if no complete record is buffered. Returns less than 1 if no more
-   * data is available.
-   */
+  /** Decrypts one TLS record, or reads the socket if none is complete. Returns less than 1 if no data is available. */
   private int decrypt() throws IOException {
     SSLEngineResult result = engine.unwrap(received, decrypted.clear());
     decrypted.flip();

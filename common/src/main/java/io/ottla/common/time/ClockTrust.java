@@ -18,8 +18,8 @@ package io.ottla.common.time;
  */
 public record ClockTrust(long trusted, long lowest, long highest, long sinceMs, TimeInterval others) {
   /**
-   * The period is long enough to notice and correct a wrong clock, and short enough for retention to resume promptly
-   * after a long downtime.
+   * How long a clock jump must persist before it is accepted. This is long enough to notice and correct a wrong clock,
+   * and short enough for retention to resume promptly after a long downtime.
    */
   static final long PERIOD_MS = 30 * 60_000;
   /** Clocks that differ by at most this much are considered to agree. */
@@ -43,14 +43,14 @@ public record ClockTrust(long trusted, long lowest, long highest, long sinceMs, 
     return new ClockTrust(trusted, Long.MAX_VALUE, Long.MIN_VALUE, monotonicMs, others);
   }
 
-  /** Returns whether there is a trusted time. */
+  /** Returns whether this broker has established a wall-clock time that it trusts. */
   public boolean isKnown() {
     return trusted != NONE;
   }
 
   /**
-   * Records a timestamp that was assigned to records while no time was trusted. If that timestamp is wrong, the records
-   * look old as soon as the correct time is known.
+   * Records a timestamp that was assigned to records before this broker trusted any clock. The timestamp is tracked
+   * because, if it is wrong, the records could look expired as soon as the correct time is known.
    */
   public ClockTrust given(long ms, long monotonicMs) {
     return new ClockTrust(trusted, Math.min(lowest, ms - monotonicMs), highest, sinceMs, others);
@@ -80,15 +80,12 @@ public record ClockTrust(long trusted, long lowest, long highest, long sinceMs, 
         : new ClockTrust(trusted, low, high, sinceMs, now);
   }
 
-  /** Returns the trusted time, or 0 if there is none. */
+  /** Returns the trusted wall-clock time at the given monotonic time, or 0 if no time is trusted yet. */
   public long trustedAt(long monotonicMs) {
     return trusted == NONE ? 0 : trusted + monotonicMs;
   }
 
-  /**
-   * Returns how far the wall clock is ahead of the majority's clocks: negative if it is behind, and 0 if they may
-   * agree.
-   */
+  /** Returns how far the wall clock is ahead of most brokers' clocks: negative if behind, and 0 if they may agree. */
   public long aheadMs(long wallMs, long monotonicMs) {
     long offset = wallMs - monotonicMs;
     return offset - others.nearestTo(offset);

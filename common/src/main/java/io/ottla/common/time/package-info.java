@@ -1,4 +1,4 @@
-/** Clock abstractions. The deterministic cores receive times as arguments, and only their adapters read a clock. */
+/** Clock abstractions. Deterministic state machines receive times as arguments; only their adapters read a clock. */
 @NullMarked
 package io.ottla.common.time;
 

@@ -11,8 +11,8 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes a socket only when it has a permit. A servlet filter would be too late for this, because Tomcat allocates
- * the buffers of a request before it calls any filter.
+ * Applies admission control: Tomcat processes a socket only after a concurrency limiter has granted a permit. A servlet
+ * filter would be too late, because Tomcat allocates a request's buffers before it calls any filter.
  */
 final class AdmissionEndpoint extends NioEndpoint {
   private final Map<SocketWrapperBase<?>, Object> permits = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class AdmissionEndpoint extends NioEndpoint {
     return true;
   }
 
-  /** The lock prevents a second event of the socket from replacing the permit of a running request. */
+  /** Processes an event under the socket's lock, so that a second event cannot replace a running request's permit. */
   private void process(SocketWrapperBase<NioChannel> socket, SocketEvent event, Object permit) {
     socket.getLock().lock();
     try {

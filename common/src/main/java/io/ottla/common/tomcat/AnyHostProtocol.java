@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class AnyHostProtocol extends Http11NioProtocol {
-  /** Request attribute with the permit of the limiter that was given to {@link TomcatListener#limit}. */
+  /** The request attribute that holds the permit from the concurrency limiter ({@link TomcatListener#limit}). */
   public static final String PERMIT = "io.ottla.permit";
   private static final String CONNECTION = "io.ottla.connection";
 
@@ -52,7 +52,6 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     return (AdmissionEndpoint) getEndpoint();
   }
 
-  /** Returns whether the connection uses TLS. */
   public static boolean isEncrypted(ServletRequest request) {
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection && connection.isEncrypted();
   }
@@ -62,16 +61,14 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     headTimeoutMs = ms;
   }
 
-  /**
-   * Returns false if the client is known to have disconnected. Only the request's thread may call this method.
-   */
+  /** Returns false if the client is known to have disconnected. Only the request's thread may call this method. */
   public static boolean isConnected(ServletRequest request) {
     return !(request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) || connection.isConnected();
   }
 
   /**
-   * Returns a thread-safe test of whether the server still has the request's socket open. The results for two requests
-   * of one connection are equal.
+   * Returns a thread-safe check of whether the server still has the request's socket open. The checks returned for two
+   * requests on the same connection are {@code equals}.
    */
   public static BooleanSupplier socketState(ServletRequest request) {
     return new SocketIsOpen(
@@ -92,7 +89,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     }
   }
 
-  /** Ends the input, also for a blocked reader. The response can still be written. Thread-safe. */
+  /** Shuts down the socket's input, which also unblocks a reader. The response can still be written. Thread-safe. */
   public static void endInput(ServletRequest request) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.endInput();
@@ -134,7 +131,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       http = protocol;
     }
 
-    /** Tomcat calls this whenever data arrives. The deadline applies only until the headers are complete. */
+    /** Enforces the deadline for receiving a request's headers. Tomcat calls this method whenever data arrives. */
     @Override
     public SocketState service(SocketWrapperBase<?> socket) throws IOException {
       if (request.getStartTimeNanos() != NOT_STARTED) {
@@ -152,7 +149,10 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return state;
     }
 
-    /** Tomcat calls this after parsing the headers, before it drops a conflicting Content-Length. */
+    /**
+     * Detects a request with both Content-Length and Transfer-Encoding. Tomcat calls this method after parsing the
+     * headers, before it drops the conflicting Content-Length.
+     */
     @Override
     protected ErrorState getErrorState() {
       int stage = request.getRequestProcessor().getStage();
@@ -163,10 +163,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return super.getErrorState();
     }
 
-    /**
-     * Only a read can distinguish a closed connection from an idle one. If the read returns a byte, that byte is pushed
-     * back.
-     */
+    /** Tries to read a byte, since only a read can tell a closed connection from an idle one, and pushes it back. */
     private boolean isConnected() {
       SocketWrapperBase<?> socket = getSocketWrapper();
       if (socket == null) {

@@ -12,7 +12,7 @@ import java.util.function.IntConsumer;
  * system call and a wake-up of the client. Tomcat still handles blocking and failures. Not thread-safe.
  */
 final class BulkOutput extends FilterOutputStream {
-  /** When the socket is full, Tomcat gets this many bytes and blocks until it can write them. */
+  /** When the socket is full, this many bytes are written through Tomcat, which blocks until they are sent. */
   private static final int WAITING_BYTES = 1024;
 
   private final WritableByteChannel socket;

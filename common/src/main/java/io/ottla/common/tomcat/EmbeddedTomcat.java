@@ -52,12 +52,10 @@ public final class EmbeddedTomcat {
     wrapper.addMapping("/");
   }
 
-  /** Returns the only listener. */
   public TomcatListener listener() {
     return new TomcatListener(tomcat.getConnector());
   }
 
-  /** Binds the port and starts to serve. */
   public void start() throws IOException {
     try {
       tomcat.start();

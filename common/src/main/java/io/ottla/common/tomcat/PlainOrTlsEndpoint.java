@@ -17,7 +17,7 @@ import org.apache.tomcat.util.net.SocketProperties;
 final class PlainOrTlsEndpoint extends NioEndpoint {
   private static final int TLS_HANDSHAKE = 22;
 
-  /** Tomcat takes a channel from its pool, and creates its own TLS channel only if the pool is empty. */
+  /** Puts a TLS-or-plaintext channel into Tomcat's pool, because Tomcat creates its own only if the pool is empty. */
   @Override
   protected boolean setSocketOptions(SocketChannel socket) {
     SocketProperties properties = getSocketProperties();

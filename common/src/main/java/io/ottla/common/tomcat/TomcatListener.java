@@ -67,8 +67,8 @@ public final class TomcatListener {
    * Limits the connections and the concurrent requests.
    *
    * @param permits the number of concurrent requests for which Tomcat keeps buffers
-   * @param limiter runs the task of a connection on another thread as soon as it has a permit for it. The request gets
-   *     the permit as the attribute {@link AnyHostProtocol#PERMIT}.
+   * @param limiter runs a connection's task on another thread once a permit is available, and passes the permit, which
+   *     becomes the request attribute {@link AnyHostProtocol#PERMIT}
    */
   public void limit(int connections, int permits, BiConsumer<Object, Consumer<Object>> limiter) {
     http.setMaxConnections(connections);
@@ -98,12 +98,10 @@ public final class TomcatListener {
     http.addSslHostConfig(host, true);
   }
 
-  /** Returns the bound port. */
   public int port() {
     return connector.getLocalPort();
   }
 
-  /** Returns the number of open connections. */
   public long connections() {
     return Math.max(0, http.getConnectionCount());
   }
@@ -113,7 +111,6 @@ public final class TomcatListener {
     http.closeServerSocketGraceful();
   }
 
-  /** Waits until the clients have closed their connections, or until the timeout. */
   public void awaitConnectionsClosed(long timeoutMs) {
     http.awaitConnectionsClose(timeoutMs);
   }

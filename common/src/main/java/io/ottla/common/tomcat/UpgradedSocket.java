@@ -47,7 +47,7 @@ public abstract class UpgradedSocket implements InternalHttpUpgradeHandler {
         && !(socket().getSocket() instanceof SecureNioChannel));
   }
 
-  /** Takes all of the bytes and returns true, or takes none if an earlier write is still buffered. */
+  /** Writes or buffers all of the bytes and returns true, or returns false if an earlier write is still buffered. */
   protected final boolean writeSocket(ByteBuffer bytes) throws IOException {
     boolean ready = socket().isReadyForWrite();
     if (ready) {

@@ -27,11 +27,7 @@ public final class JsonKey {
   private JsonKey() {
   }
 
-  /**
-   * Returns the canonical bytes of one JSON value.
-   *
-   * @throws IOException if the input is not exactly one JSON value, or exceeds a limit
-   */
+  /** Returns the canonical bytes of one JSON value. Throws {@link IOException} for other input or an exceeded limit. */
   public static byte[] of(byte[] json) throws IOException {
     try (JsonParser parser = PARSERS.createParser(json)) {
       if (parser.nextToken() == null) {
@@ -45,10 +41,7 @@ public final class JsonKey {
     }
   }
 
-  /**
-   * Returns the canonical bytes of the value that starts at the parser's current token, and leaves the parser on the
-   * value's last token.
-   */
+  /** Returns the canonical bytes of the value at the parser's current token, and advances to the value's last token. */
   public static byte[] read(JsonParser parser) throws IOException {
     byte[] plain = parser.currentToken() == JsonToken.VALUE_STRING ? plainString(parser) : null;
     if (plain != null) {
@@ -63,10 +56,7 @@ public final class JsonKey {
     return out.toByteArray();
   }
 
-  /**
-   * Returns whether a valid JSON string in UTF-8, including its quotes, is already canonical, which is the case if it
-   * has no escapes.
-   */
+  /** Returns whether a valid UTF-8 JSON string, including its quotes, has no escapes and is thus already canonical. */
   public static boolean isAsWritten(byte[] json, int from, int to) {
     return ByteScan.escaped(json, from + 1, to) == to - 1;
   }

@@ -22,11 +22,7 @@ public final class JsonLimits {
   private JsonLimits() {
   }
 
-  /**
-   * Returns a factory of UTF-8 parsers that enforce the limits.
-   *
-   * @param envelope the number of nesting levels around the value
-   */
+  /** Returns a factory of UTF-8 parsers that enforce the limits on a value nested {@code envelope} levels deep. */
   public static JsonFactory parsers(int envelope) {
     return JsonFactory.builder()
         .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH + envelope)

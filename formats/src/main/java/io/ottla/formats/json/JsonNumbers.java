@@ -2,21 +2,15 @@ package io.ottla.formats.json;
 
 import java.math.BigInteger;
 
-/**
- * Canonicalizes JSON numbers by their exact value. For example, {@code 1.10} and {@code 11E-1} both become {@code 1.1}.
- */
+/** Canonicalizes JSON numbers by exact value: {@code 1.10} and {@code 11E-1} both become {@code 1.1}. */
 final class JsonNumbers {
-  /**
-   * The maximum number of leading or trailing zeros that are written out. A number that needs more uses an exponent.
-   */
+  /** The maximum number of leading or trailing zeros to write out. A number that needs more uses an exponent. */
   private static final int MAX_ZEROS = 64;
 
   private JsonNumbers() {
   }
 
-  /**
-   * @param number a valid JSON number
-   */
+  /** The argument must be a valid JSON number. */
   static String canonical(String number) {
     if (isPlainInteger(number)) {
       return number;

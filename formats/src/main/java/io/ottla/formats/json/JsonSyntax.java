@@ -18,12 +18,10 @@ public enum JsonSyntax {
   private static final int MAX_DEPTH = Long.SIZE;
   private static final int WRONG = -1;
 
-  /** Checks the whole array. */
   public static JsonSyntax of(byte[] json) {
     return of(json, 0, json.length);
   }
 
-  /** Checks a range of the array. */
   public static JsonSyntax of(byte[] json, int from, int end) {
     long objects = 0; // One bit per level: 1 for an object, 0 for an array. Bit 0 is the innermost level.
     int depth = 0;

@@ -17,12 +17,10 @@ public enum StoredAs {
 
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
 
-  /** Classifies a key or value. */
   public static StoredAs of(byte[] stored) {
     return of(stored, 0, stored.length);
   }
 
-  /** Classifies a key or value that is a range of an array. */
   public static StoredAs of(byte[] stored, int from, int to) {
     if (Utf8.invalidAt(stored, from, to) >= 0) {
       return BASE64;
@@ -36,8 +34,8 @@ public enum StoredAs {
   }
 
   /**
-   * Excludes JSON null, which could not be distinguished from a record without a value, and JSON with surrounding white
-   * space, which would be lost.
+   * Returns whether the bytes are one JSON value on one line. Excludes JSON null, which could not be distinguished from
+   * a record without a value, and JSON with surrounding white space, which would be lost.
    */
   private static boolean isOneLineOfJson(byte[] stored, int from, int to) {
     if (from == to || isBlank(stored[from]) || isBlank(stored[to - 1])) {

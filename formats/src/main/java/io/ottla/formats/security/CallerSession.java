@@ -44,11 +44,7 @@ public final class CallerSession {
     }
   }
 
-  /**
-   * The signature of one request. Its sequence number prevents replays.
-   *
-   * @param text the header value to send
-   */
+  /** The signature of one request. {@code number} prevents replays, and {@code text} is the header value to send. */
   public record Signature(CallerSession session, long number, String text) {
     /**
      * Verifies that the peer signed this response to this request.

@@ -11,7 +11,7 @@ import javax.crypto.spec.HKDFParameterSpec;
 
 /** HMAC-SHA256 signatures, SHA-256 digests and HKDF session keys for internal requests, encoded as Base64url. */
 public final class Hmac {
-  /** Replaces the digest of a streamed response body, which is too large to buffer. */
+  /** The placeholder for the digest of a streamed response body, which is too large to buffer. */
   public static final String UNSIGNED_BODY = "-";
   static final String ALGORITHM = "HmacSHA256";
   private static final int KEY_BYTES = 32;

@@ -40,9 +40,7 @@ public final class ByteScan {
     return at;
   }
 
-  /**
-   * Returns the index of the first byte that a JSON string must escape: a quote, a backslash or a control character.
-   */
+  /** Returns the index of the first byte that a JSON string must escape: a quote, backslash or control character. */
   public static int escaped(byte[] bytes, int from, int to) {
     int at = from;
     for (; at <= to - Long.BYTES; at += Long.BYTES) {

@@ -27,10 +27,7 @@ final class EncodingGuess {
 
   private record Reading(String encoding, String sample) {}
 
-  /**
-   * Returns the error for text whose first invalid byte is at {@code invalid}. The text starts at line
-   * {@code firstLine}.
-   */
+  /** Returns the error for text that starts at line {@code firstLine} and is first invalid at index {@code invalid}. */
   static UnreadableText error(byte[] text, int invalid, int length, long firstLine) {
     String format = firstLine == 1 ? binaryFormat(text, length) : null;
     if (format != null)

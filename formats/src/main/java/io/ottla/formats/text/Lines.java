@@ -20,9 +20,7 @@ public final class Lines {
   private long lines;
   private boolean afterCarriageReturn;
 
-  /**
-   * @param carriageReturnEnds whether a carriage return without a line feed also ends a line, as in classic Mac OS
-   */
+  /** If {@code carriageReturnEnds} is true, a lone carriage return also ends a line, as in classic Mac OS. */
   public Lines(InputStream in, boolean carriageReturnEnds) {
     this.in = in;
     this.carriageReturnEnds = carriageReturnEnds;
@@ -60,10 +58,7 @@ public final class Lines {
     }
   }
 
-  /**
-   * Skips the line feed of a CRLF whose line was already returned at the carriage return, without waiting for the next
-   * byte.
-   */
+  /** Skips the LF of a CRLF. The line was already returned at the CR, to avoid waiting for the next byte. */
   private void skipLineFeedOfLastEnd() {
     if (afterCarriageReturn && position < limit) {
       afterCarriageReturn = false;

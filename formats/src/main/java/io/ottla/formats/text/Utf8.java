@@ -5,9 +5,7 @@ public final class Utf8 {
   private Utf8() {
   }
 
-  /**
-   * Returns the index of the first byte that does not start a complete, valid UTF-8 sequence, or -1 if there is none.
-   */
+  /** Returns the index of the first byte that does not start a complete, valid UTF-8 sequence, or -1 if none. */
   public static int invalidAt(byte[] bytes, int from, int to) {
     int i = from;
     while (i < to) {
@@ -23,7 +21,6 @@ public final class Utf8 {
     return -1;
   }
 
-  /** Returns whether the whole array is valid UTF-8. */
   public static boolean isValid(byte[] bytes) {
     return invalidAt(bytes, 0, bytes.length) < 0;
   }
@@ -48,10 +45,7 @@ public final class Utf8 {
     return first >= 0xF0 && first <= 0xF4 ? 4 : 0;
   }
 
-  /**
-   * Validates the continuation bytes. The second byte reveals overlong forms, surrogates and code points above
-   * U+10FFFF.
-   */
+  /** Validates the continuation bytes, rejecting overlong forms, surrogates and code points above U+10FFFF. */
   private static boolean follows(byte[] bytes, int at, int length) {
     int second = bytes[at + 1] & 0xFF;
     int lowest = switch (bytes[at] & 0xFF) {

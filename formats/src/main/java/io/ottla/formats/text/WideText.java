@@ -49,10 +49,7 @@ final class WideText {
     return null;
   }
 
-  /**
-   * Returns whether the UTF-16 code units are plausible text. {@code high} is the index (0 or 1) of the high byte in
-   * each unit.
-   */
+  /** Returns whether the UTF-16 code units are plausible text. {@code high} is the index (0 or 1) of the high byte. */
   private static boolean isText(byte[] head, int units, int high) {
     boolean lowSurrogateNext = false;
     for (int i = 0; i < units; i++) {

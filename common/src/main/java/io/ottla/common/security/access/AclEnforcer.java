@@ -69,10 +69,10 @@ public final class AclEnforcer {
   }
 
   /**
-   * Returns the callers that a forwarded request must name, so that the receiving node authorizes it again, or null if
-   * there is nothing to authorize. Super users are left out, because nodes may have different settings during a rolling
-   * restart. A caller that shares a batch with super users is named twice: two entries tell the leader that the batch
-   * can be split.
+   * Returns the clients to list in a forwarded request, so that the receiving node authorizes them again, or null if
+   * there is nothing to authorize. Super users are omitted, because nodes may have different settings during a rolling
+   * restart. If only one client remains and it shares the batch with super users, it is listed twice, because two
+   * entries tell the leader that the batch can be split.
    */
   public @Nullable List<Caller> toForward(List<Caller> all) {
     if (!isEnabled()) {
@@ -90,11 +90,7 @@ public final class AclEnforcer {
     return !isEnabled() || of(image).decide(client, operation, type, name).allowed();
   }
 
-  /**
-   * Returns only if the ACLs allow the operation.
-   *
-   * @throws OttlaException NOT_AUTHORIZED; whether the resource exists or not
-   */
+  /** Throws NOT_AUTHORIZED unless the ACLs allow the operation, whether or not the resource exists. */
   public void require(SecurityImage image, Caller client, AclOperation operation, ResourceType type, String name) {
     if (!isEnabled()) {
       return;
@@ -108,7 +104,7 @@ public final class AclEnforcer {
     }
   }
 
-  /** Returns only if the ACLs allow an administrative request. */
+  /** Throws {@link OttlaException} (NOT_AUTHORIZED) unless the ACLs allow the administrative request. */
   public void require(SecurityImage image, Caller client, AdminRequest<?> request) {
     switch (request) {
       case CreateTopicRequest create -> {
@@ -132,8 +128,8 @@ public final class AclEnforcer {
   }
 
   /**
-   * The additional check for a client that did not present its password. An API key, a token or a certificate must not
-   * be enough to set a password, which would outlive that credential.
+   * Requires ALTER on the cluster from a user who changes their own password without presenting the current one. An API
+   * key, token or certificate alone must not suffice, because the new password would outlive that credential.
    */
   public void requireWithoutPassword(SecurityImage image, Caller client, AdminRequest<?> request) {
     if (request instanceof AlterSecurityRequest alter && alter.isPasswordChangeOf(client.principal())) {

@@ -39,18 +39,13 @@ public final class Audit {
         clean(caller.host()), clean(mechanism));
   }
 
-  /** Logs a failed authentication attempt. */
   public static void authenticationFailed(String name, String host, String mechanism, String reason) {
     limited(FAILED_AUTHENTICATIONS, "login_refused", host, "name=\"{}\" source={} mechanism={} "
         + "reason=\"{}\"", clean(name),
         clean(host), clean(mechanism), clean(reason, MAX_REASON));
   }
 
-  /**
-   * Logs that the ACLs have denied an operation.
-   *
-   * @param by the DENY entry, or null if no entry allows the operation
-   */
+  /** Logs that the ACLs denied an operation. {@code by} is the DENY entry, or null if no entry allows the operation. */
   public static void denied(Caller caller, AclOperation operation, ResourceType type, String name, @Nullable Acl by) {
     limited(DENIALS, "denied", caller.host(),
         "principal=\"{}\" source={} operation={} resource=\"{}:{}\" rule=\"{}\"", clean(caller.principal()),
@@ -75,8 +70,8 @@ public final class Audit {
   }
 
   /**
-   * Logs that a holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose
-   * outcome may stay unknown.
+   * Logs that a holder of the controllers' secret is changing users or ACLs. The entry is written before the change is
+   * executed, because its outcome may remain unknown.
    */
   public static void changedWithNodeSecret(String host, AlterSecurityRequest change) {
     describe(change).forEach(

@@ -14,14 +14,13 @@ final class AuditLimiter {
 
   private final int perSource;
   private final int total;
-  /** Both maps hold only entries that passed in the current window, so {@link #total} bounds them. */
+  /** Like {@link #lastPassedMs}, holds only entries that passed in the current window, so {@link #total} bounds it. */
   private final Map<String, Integer> bySource = new HashMap<>();
   private final Map<String, Long> lastPassedMs = new HashMap<>();
   private long windowStartMs;
   private int passed;
   private long dropped;
 
-  /** What happens to an entry. */
   enum Verdict {
     WRITE,
     DROP,

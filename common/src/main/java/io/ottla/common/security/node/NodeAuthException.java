@@ -8,15 +8,12 @@ public final class NodeAuthException extends IOException {
 
   private final NodeAuthFailure reason;
 
-  /**
-   * @param reason the reason, which is not revealed to the caller
-   */
+  /** The reason is not revealed to the calling node. */
   public NodeAuthException(NodeAuthFailure reason) {
     super(reason.toString());
     this.reason = reason;
   }
 
-  /** Returns the reason, for logs and metrics. */
   public NodeAuthFailure reason() {
     return reason;
   }

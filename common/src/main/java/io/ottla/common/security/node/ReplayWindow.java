@@ -13,10 +13,7 @@ final class ReplayWindow {
   private final BitSet seen = new BitSet(SIZE);
   private long highest;
 
-  /**
-   * Records a request number, which starts at 1, and returns whether it is new. A number that is older than the window
-   * is rejected.
-   */
+  /** Records a request number (starting at 1). Returns false if it was seen before or is older than the window. */
   synchronized boolean accept(long number) {
     if (number <= 0 || number <= highest - SIZE) {
       return false;

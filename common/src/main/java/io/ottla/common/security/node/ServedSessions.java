@@ -11,10 +11,7 @@ import java.util.Map;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The server side of the authenticated sessions between nodes. Sessions are kept only in memory. This class is
- * thread-safe.
- */
+/** The server side of authenticated sessions between nodes. Sessions are kept only in memory. Thread-safe. */
 public final class ServedSessions {
   private static final long LIFE_MS = 3_600_000;
   private static final int MAX_SESSIONS = 4_096;
@@ -35,9 +32,7 @@ public final class ServedSessions {
 
   private record Session(NodeSecret secret, SecretKey key, long endMs, ReplayWindow window) {}
 
-  /**
-   * @param random a cryptographically secure source, because session ids must be unpredictable
-   */
+  /** The random source must be cryptographically secure, because session ids must be unpredictable. */
   public ServedSessions(RandomSource random) {
     this.random = random;
   }
@@ -98,11 +93,7 @@ public final class ServedSessions {
     }
   }
 
-  /**
-   * Verifies a request's signature. Each signature is accepted only once.
-   *
-   * @param signature the value of the request's session header
-   */
+  /** Verifies the signature from a request's session header. Each signature is accepted only once. */
   public Call check(NodeSecrets secrets, String method, String uri, String signature, long nowMs)
       throws NodeAuthException {
     String[] parts = signature.split("\\.", -1);
