@@ -69,12 +69,12 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorShard {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
   /**
-   * How long a member's next request waits for the confirmation of its last poll. A client sends its next request after
-   * it has received the poll's response, so either the confirmation is in flight or the broker that served the poll has
-   * failed. In the second case, the next poll delivers the same records again.
+   * How long a member's next request waits for the {@link Confirm} which reports that its last poll response was sent.
+   * The client already has that response, so either the confirmation is in flight or the broker that served the poll
+   * has failed. In the second case, the next poll delivers the same records again.
    */
   private static final long CONFIRMATION_MS = 500;
-  /** A confirmation that has not arrived after this time is considered lost. */
+  /** A {@link Confirm} request for a poll response that has not arrived after this time is considered lost. */
   private static final long CONFIRMATION_EXPIRY_MS = 60_000;
   private static final long FAILURE_LOG_INTERVAL_MS = 10_000;
 
@@ -84,7 +84,7 @@ final class CoordinatorShard {
   private final GroupCoordinator groups;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition confirmation = lock.newCondition();
-  /** The members whose last poll delivered records that are not confirmed yet, each with the time of the delivery. */
+  /** The members whose last poll response has no {@link Confirm} yet, each with the time of the delivery. */
   private final Map<MemberName, Long> unconfirmed = new HashMap<>();
   private final Map<String, List<PendingCall>> waiting = new HashMap<>();
   private List<Runnable> completions = new ArrayList<>();
@@ -163,10 +163,7 @@ final class CoordinatorShard {
     return GroupCallJson.write(name).toString();
   }
 
-  /**
-   * Closes the shard so that its memory can be freed, and returns its final list of groups. If the shard is not serving
-   * requests, returns null and leaves the shard open.
-   */
+  /** Closes the shard to free its memory and returns its final group list; if it is not serving, only returns null. */
   @Nullable
   CoordinatorResult<List<GroupDescription.Summary>> closeForUnloading() {
     lock.lock();
@@ -244,7 +241,7 @@ final class CoordinatorShard {
     }
   }
 
-  /** A failure usually repeats with every tick or poll, so at most one is logged in each interval. */
+  /** Logs at most one failure per interval, because a failure usually repeats with every tick or poll. */
   private void logFailure(String group, RuntimeException failure) {
     long nowMs = time.get().monotonicMs();
     if (nowMs >= nextFailureLogMs) {
@@ -253,7 +250,7 @@ final class CoordinatorShard {
     }
   }
 
-  /** Completes each request whose wait has timed out with the group's current state. */
+  /** Responds to each request whose wait has timed out, using the group's current state. */
   private void completeOverdue() {
     long nowMs = time.get().monotonicMs();
     List<PendingCall> due = waiting.values().stream().flatMap(List::stream).filter(call -> call.isDue(nowMs)).toList();
@@ -265,9 +262,7 @@ final class CoordinatorShard {
 
   // ---- requests
 
-  /**
-   * Executes a request under the shard's lock. A member's request first waits for the confirmation of its last poll.
-   */
+  /** Executes a request under the lock. A member's request first waits for the {@link Confirm} of its last poll. */
   CompletableFuture<Object> call(GroupCall<?> call, KnownTopics known) throws InterruptedException {
     PendingCall pending = new PendingCall(call, time.get().monotonicMs() + call.waitMs());
     lock.lockInterruptibly();

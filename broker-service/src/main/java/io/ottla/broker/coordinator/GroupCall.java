@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = GroupCall.DescribeGroup.class, name = "describe-group"),
     @JsonSubTypes.Type(value = GroupCall.DeleteGroup.class, name = "delete-group")})
 public sealed interface GroupCall<A> {
-  /** The placeholder epoch of a broker that does not know its broker epoch yet. */
+  /** The placeholder that a broker sends while it does not know its broker epoch yet. */
   long NO_BROKER = 0;
 
   /** Returns the group id, which determines the coordinator that receives the request. */
@@ -72,13 +72,10 @@ public sealed interface GroupCall<A> {
     String member();
   }
 
-  /** Adds a member to a group. */
   record CreateMember(String group, String member, MemberSettings settings) implements OfMember<Assignment> {}
 
-  /** Removes a member from its group. */
   record DeleteMember(String group, String member) implements OfMember<Boolean> {}
 
-  /** Returns a member's description, including its settings. */
   record DescribeMember(String group, String member) implements OfMember<MemberDescription> {}
 
   /** Replaces a member's subscription. */
@@ -108,8 +105,8 @@ public sealed interface GroupCall<A> {
   record AwaitChange(String group, String member, long poll, long epoch, long waitMs) implements GroupCall<Poll> {}
 
   /**
-   * Ends a poll and returns the partitions whose records may be sent to the client. If there are any, a {@link Confirm}
-   * request follows.
+   * Ends a poll and returns the partitions whose records may be sent to the client. If there are any, the broker later
+   * sends {@link Confirm}.
    */
   record Deliver(String group, String member, long poll, List<Read> read)
       implements
@@ -128,7 +125,6 @@ public sealed interface GroupCall<A> {
   /** Sets a member's position in some of its partitions. */
   record Seek(String group, String member, List<Target> targets) implements OfMember<Assignment> {}
 
-  /** The position to seek to in one partition. */
   record Target(TopicPartition partition, Position position) {}
 
   /** Sets the start positions that a member's offset reset policy has chosen. */
@@ -137,7 +133,6 @@ public sealed interface GroupCall<A> {
   /** The start position for one partition of an assignment. */
   record Start(Part part, Position position) {}
 
-  /** Commits the given offsets on behalf of a member. */
   record Commit(String group, String member, List<OffsetCommit> offsets) implements OfMember<Boolean> {}
 
   /** Commits the offsets of all records that were delivered to a member. */
@@ -146,7 +141,7 @@ public sealed interface GroupCall<A> {
   /**
    * Commits offsets for a group without acting as one of its members.
    *
-   * @param user the authenticated user whose per-user memory limit (half of the total) applies, or null
+   * @param user the authenticated user to charge, who may hold at most half of the memory for group state, or null
    */
   record CommitForGroup(String group, List<OffsetCommit> offsets, @Nullable String user) implements GroupCall<Boolean> {
     /** Creates a commit that is not charged to any user. */
@@ -163,10 +158,10 @@ public sealed interface GroupCall<A> {
   /**
    * Returns a group's offsets.
    *
-   * @param withStarts whether to include start positions; an older coordinator ignores this and returns only commits
+   * @param withStarts whether to also return the start positions that the offset reset policy chose; an older
+   *     coordinator ignores this and returns only commits
    */
   record Committed(String group, boolean withStarts) implements GroupCall<List<OffsetCommit>> {
-    /** Creates a request for committed offsets only, without start positions. */
     public Committed(String group) {
       this(group, false);
     }
@@ -189,7 +184,6 @@ public sealed interface GroupCall<A> {
     }
   }
 
-  /** Describes a group and its members. */
   record DescribeGroup(String group) implements GroupCall<GroupDescription> {}
 
   /** Deletes a group, provided that none of its members is consuming. */

@@ -64,7 +64,6 @@ public final class GroupCallJson {
   @JsonIgnoreProperties("shared")
   private interface Typed {}
 
-  /** Serializes a request or a response. */
   public static JsonNode write(Object value) {
     return MAPPER.valueToTree(value);
   }

@@ -39,17 +39,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupCoordinatorService implements GroupCalls, MetadataListener, AutoCloseable {
   private static final long TICK_MS = 1_000;
-  /** The interval of the background thread, and thus the precision of the timeouts of waiting requests. */
+  /** How often the background thread runs, and thus the precision of the timeouts of waiting requests. */
   private static final long CHECK_INTERVAL_MS = 250;
   private static final long MINUTE_MS = 60_000;
   /** Limits memory use, because each load holds one page of the log in memory. */
   private static final int CONCURRENT_LOADS = 8;
-  /**
-   * A load starts without a permit after this time, so a hung disk does not keep the groups of other disks from
-   * loading.
-   */
+  /** After this wait a partition loads without a permit, so that a hung disk cannot block loads from other disks. */
   private static final long LOAD_PERMIT_SECONDS = 30;
-  /** The key of the swapper's task, which spans all partitions. */
+  /** The pseudo partition number under which the {@link PartitionSwapper} task runs, as it spans all partitions. */
   private static final int SWAPPER = -1;
   private static final long NEVER_USED = Long.MIN_VALUE;
 
@@ -165,7 +162,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     }
   }
 
-  /** Loads a partition that the swapper has chosen, unless another task has replaced it since. */
+  /** Loads a partition that {@link PartitionSwapper} has chosen, unless another task has already started to load it. */
   private void reload(TopicIdPartition id) {
     OffsetsPartition partition = partitions.get(id.partition());
     if (partition != null && partition.isUnloaded() && !partition.isLoading()) {
@@ -296,7 +293,6 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     }
   }
 
-  /** Stops the background thread and closes all coordinators. */
   @Override
   public void close() {
     closed = true;
@@ -305,7 +301,6 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     partitions.values().forEach(OffsetsPartition::close);
   }
 
-  /** Decides which topics a consumer is authorized to read. */
   @FunctionalInterface
   public interface ReadAuthorizer {
     /**

@@ -34,10 +34,7 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     return new KnownTopics(delta.image(), same ? topics : new ImageTopics(delta.image(), authorizer), authorizer);
   }
 
-  /**
-   * Returns whether the broker with this epoch still serves clients. An epoch newer than the image counts as in
-   * service.
-   */
+  /** Returns whether the broker with this epoch still serves clients; true if the epoch is newer than the image. */
   boolean isInService(long brokerEpoch) {
     return brokerEpoch == GroupCall.NO_BROKER || brokerEpoch > image.index() || image.brokers().values().stream()
         .anyMatch(broker -> broker.brokerEpoch() == brokerEpoch && broker.active());

@@ -10,11 +10,7 @@ import io.ottla.common.record.BatchBuilder;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/**
- * The {@link GroupLog} that appends a coordinator's records to its partition of the offsets topic.
- *
- * @param timeMs supplies the record timestamps
- */
+/** The {@link GroupLog} that appends a coordinator's records to its partition of the offsets topic. */
 record OffsetsLog(Leadership leadership, LongSupplier timeMs) implements GroupLog {
   /** The target batch size. Even with the largest group record, a batch stays well below the topic's size limit. */
   private static final int BATCH_BYTES = 512 * 1024;

@@ -36,9 +36,7 @@ final class OffsetsPartition {
     return leadership.epoch();
   }
 
-  /**
-   * Loads the groups, blocking until done. If they do not fit into memory, aborts and leaves the partition unloaded.
-   */
+  /** Blocks while it loads the groups. If they do not fit into memory, aborts and leaves the partition unloaded. */
   void load(BooleanSupplier fits) {
     CoordinatorShard groups = shard;
     if (groups != null && !groups.load(() -> !closed && fits.getAsBoolean())) {

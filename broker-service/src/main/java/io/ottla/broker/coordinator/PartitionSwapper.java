@@ -19,9 +19,7 @@ final class PartitionSwapper {
     this.memory = memory;
   }
 
-  /**
-   * Unloads partitions until the rest fits into memory, and returns the number of the partition to load next, if any.
-   */
+  /** Unloads partitions until the remaining ones fit into memory, and returns the partition to load next, if any. */
   Optional<Integer> swap(Map<Integer, OffsetsPartition> partitions) {
     if (partitions.values().stream().anyMatch(OffsetsPartition::isLoading)) {
       return Optional.empty();

@@ -50,8 +50,8 @@ public final class AppliedEverywhere {
   }
 
   /**
-   * Waits until all unfenced brokers have applied the entry at this index. A timeout is not an error: the change is
-   * committed, and a lagging broker queries the controllers when a request names something that it does not know.
+   * Waits until all unfenced brokers have applied the metadata log entry at this index. A timeout is not an error: the
+   * change is committed, and a lagging broker queries the controllers when a request names something unknown to it.
    */
   void await(long index) {
     long deadlineMs = clock.millis() + TIMEOUT_MS;

@@ -181,8 +181,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   }
 
   /**
-   * Returns the group's partition of the offsets topic. If that topic does not exist yet, the method throws; it creates
-   * the topic first unless the request needs an existing group.
+   * Returns the group's partition of the offsets topic. If that topic does not exist, creates it and throws a retriable
+   * error; a request that needs an existing group fails without creating the topic.
    */
   private TopicIdPartition partition(GroupCall<?> call, MetadataImage image) {
     Optional<TopicImage> topic = image.offsetsTopic();

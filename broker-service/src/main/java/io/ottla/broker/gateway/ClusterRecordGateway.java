@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link InFlightBatch}). Thread-safe; methods block.
  */
 public final class ClusterRecordGateway implements RecordGateway {
-  /** The poll interval of a read beyond the log end. Its records do not exist yet, so infrequent checks are enough. */
+  /** How often a read whose offset is beyond the log end is retried while it waits for the log to reach that offset. */
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
 
@@ -107,7 +107,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.queued = shared.queued;
   }
 
-  /** Returns a gateway that forwards requests on behalf of these callers. It shares its batchers with this gateway. */
+  /** Returns a gateway that forwards requests on behalf of these callers and shares this gateway's produce batches. */
   public RecordGateway forCallers(List<Caller> callers) {
     return new ClusterRecordGateway(this, callers);
   }
@@ -241,7 +241,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     return topicRead(command, false, memory).run(0, 0);
   }
 
-  /** Sends one request to each leader. */
+  /** Returns the readable offset ranges of these partitions, with one request to each leader. */
   @Override
   public Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> numbers, HeldMemory memory) {
     List<ReadPosition> latest = numbers.stream().map(one -> new ReadPosition(one, OffsetSpec.latest())).toList();
@@ -340,10 +340,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     }
   }
 
-  /**
-   * Creates the error for a corrupt batch. The leader verifies checksums on read, so the corruption happened in
-   * transit.
-   */
+  /** Creates the error for a corrupt batch. The leader verifies checksums, so the batch was corrupted in transit. */
   private static OttlaException corruptedInTransit(ReadOutcome.Ok found) {
     return new OttlaException(ErrorCode.STORAGE_ERROR,
         "The records from offset " + found.startOffset() + " were corrupted in transit from the leader. Retry the "

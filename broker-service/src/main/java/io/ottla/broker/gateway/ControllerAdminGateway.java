@@ -83,7 +83,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     return response;
   }
 
-  /** Retries with a new id if a topic was deleted between this broker's image and the controller's. */
+  /** Creates a topic. Retries with a new id if the controller has seen a topic deletion that this broker has not. */
   private CreateTopicResponse create(CreateTopicRequest request) {
     for (int ids = 1;; ids++) {
       MetadataImage image = view.image();
@@ -108,7 +108,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     }
   }
 
-  /** After an unknown outcome, a topic with this id proves that the creation succeeded. */
+  /** Returns success if the outcome was unknown but a topic with this id exists; otherwise rethrows the failure. */
   private CreateTopicResponse created(UUID id, OttlaException failure) {
     MetadataImage image = view.image();
     TopicImage topic = failure.code().outcome() == Outcome.UNKNOWN ? image.topic(id).orElse(null) : null;
@@ -119,7 +119,7 @@ public final class ControllerAdminGateway implements AdminGateway {
         topic.partition(0).map(first -> first.replicas().size()).orElse(0), image.index());
   }
 
-  /** After an unknown outcome, the requested partition count proves that the change succeeded. */
+  /** Adds partitions. An unknown outcome counts as success if the topic now has the requested partition count. */
   private CreatePartitionsResponse createPartitions(CreatePartitionsRequest request) {
     try {
       return controllers.administer(request, clients);
@@ -134,7 +134,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     }
   }
 
-  /** The controller runs only the elections that fit in one log entry, so the request is repeated. */
+  /** Repeats the request until all elections are done, because the controller runs only those that fit in one entry. */
   private ElectLeadersResponse electAll(ElectLeadersRequest request) {
     List<ElectLeadersResponse.Elected> elected = new ArrayList<>();
     ElectLeadersResponse some;
@@ -145,7 +145,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     return new ElectLeadersResponse(List.copyOf(elected), some.failures(), some.more(), some.metadataIndex());
   }
 
-  /** The controller rejects the reassignments that do not fit in one log entry as BUSY; these are retried. */
+  /** Reassigns partitions, and retries those that the controller rejects as BUSY because its log entry is full. */
   private ReassignPartitionsResponse reassignAll(ReassignPartitionsRequest request) {
     ReassignPartitionsResponse response = controllers.administer(request, clients);
     List<ReassignPartitionsResponse.PartitionResult> results = new ArrayList<>(response.answers());

@@ -23,7 +23,7 @@ public interface GroupGateway {
    */
   <A> CompletableFuture<A> begin(GroupCall<A> call);
 
-  /** Returns this broker's epoch. The polls that this broker serves end when that epoch goes out of service. */
+  /** Returns this broker's epoch, by which coordinators end the polls that it serves once it stops serving clients. */
   long brokerEpoch();
 
   /**
@@ -35,7 +35,8 @@ public interface GroupGateway {
   List<GroupDescription.Summary> groups();
 
   /**
-   * Returns the check that a poll runs while it waits, and before and after it records a delivery.
+   * Returns the access check that a consumer's poll runs while it waits, and before and after it reports the records
+   * that it delivers to the coordinator.
    *
    * @param topics the topics of the records that the poll is about to deliver
    */

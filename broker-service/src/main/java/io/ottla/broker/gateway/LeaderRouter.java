@@ -50,7 +50,6 @@ public final class LeaderRouter {
     this.callers = callers;
   }
 
-  /** Returns a router that forwards requests on behalf of these callers. */
   public LeaderRouter forCallers(List<Caller> others) {
     return new LeaderRouter(view, local, peers, clock, polls, others);
   }
@@ -129,7 +128,7 @@ public final class LeaderRouter {
     return response.isDone() || !pollsEnded();
   }
 
-  /** The deletion is idempotent, so it is also retried after an unknown outcome. */
+  /** Deletes the records below the offset. This is idempotent, so it is also retried after an unknown outcome. */
   long deleteRecords(TopicIdPartition partition, long offset, long deadlineMs) {
     OttlaException unknown = null;
     RetryBackoff backoff = backoff();
@@ -160,9 +159,10 @@ public final class LeaderRouter {
   }
 
   /**
-   * Returns whether to retry after an unknown outcome. An internal error is not retried, because it would recur. A
-   * sequence gap after an unknown outcome is retried: it can come from a broker that does not know yet that it was
-   * deposed and re-elected, and that lacks the batches written in between.
+   * Returns whether to retry a request that may already have been applied. An internal error is not retried, because it
+   * would recur. OUT_OF_ORDER_SEQUENCE is retried if an earlier attempt had an unknown outcome: the error can come from
+   * a broker that has not yet learned that it lost and regained leadership, and so lacks the batches written in
+   * between.
    */
   public static boolean isRetriableAfterUnknown(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)

@@ -37,10 +37,7 @@ public final class LeaderWaits {
     return created;
   }
 
-  /**
-   * Marks a leader as slow until this overdue response arrives or fails. Meanwhile, other reads do not wait for that
-   * leader.
-   */
+  /** Marks a leader as slow, so that other reads skip it until this overdue response arrives or fails. */
   public void markSlow(int leader, CompletableFuture<?> response) {
     overdue.put(leader, response);
   }

@@ -38,10 +38,7 @@ public interface RecordGateway {
    */
   ReadResult read(ReadCommand command, HeldMemory memory);
 
-  /**
-   * Reads like {@link #read}, but returns whole batches without decoding them. The command's byte limits apply to the
-   * batches.
-   */
+  /** Like {@link #read}, but returns whole batches without decoding them; the byte limits apply to the batches. */
   BatchPage readBatches(ReadCommand command, HeldMemory memory);
 
   /**

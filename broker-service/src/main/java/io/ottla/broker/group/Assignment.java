@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The partitions that a member currently owns, with its position in each.
  *
  * @param epoch the member epoch. A commit that includes this epoch is rejected if the assignment has changed since
- * @param complete false while the assignment differs from the target, for example because other members still own
- *     partitions that this member is to receive
+ * @param complete false while the assignment differs from the target assignment, for example because other members
+ *     still own partitions that this member is to receive
  */
 public record Assignment(long epoch, boolean complete, List<Part> parts) {
   public Assignment {
@@ -19,9 +19,7 @@ public record Assignment(long epoch, boolean complete, List<Part> parts) {
   /**
    * One assigned partition.
    *
-   * @param topic the topic name
-   * @param position where the member continues reading; null if the group has no offset in the partition, in which case
-   *     the member's reset policy applies
+   * @param position the next read position; null if the group has no offset, so that the offset reset policy applies
    */
   public record Part(TopicIdPartition id, String topic, @Nullable Position position) {}
 }

@@ -121,10 +121,7 @@ class CoordinatorContext {
     inService = serving;
   }
 
-  /**
-   * Returns whether the broker with this epoch is in service, and can therefore still complete the polls that it
-   * serves.
-   */
+  /** Returns whether the broker with this epoch still serves clients, and can therefore complete its polls. */
   boolean isInService(long brokerEpoch) {
     return inService.test(brokerEpoch);
   }
@@ -144,9 +141,7 @@ class CoordinatorContext {
 
   // ---- requests
 
-  /**
-   * Executes an operation and wraps its result. Rejects the operation if the coordinator is closed or still loading.
-   */
+  /** Executes an operation and wraps its result, or rejects it if the coordinator is closed or still loading. */
   <A> CoordinatorResult<A> execute(Supplier<A> call) {
     if (closed) {
       return new CoordinatorResult<>(new Rejected<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the "
@@ -183,12 +178,12 @@ class CoordinatorContext {
     guard(() -> store.write(entries, user));
   }
 
-  /** Writes the coordinator's own changes, to which no limit applies. */
+  /** Writes changes that no client has requested, such as fencing a member. {@link GroupLimits} does not apply. */
   void writeOwn(List<? extends GroupEntry> entries) {
     guard(() -> store.writeOwn(entries));
   }
 
-  /** Closes the coordinator after a failed write, unless it is certain that nothing was appended. */
+  /** Runs a write. If it fails, closes the coordinator, unless nothing was appended and this broker still leads. */
   private void guard(Runnable write) {
     boolean certain = false;
     try {

@@ -15,14 +15,8 @@ public record CoordinatorResult<A>(Result<A> result, long offset, boolean append
   /** The operation's return value or its error. */
   public sealed interface Result<A> {}
 
-  /** The operation succeeded. */
   public record Accepted<A>(A value) implements Result<A> {}
 
-  /**
-   * The operation was rejected and had no effect.
-   *
-   * @param error the machine-readable reason
-   * @param message the human-readable reason
-   */
+  /** The operation was rejected and had no effect. */
   public record Rejected<A>(ErrorCode error, String message) implements Result<A> {}
 }

@@ -58,9 +58,7 @@ final class Group {
     return memberBytes;
   }
 
-  /**
-   * Returns the user that is charged for the offsets: the last one to add to them at this coordinator. Not persisted.
-   */
+  /** Returns the user whose memory limit the offsets count toward: the last user to add to them. Not persisted. */
   @Nullable
   String user() {
     return user;
@@ -76,9 +74,7 @@ final class Group {
     return emptiedAtMs;
   }
 
-  /**
-   * Returns the id of the active member that owns the partition, or null. Manually assigned partitions have no owner.
-   */
+  /** Returns the id of the subscriber that owns the partition, or null. A manual assignment confers no ownership. */
   @Nullable
   String owner(TopicIdPartition partition) {
     return owners.get(partition);
@@ -159,9 +155,7 @@ final class Group {
     return target.of(memberId, topics, isProposal, () -> subscriptions(topics, memberId, state), owners);
   }
 
-  /**
-   * Returns the subscribed topics of each active member, using the state {@code changed} for member {@code changedId}.
-   */
+  /** Returns each active member's subscribed topics, as if member {@code changedId} had the state {@code changed}. */
   private SortedMap<String, List<Topic>> subscriptions(Topics topics, String changedId, MemberState changed) {
     SortedMap<String, List<Topic>> subscriptions = new TreeMap<>();
     Map<Topic, Topic> shared = new HashMap<>(); // one object for each topic, however many members subscribe to it

@@ -69,24 +69,19 @@ public final class GroupCoordinator {
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
   }
 
-  /**
-   * Returns the partition of the offsets topic that stores a group's records. Its leader is the group's coordinator.
-   */
+  /** Returns the partition of the offsets topic that stores a group's records; its leader coordinates the group. */
   public static int partitionOf(String group, int partitions) {
     return Murmur2.partition(group.getBytes(StandardCharsets.UTF_8), partitions);
   }
 
-  /** Returns the operations that create, subscribe and delete members. */
   public GroupMembers members() {
     return members;
   }
 
-  /** Returns the poll and seek operations. */
   public MemberPolls polls() {
     return polls;
   }
 
-  /** Returns the operations that commit and fetch offsets. */
   public GroupOffsets offsets() {
     return offsets;
   }
@@ -139,7 +134,6 @@ public final class GroupCoordinator {
     return context.isServing();
   }
 
-  /** Closes the coordinator when the leadership ends. */
   public void close() {
     context.close();
   }
@@ -230,7 +224,6 @@ public final class GroupCoordinator {
         group.members().values().stream().noneMatch(member -> member.state().subscription().isShared()));
   }
 
-  /** Describes a group and its members. */
   public CoordinatorResult<GroupDescription> describe(String groupId, Now now) {
     return context.execute(() -> describe(context.group(groupId), now));
   }

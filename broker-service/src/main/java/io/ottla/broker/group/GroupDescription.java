@@ -8,7 +8,6 @@ public record GroupDescription(String group, State state, List<MemberDescription
     members = List.copyOf(members);
   }
 
-  /** Returns the group's summary, which omits the members. */
   public Summary summary() {
     return new Summary(group, state, members.stream().noneMatch(member -> member.subscription().isShared()));
   }
@@ -23,9 +22,7 @@ public record GroupDescription(String group, State state, List<MemberDescription
 
   /** The rebalance state of a group. */
   public enum State {
-    /**
-     * No member takes part in the assignment. The group may have offsets, or members with manually assigned partitions.
-     */
+    /** No member takes part in the assignment. The group may have offsets, or members with a manual assignment. */
     EMPTY,
     /** A rebalance is in progress: partitions are moving between members. */
     RECONCILING,

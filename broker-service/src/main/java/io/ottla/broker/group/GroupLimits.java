@@ -18,14 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupLimits {
   /**
-   * The maximum size of a member's record when it subscribes. Older coordinators cannot write more than 500,000 bytes,
-   * and need some headroom to fence the member, because the new epoch may take more bytes.
+   * The maximum size of a member's stored record when the member subscribes. Older coordinators cannot write more than
+   * 500,000 bytes, and need headroom to rewrite the record with a larger epoch when they fence the member.
    */
   private static final int MAX_SUBSCRIBED_BYTES = 499_000;
-  /**
-   * The maximum size of a member's record. It leaves headroom for the assignment, and fits a batch of the offsets
-   * topic.
-   */
+  /** The maximum size of a member's stored record, including its assignment. It fits a batch of the offsets topic. */
   private static final int MAX_RECORD_BYTES = 1_000_000;
 
   private final GroupSettings settings;

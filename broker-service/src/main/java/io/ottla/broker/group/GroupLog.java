@@ -14,6 +14,5 @@ public interface GroupLog {
    */
   long append(List<GroupRecord> records);
 
-  /** Returns the first offset that is not committed. */
   long highWatermark();
 }

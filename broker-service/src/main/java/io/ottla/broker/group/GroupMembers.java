@@ -9,10 +9,7 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The membership operations of a {@link GroupCoordinator}: create, subscribe and delete. The coordinator's threading
- * and lifecycle rules apply.
- */
+/** The membership operations of a {@link GroupCoordinator}, whose threading and lifecycle rules apply. */
 public final class GroupMembers {
   private final CoordinatorContext context;
   private final Ownership ownership;
@@ -103,10 +100,7 @@ public final class GroupMembers {
     });
   }
 
-  /**
-   * Describes a member, including its settings. This renews the member's session, because brokers send this request
-   * first when they serve a request of the member.
-   */
+  /** Describes a member and renews its session, because a broker sends this first for each request of the member. */
   public CoordinatorResult<MemberDescription> describe(String groupId, String memberId, Now now) {
     return context.execute(() -> {
       Member member = Ownership.member(context.groupOf(groupId, memberId), memberId);

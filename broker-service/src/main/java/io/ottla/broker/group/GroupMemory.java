@@ -24,10 +24,7 @@ public final class GroupMemory {
   }
 
   private static final int HEAP_FRACTION = 12;
-  /**
-   * The placeholder for state that has no user, because authentication is disabled or the offsets were loaded from the
-   * log, which does not store users.
-   */
+  /** The user charged if authentication is disabled, and for offsets loaded from the log, which stores no users. */
   private static final String NO_USER = "";
 
   private final long fullLimit;
@@ -52,14 +49,11 @@ public final class GroupMemory {
     return new GroupMemory(heapBytes / HEAP_FRACTION);
   }
 
-  /** Returns a budget that rejects nothing. */
   public static GroupMemory unlimited() {
     return new GroupMemory(Long.MAX_VALUE / 4);
   }
 
-  /**
-   * Scales the limit to the share of the offsets topic that this broker leads: {@code partitions} out of {@code of}.
-   */
+  /** Scales the limit to the share of the offsets topic that this broker leads: {@code partitions} of {@code of}. */
   public synchronized void lead(int partitions, int of) {
     limit = fullLimit / of * partitions;
   }
@@ -75,8 +69,8 @@ public final class GroupMemory {
   }
 
   /**
-   * Returns whether the state in memory, plus {@code moreBytes}, stays within 1.5 times the sum of the full limits,
-   * which is a quarter of the heap.
+   * Returns whether the loaded group state plus {@code moreBytes} fits into a quarter of the heap, which is 1.5 times
+   * the combined limits for offsets and consumers of a broker that leads all partitions.
    */
   public synchronized boolean canKeepLoaded(long moreBytes) {
     return resident + moreBytes <= 3 * fullLimit;

@@ -13,10 +13,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The offset commit and fetch operations of a {@link GroupCoordinator}. The coordinator's threading and lifecycle rules
- * apply.
- */
+/** The offset commit and fetch operations of a {@link GroupCoordinator}, whose threading and lifecycle rules apply. */
 public final class GroupOffsets {
   private static final int MAX_METADATA = 4_096;
 
@@ -76,7 +73,7 @@ public final class GroupOffsets {
   /**
    * Commits offsets without acting as a member. This is allowed only while the group has no active subscribers.
    *
-   * @param user the authenticated user whose per-user memory limit (half of the total) applies, or null
+   * @param user the authenticated user to charge, who may hold at most half of the memory for offsets, or null
    */
   public CoordinatorResult<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user,
       Now now) {
@@ -130,8 +127,8 @@ public final class GroupOffsets {
   }
 
   /**
-   * Returns a group's commits and, for partitions without a commit, its start positions. A backup stores this result,
-   * so the start positions of partitions that were just added are written first.
+   * Returns a group's commits and, for partitions without a commit, the positions at which it starts reading. Backups
+   * store this result, so the method first writes any missing start positions of newly added partitions.
    */
   public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> positions(String groupId, Now now) {
     return context.execute(() -> {
@@ -156,10 +153,7 @@ public final class GroupOffsets {
     return found;
   }
 
-  /**
-   * Returns the offsets to auto-commit once a member has processed all delivered records; empty if auto commit does not
-   * apply.
-   */
+  /** Returns the offsets that auto commit stores for a member's delivered records; empty if it does not apply. */
   List<OfOffset> autoCommit(Group group, String memberId, Now now) {
     MemberState state = Ownership.member(group, memberId).state();
     boolean mayCommit = state.settings().autoCommit() && !state.fenced()

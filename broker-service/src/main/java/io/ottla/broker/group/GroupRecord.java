@@ -15,7 +15,6 @@ public record GroupRecord(byte[] key, byte @Nullable [] value) {
     this.value = value;
   }
 
-  /** Returns the total size of the key and the value in bytes. */
   public int size() {
     return key.length + (value == null ? 0 : value.length);
   }

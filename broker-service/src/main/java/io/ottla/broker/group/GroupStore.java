@@ -50,9 +50,7 @@ final class GroupStore {
     return endOffset;
   }
 
-  /**
-   * Returns the highest metadata index that any record depends on. An older image may lack topics that have offsets.
-   */
+  /** Returns the highest metadata log index that any record depends on; older images may lack the records' topics. */
   long metadataIndex() {
     return metadataIndex;
   }
@@ -121,9 +119,7 @@ final class GroupStore {
     }
   }
 
-  /**
-   * Saves a fenced member's former partitions and positions. They stay charged until the member returns or is removed.
-   */
+  /** Saves a fenced member's partitions and positions, which count as used memory until it returns or is removed. */
   void suspend(Member member, MemberSessions.Expired expired) {
     member.suspend(expired);
     memory.add(Kind.CONSUMERS, member.state().user(), HeapCost.ofSuspended(member));
@@ -163,8 +159,7 @@ final class GroupStore {
   }
 
   /**
-   * Appends and applies the coordinator's own changes, to which no limit applies. Throws the same errors as
-   * {@link GroupLog#append}.
+   * Appends and applies changes that no client has requested, without limit checks. Fails like {@link GroupLog#append}.
    */
   void writeOwn(List<? extends GroupEntry> entries) {
     if (!entries.isEmpty()) {

@@ -2,18 +2,12 @@ package io.ottla.broker.group;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Estimates the heap that group state retains, in bytes. The numbers include object headers, map entries and derived
- * state.
- */
+/** Estimates the heap bytes that group state retains, including object headers, map entries and derived state. */
 final class HeapCost {
   private static final int GROUP = 600;
   private static final int OFFSET = 170;
   private static final int MEMBER = 1_000;
-  /**
-   * Covers a partition's entries in the member's set, the owner map, the cached target, the positions and the last
-   * delivery.
-   */
+  /** The heap bytes per assigned partition: its ownership, target assignment, position and last delivery entries. */
   private static final int OWNED_PARTITION = 500;
   private static final int SEEK = 200;
   private static final long STRING = 48;

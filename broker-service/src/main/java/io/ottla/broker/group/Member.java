@@ -52,10 +52,7 @@ final class Member {
     lastActiveMs = Math.max(lastActiveMs, atMs);
   }
 
-  /**
-   * Returns the time since the member's last request. For a member loaded from the log, the first call starts the
-   * clock.
-   */
+  /** Returns the time since the member's last request; for a member loaded from the log, since the first call. */
   long silentMs(long nowMs) {
     if (lastActiveMs == NOT_YET) {
       lastActiveMs = nowMs;
@@ -72,9 +69,7 @@ final class Member {
     suspended = expired;
   }
 
-  /**
-   * Returns the snapshot taken when the member was fenced; null if it is not fenced or another coordinator fenced it.
-   */
+  /** Returns the partitions and positions saved when this coordinator fenced the member, or null if there are none. */
   MemberSessions.@Nullable Expired suspended() {
     return suspended;
   }
@@ -92,18 +87,14 @@ final class Member {
     return positions.get(partition);
   }
 
-  /**
-   * Sets the position and discards any unconfirmed delivery in the partition, even one that started at this position.
-   */
+  /** Sets the position, and discards any poll result for the partition that is not yet confirmed as sent. */
   void moveTo(TopicIdPartition partition, Position position) {
     positions.put(partition, position);
     delivered.remove(partition);
     beforeLastPoll.remove(partition);
   }
 
-  /**
-   * Moves a position on behalf of the last poll. The move is undone if the client did not receive that poll's response.
-   */
+  /** Moves a position for the last poll. The move is undone if the client did not receive that poll's response. */
   void moveByPoll(TopicIdPartition partition, Position from, Position to) {
     Position first = beforeLastPoll.getOrDefault(partition, from);
     moveTo(partition, to);
@@ -161,7 +152,7 @@ final class Member {
     delivered = new HashMap<>(result);
   }
 
-  /** Returns and clears the deliveries of the given poll; empty if it is not the latest poll. */
+  /** Returns and clears the offset ranges that the given poll delivered; empty if it is not the latest poll. */
   Map<TopicIdPartition, Delivery> takeDelivered(long id) {
     if (poll != id) {
       return Map.of();

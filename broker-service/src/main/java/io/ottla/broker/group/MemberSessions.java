@@ -28,10 +28,7 @@ final class MemberSessions {
     this.ownership = ownership;
   }
 
-  /**
-   * Returns the session timeout. A member may request a longer one than the cluster's; the removal timeout still
-   * applies.
-   */
+  /** Returns the longer of the cluster's and the member's session timeout. The member removal timeout still applies. */
   long timeoutMs(Member member) {
     String requested = member.state().settings().properties().get(MemberSettings.SESSION_TIMEOUT_MS);
     return Math.max(context.settings().sessionTimeoutMs(), requested == null ? 0 : Long.parseLong(requested));
@@ -44,9 +41,7 @@ final class MemberSessions {
     context.store().suspend(member, expired);
   }
 
-  /**
-   * Restores a fenced member's partitions and positions, if the partitions are free and their offsets are unchanged.
-   */
+  /** Restores a fenced member's partitions and positions, if they have no other owner and unchanged offsets. */
   void resume(Group group, String memberId, Now now) {
     Member member = Ownership.member(group, memberId);
     Expired expired = member.suspended();

@@ -31,13 +31,11 @@ final class NewPartitions {
   private final CoordinatorContext context;
   private @Nullable Topics seen;
   /**
-   * The groups that may lack start positions. Each maps to the former partition count of every grown topic in which the
-   * group had a position in all partitions.
+   * The groups that may lack start positions for new partitions. For each group, the value maps every topic that has
+   * grown to its former partition count, provided that the group had a position in all former partitions.
    */
   private final Map<Group, Map<UUID, Integer>> pending = new HashMap<>();
-  /**
-   * The pending groups for which a limit has rejected the write. The timer skips them; their members' requests retry.
-   */
+  /** The groups whose start positions a memory limit has rejected. Only member requests retry them, not the timer. */
   private final Set<Group> rejected = new HashSet<>();
 
   NewPartitions(CoordinatorContext context) {
@@ -107,7 +105,7 @@ final class NewPartitions {
     }
   }
 
-  /** Stores a baseline of the current topics for each subscription that an older coordinator stored without one. */
+  /** Adds a {@link SubscriptionBaseline} to each subscription that an older coordinator stored without one. */
   private void addMissingBaselines(Group group, Topics topics) {
     for (String id : new ArrayList<>(group.members().keySet())) {
       MemberState state = Ownership.member(group, id).state();
@@ -123,9 +121,7 @@ final class NewPartitions {
     }
   }
 
-  /**
-   * Marks the groups that a topic change may affect. Must run at each change, before later commits alter the groups.
-   */
+  /** Marks the groups that a topic change may affect. Must run at each change, before commits alter the groups. */
   void noticeChanges() {
     Topics before = seen;
     Topics current = context.topics();
@@ -145,10 +141,7 @@ final class NewPartitions {
     }
   }
 
-  /**
-   * Returns the former partition count of each topic that has grown and in which the group had a position in every
-   * partition.
-   */
+  /** Returns the former partition count of each grown topic in which the group had a position in every partition. */
   private static Map<UUID, Integer> grownTopics(Group group, Topics before, Topics after) {
     Map<UUID, Integer> grown = new HashMap<>();
     for (TopicIdPartition first : group.offsets().keySet()) {

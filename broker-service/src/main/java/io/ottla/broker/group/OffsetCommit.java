@@ -18,12 +18,10 @@ public record OffsetCommit(TopicPartition partition, Position position, String m
   /** The expected offset of a partition in which the group has not committed. */
   public static final long NONE = -1;
 
-  /** An unconditional commit or start position. */
   public OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start) {
     this(partition, position, metadata, start, null);
   }
 
-  /** An ordinary commit. */
   public OffsetCommit(TopicPartition partition, Position position, String metadata) {
     this(partition, position, metadata, false);
   }

@@ -73,7 +73,6 @@ final class Ownership {
     }
   }
 
-  /** Returns the member's current partitions and its position in each. */
   Assignment assignment(Group group, String memberId) {
     Member member = member(group, memberId);
     List<Part> parts = new ArrayList<>();

@@ -8,7 +8,6 @@ package io.ottla.broker.group;
  *     coordinator, which omits the field
  */
 public record Poll(long id, Assignment assignment, boolean checksReceipt) {
-  /** Creates a poll with {@code checksReceipt} set, as coordinators of this version do. */
   public Poll(long id, Assignment assignment) {
     this(id, assignment, true);
   }

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/**
- * Decodes the fields that {@link RecordWriter} encodes. Invalid input causes a {@link MalformedGroupRecordException}.
- */
+/** Decodes the fields that {@link RecordWriter} encodes; throws {@link MalformedGroupRecordException} if invalid. */
 final class RecordReader {
   private final ByteBuffer bytes;
 

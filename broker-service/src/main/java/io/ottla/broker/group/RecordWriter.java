@@ -17,10 +17,7 @@ final class RecordWriter {
     out.write(type);
   }
 
-  /**
-   * Writes {@code value + 1} as a varint, so that -1 and small numbers are short. Numbers below -1 take the maximum
-   * length.
-   */
+  /** Writes {@code value + 1} as a varint, so that -1 is short. Values below -1 take the maximum length. */
   RecordWriter number(long value) {
     long rest = value + 1;
     while ((rest & ~0x7FL) != 0) {

@@ -30,7 +30,7 @@ final class SubscriptionBaseline {
   }
 
   /**
-   * Returns the member's state with a snapshot of the topics that its subscription covers now, including topics that
+   * Returns the member's state with the current partition count of each subscribed topic added, including topics that
    * the member is not yet authorized to read.
    */
   static MemberState taken(MemberState state, Topics topics) {
@@ -49,10 +49,7 @@ final class SubscriptionBaseline {
         state.seeks());
   }
 
-  /**
-   * Returns the partition count of each topic in the snapshot, or empty if an older coordinator stored the
-   * subscription.
-   */
+  /** Returns each topic's partition count at subscription time; empty if an older coordinator did not store them. */
   static Optional<Map<UUID, Integer>> of(MemberState state) {
     List<String> words = List.of(state.settings().properties().getOrDefault(PROPERTY, "").split(" ", -1));
     if (!words.getFirst().equals(hash(state.subscription()))) {
@@ -66,7 +63,7 @@ final class SubscriptionBaseline {
     return Optional.of(counts);
   }
 
-  /** Returns the settings without the snapshot, which only the coordinator needs. */
+  /** Returns the settings without the partition counts at subscription time, which only the coordinator needs. */
   static MemberSettings without(MemberSettings settings) {
     SortedMap<String, String> properties = new TreeMap<>(settings.properties());
     properties.remove(PROPERTY);

@@ -52,7 +52,7 @@ final class TargetAssignment {
     currentFor = null;
   }
 
-  /** Drops the cache if it is much larger than the number of owned partitions, which is all that is charged for. */
+  /** Drops the cached assignment if it far exceeds the owned partitions, as only those count toward memory limits. */
   void trim(int owned) {
     if (owned == 0 || partitions > 2 * owned + SMALL) {
       shares = Collections.emptySortedMap();

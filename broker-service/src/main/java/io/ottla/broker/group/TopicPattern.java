@@ -17,7 +17,7 @@ public final class TopicPattern {
   private static final int MAX_DEPTH = 50;
   private static final int UNBOUNDED = -1;
 
-  /** A translated expression, the states of its automaton, and the copies that its repetitions expand to. */
+  /** A subexpression in RE2/J syntax, with its number of automaton states and of copies that repetitions expand to. */
   private record Part(String regex, long states, long copies) {
     static final Part EMPTY = new Part("", 0, 0);
 

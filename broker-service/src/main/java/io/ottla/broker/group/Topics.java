@@ -18,10 +18,5 @@ public interface Topics {
   /** Returns the sorted names of all topics. */
   Iterable<String> allNames();
 
-  /**
-   * A topic's identity and size.
-   *
-   * @param partitions the partition count
-   */
   record Topic(UUID id, String name, int partitions) {}
 }

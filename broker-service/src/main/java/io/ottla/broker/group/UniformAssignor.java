@@ -34,7 +34,6 @@ final class UniformAssignor {
       this.wanted = Set.copyOf(wanted);
     }
 
-    /** Returns the member's partitions of one topic. */
     SortedSet<TopicIdPartition> of(Topic topic) {
       return partitions.subSet(new TopicIdPartition(topic.id(), 0),
           new TopicIdPartition(topic.id(), Integer.MAX_VALUE));
@@ -57,12 +56,7 @@ final class UniformAssignor {
     });
   }
 
-  /**
-   * Assigns all partitions of the subscribed topics.
-   *
-   * @param subscriptions the subscribed topics of each member
-   * @param owners the current owner of each partition
-   */
+  /** Assigns all partitions of the subscribed topics, given each member's topics and each partition's owner. */
   static SortedMap<String, SortedSet<TopicIdPartition>> assign(
       SortedMap<String, ? extends Collection<Topic>> subscriptions, Map<TopicIdPartition, String> owners) {
     UniformAssignor assignor = new UniformAssignor(subscriptions);

@@ -18,8 +18,8 @@ public interface BrokerView {
   MetadataImage image();
 
   /**
-   * Returns whether {@link #image()} may be stale because this process was paused or partitioned and has not caught up
-   * with the controllers since. The default, false, suits a view that is always current.
+   * Returns whether {@link #image()} may be stale because this process was paused or cut off from the network and has
+   * not caught up with the controllers since.
    */
   default boolean outdated() {
     return false;

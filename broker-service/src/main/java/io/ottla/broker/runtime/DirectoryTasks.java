@@ -42,10 +42,7 @@ final class DirectoryTasks {
     this.starter = starter;
   }
 
-  /**
-   * The {@link Starter} of a running broker. Interrupting the caller does not interrupt the actions, because an
-   * interrupt would close their files.
-   */
+  /** Runs the actions on other threads. Interrupting the caller does not interrupt them, which would close files. */
   static CompletableFuture<?> onThreads(LogDir dir, List<Runnable> actions) {
     if (actions.size() == 1) {
       // A platform thread needs no further hand-off for each file operation.

@@ -60,10 +60,7 @@ final class FetchHandler {
     return new FetchSession(partitions, clock, served, loop);
   }
 
-  /**
-   * Returns the request's session, which is created if the request starts a new one. Returns null if the request
-   * continues an unknown session or is out of sequence.
-   */
+  /** Returns the request's session, creating it in round 0; null if the session is unknown or the round unexpected. */
   private synchronized @Nullable FetchSession session(int follower, FetchRequest.Session requested) {
     Session current = sessions.get(follower);
     if (requested.round() > 0) {

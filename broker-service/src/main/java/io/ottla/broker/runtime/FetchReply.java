@@ -16,7 +16,6 @@ public final class FetchReply {
     this.sessionContinues = sessionContinues;
   }
 
-  /** Returns the response header, which has one entry per partition. */
   public FetchResponse header() {
     List<FetchResponse.Partition> partitions = new ArrayList<>(parts.size());
     for (FetchedPartition part : parts) {

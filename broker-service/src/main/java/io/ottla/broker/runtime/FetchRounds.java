@@ -42,10 +42,7 @@ import org.slf4j.LoggerFactory;
 final class FetchRounds {
 
   private static final Logger LOG = LoggerFactory.getLogger(FetchRounds.class);
-  /**
-   * The initial back-off if the leader does not know of its leadership yet. It is short because the leader is about to
-   * apply the same metadata.
-   */
+  /** The initial back-off if the leader does not know of its leadership yet; short, as it is about to learn of it. */
   private static final long NEW_LEADER_BACKOFF_MS = 5;
   /** How often the fetcher checks whether a stalled log directory has recovered. */
   private static final long STALLED_RETRY_MS = 100;
@@ -54,8 +51,7 @@ final class FetchRounds {
   private final FetchServices services;
   private final Map<TopicIdPartition, Followed> partitions = new ConcurrentHashMap<>();
   /**
-   * The partitions that must still be included in a request of this session. A round visits only these partitions, so
-   * idle partitions cost nothing.
+   * The partitions to include in a coming request of this fetch session. Idle partitions are absent and cost nothing.
    */
   private final SortedSet<TopicIdPartition> toSend = new TreeSet<>();
   private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
@@ -103,8 +99,8 @@ final class FetchRounds {
   }
 
   /**
-   * Adds a partition to the request if it is due. Returns true if the partition need not be sent again until the leader
-   * has responded for it.
+   * Adds a partition to the request unless it is backing off or its disk is stalled. Returns true if the partition need
+   * not be sent again until the leader has responded for it.
    */
   private boolean addIfDue(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
     Followed followed = partitions.get(id);
@@ -224,7 +220,7 @@ final class FetchRounds {
 
   /**
    * Flushes the replicas unless they are already durable, so that the next request can report the records as durable.
-   * If acknowledgements do not wait for flushes, only requests the flushes that are due.
+   * If acknowledgements do not wait for flushes, this method only triggers the flushes that are due.
    */
   void flush(List<LocalReplica> appended) {
     if (services.settings().flushBeforeAck()) {
@@ -290,7 +286,7 @@ final class FetchRounds {
     private final Map<LogDir, CompletableFuture<Boolean>> inFlight = new HashMap<>();
 
     /**
-     * Starts the writes and waits until they are done or the short stall limit has passed. {@link #isWriting} must be
+     * Starts the writes and waits for them, at most {@link DirectoryIo#SHORT_STALL_MS}. {@link #isWriting} must be
      * false for each of the directories.
      */
     void run(Map<LogDir, Runnable> writes) {
@@ -309,10 +305,7 @@ final class FetchRounds {
       return done;
     }
 
-    /**
-     * Returns whether the last write to the directory is still running. If that write has failed in the meantime,
-     * throws its exception.
-     */
+    /** Returns whether the last write to the directory is still running, or throws its exception if it has failed. */
     boolean isWriting(LogDir dir) {
       CompletableFuture<Boolean> write = inFlight.get(dir);
       if (write == null) {

@@ -15,7 +15,6 @@ import java.util.function.IntFunction;
  *
  * @param endpoints looks up a broker's INTERNAL endpoint by broker id
  * @param requestSeq numbers all fetch requests of this process, so that a leader can recognize stale requests
- * @param memory the memory budget to which fetch responses are charged
  * @param loop the event loop, which appends small responses
  */
 record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings settings, LeaderFetchCalls calls,

@@ -59,7 +59,7 @@ final class FetchSession {
     this.refreshedMs = clock.millis();
   }
 
-  /** Returns whether the session is open and {@code round} is the next expected round. Advances the expected round. */
+  /** Returns whether the session is open and {@code round} is the expected request number, and advances that number. */
   synchronized boolean isNext(int round) {
     return !closed && round == nextRound++;
   }
@@ -108,8 +108,8 @@ final class FetchSession {
   }
 
   /**
-   * Returns the partitions to validate for this request. These include all delayed partitions if the follower has a new
-   * broker epoch, and also periodically, because the follower may no longer be a replica.
+   * Returns the partitions to validate for this request. The partitions that wait for new records are included if the
+   * follower has a new broker epoch, and also periodically, because the follower may no longer be a replica.
    */
   private List<FetchRequest.Partition> requested(FetchRequest request) {
     long nowMs = clock.millis();
@@ -228,9 +228,7 @@ final class FetchSession {
     return parts;
   }
 
-  /**
-   * Sorts the partitions into the order in which they get the limited space of a response; see {@link FetchRotation}.
-   */
+  /** Sorts the partitions by their priority for the limited space in a response; see {@link FetchRotation}. */
   private List<PartitionResult> inRotation(int follower, List<PartitionResult> results) {
     if (results.size() < 2) {
       return results;

@@ -44,11 +44,11 @@ final class FetcherLoop implements AutoCloseable {
 
   private @Nullable Call call;
 
-  /** The remainder of a round, which must run on the fetcher's thread. */
+  /** The remaining work of one fetch, which must run on the fetcher's thread instead of the event loop. */
   @FunctionalInterface
   private interface Continuation {
 
-    /** Completes the round and returns how long to pause before the next one, or 0 for no pause. */
+    /** Does the remaining work and returns how long to pause before the next fetch, or 0 for no pause. */
     long pauseMs();
   }
 
@@ -70,10 +70,7 @@ final class FetcherLoop implements AutoCloseable {
     thread.start();
   }
 
-  /**
-   * Starts replicating the given partitions. The in-flight request is ended early, so that they do not have to wait for
-   * it.
-   */
+  /** Starts replicating these partitions, and ends the in-flight fetch early so that they need not wait for it. */
   void add(Collection<LocalReplica> replicas) {
     replicas.forEach(rounds::add);
     wake();
@@ -95,8 +92,8 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   /**
-   * Ends the wait for the in-flight request. If the leader has already responded in this session, it is told to respond
-   * immediately, and the session continues. Otherwise the leader may not support that, so the request is cancelled.
+   * Ends the wait for the in-flight fetch. If the leader has already responded once in this fetch session, asks it to
+   * respond immediately and keeps the session. Otherwise the leader may not support that, so the fetch is cancelled.
    */
   private void hurry(Call current) {
     FetchRequest request = current.request();
@@ -149,9 +146,7 @@ final class FetcherLoop implements AutoCloseable {
     takeChange();
   }
 
-  /**
-   * Returns whether partitions were added since the last call, in which case the in-flight request must not be awaited.
-   */
+  /** Returns whether partitions were added since the last call; if so, the in-flight fetch must not be awaited. */
   boolean takeChange() {
     synchronized (monitor) {
       boolean before = changed;
@@ -160,7 +155,7 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  /** Starts a round. The fetcher's thread must not access {@link #rounds} until {@code continuation} completes. */
+  /** Starts a fetch. The fetcher's thread must not access {@link #rounds} until {@code continuation} completes. */
   private void startRound(CompletableFuture<Continuation> continuation) {
     long nowMs = services.clock().millis();
     FetchRequest request = rounds.next(nowMs);

@@ -11,10 +11,7 @@ import java.util.function.Consumer;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
 
-/**
- * Manages one replica fetcher for each leader that this broker follows, like Kafka's {@code ReplicaFetcherManager}.
- * Thread-safe.
- */
+/** Manages one replica fetcher per leader, like Kafka's {@code ReplicaFetcherManager}. Thread-safe. */
 final class Fetchers implements AutoCloseable {
   private final FetchServices services;
   private final Consumer<FetcherLoop> starter;
@@ -35,10 +32,7 @@ final class Fetchers implements AutoCloseable {
     return new TreeMap<>(loops);
   }
 
-  /**
-   * Starts fetching each replica from the given leader. Replicas with the same leader are added together, so that they
-   * share a request.
-   */
+  /** Starts fetching each replica from its leader. Replicas of one leader are added together to share a request. */
   synchronized void follow(Map<LocalReplica, Integer> leaderOf) {
     if (closed) {
       return;

@@ -67,7 +67,7 @@ final class HostedPartitions {
   private final TopicProblems problems;
   private final DirectoryTasks tasks;
   private final Map<TopicIdPartition, Long> checkpointedHighWatermarks = new ConcurrentHashMap<>();
-  /** Directories whose manifest still lists a replica that was re-created elsewhere. */
+  /** Log directories whose manifest (list of hosted replicas) still names a replica that was re-created elsewhere. */
   private final Set<LogDir> outdatedManifests = ConcurrentHashMap.newKeySet();
   private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
 
@@ -89,13 +89,11 @@ final class HostedPartitions {
     }
   }
 
-  /** Returns the partition, or null if this broker does not host it. */
   @Nullable
   Partition get(TopicIdPartition id) {
     return hosted.get(id);
   }
 
-  /** Returns the partition's local replica, or null if this broker does not host it. */
   @Nullable
   LocalReplica replica(TopicIdPartition id) {
     Partition partition = hosted.get(id);
@@ -145,8 +143,8 @@ final class HostedPartitions {
   }
 
   /**
-   * Runs one task in each directory. A directory that does not open all its replicas is added to {@code failed} and
-   * gets no more new logs.
+   * Opens the replicas with one task per log directory, and returns those that were not opened. A directory that does
+   * not open all its replicas is added to {@code failed} and gets no more new logs.
    */
   private List<TopicIdPartition> openOnce(Collection<TopicIdPartition> wanted, MetadataImage image,
       Set<LogDir> failed) {
@@ -196,10 +194,7 @@ final class HostedPartitions {
     }
   }
 
-  /**
-   * Returns whether the replica existed on this broker but its log is corrupt or missing. If so, marks the replica
-   * offline.
-   */
+  /** Returns whether the replica had a log here that is now corrupt or missing; if so, marks it offline. */
   private boolean isUnusable(TopicIdPartition id) {
     if (directoryOf(id) != null) {
       return false;
@@ -289,9 +284,7 @@ final class HostedPartitions {
     return new LocalReplica(id, topic.name(), dir, log, core, context);
   }
 
-  /**
-   * Adds the replicas to the manifest and then puts them into service. Returns false if the manifest cannot be written.
-   */
+  /** Adds the replicas to the directory's manifest file and puts them into service; false if that write fails. */
   private boolean serve(LogDir dir, List<LocalReplica> replicas) {
     Set<TopicIdPartition> all = replicasIn(dir);
     replicas.forEach(replica -> all.add(replica.id()));
@@ -330,8 +323,8 @@ final class HostedPartitions {
   // ---- replicas that lost their log
 
   /**
-   * Re-creates an offline replica with an empty log and a new incarnation. The old log is moved aside if its directory
-   * is still usable.
+   * Re-creates an offline replica with an empty log and a new incarnation (the random id of a replica's log). The old
+   * log is moved aside if its directory is still usable.
    */
   boolean rebuild(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
@@ -343,10 +336,7 @@ final class HostedPartitions {
     }) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
   }
 
-  /**
-   * Puts an offline replica back into service with the recoverable part of its log, or with an empty log if nothing
-   * remains.
-   */
+  /** Puts an offline replica back into service with the recoverable part of its log, which may be empty. */
   boolean serveRemainingLog(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
     AtomicBoolean corrupt = new AtomicBoolean();
@@ -368,10 +358,7 @@ final class HostedPartitions {
     return replaceWithNewLog(id, topic, image);
   }
 
-  /**
-   * Runs an action on the old log of a replica. The action runs inline if there is no directory in which it could do
-   * I/O.
-   */
+  /** Runs an action on a replica's old log as a task of its directory, or inline if that is unknown or offline. */
   private boolean inOldDirectory(@Nullable LogDir old, TopicIdPartition id, Runnable action) {
     if (old != null && old.isOnline()) {
       return tasks.run(old, List.of(id), action);
@@ -409,9 +396,7 @@ final class HostedPartitions {
     return replaced;
   }
 
-  /**
-   * Removes replicas that were re-created elsewhere from the manifests of their old directories, unless those are hung.
-   */
+  /** Removes replicas that were re-created elsewhere from the manifest file of each old directory that is not hung. */
   void updateManifests() {
     for (LogDir dir : dirs) {
       if (dir.isOnline() && outdatedManifests.contains(dir)) {
@@ -423,10 +408,7 @@ final class HostedPartitions {
     }
   }
 
-  /**
-   * Closes an offline replica's log before it is repaired or replaced, because the failure handler may not have closed
-   * it yet.
-   */
+  /** Closes an offline replica's log before repair or replacement, in case the failure handler has not yet done so. */
   private void giveUp(TopicIdPartition id, @Nullable LogDir dir) {
     if (dir != null && dir.isOnline()) {
       runIfOnline(dir,
@@ -455,8 +437,7 @@ final class HostedPartitions {
   }
 
   /**
-   * Runs an action if the directory is online, and returns whether it succeeded. A log failure takes the directory
-   * offline.
+   * Runs an action if the directory is online, and returns true on success. A log failure takes the directory offline.
    */
   private boolean runIfOnline(LogDir dir, Runnable action) {
     if (!dir.isOnline()) {

@@ -24,16 +24,13 @@ import org.slf4j.LoggerFactory;
  */
 final class IsrLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IsrLoop.class);
-  /**
-   * A longer delay of this loop counts as a pause of the whole process, which would make healthy followers appear to
-   * lag.
-   */
+  /** A longer delay of this loop counts as a process pause, which would make healthy followers appear to lag. */
   private static final long STALL_MS = 500;
 
   /** The maximum number of proposals per request. The controller rejects any further proposals with BUSY. */
   private static final int MAX_PROPOSALS = 2_000;
 
-  /** A queued or in-flight proposal. */
+  /** An ISR change that is queued for, or in flight to, the controller. */
   record Sent(LocalReplica replica, IsrProposal proposal) {}
 
   private final ControllerCalls controllers;
@@ -58,7 +55,7 @@ final class IsrLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Queues a proposal and returns immediately. The result is passed to the replica later. */
+  /** Queues an ISR change for the controller and returns immediately. The result is passed to the replica later. */
   synchronized void send(LocalReplica replica, IsrProposal proposal) {
     outbox.add(replica.id(), new Sent(replica, proposal));
     notifyAll();
@@ -87,10 +84,7 @@ final class IsrLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until proposals are queued or the next check is due, and returns the proposals to send. Returns null on
-   * shutdown.
-   */
+  /** Waits until ISR changes are queued or the next lag check is due, and returns those to send; null on shutdown. */
   private synchronized @Nullable List<Sent> takeUntil(long checkAtMs) {
     try {
       for (long left = checkAtMs - clock.millis(); left > 0 && outbox.isEmpty() && !stopping;) {
@@ -120,7 +114,7 @@ final class IsrLoop implements AutoCloseable {
     }
   }
 
-  /** Returns the result that a failed request implies for each of its proposals. */
+  /** Returns the result that a failed request to the controller implies for each ISR change in it. */
   static IsrProposalResult result(OttlaException failure) {
     return failure.code().outcome() == Outcome.REFUSED
         ? new IsrProposalResult.Refused(failure.code())

@@ -16,9 +16,6 @@ public interface LeaderFetchCalls {
    */
   record Reply(FetchResponse header, ByteBuffer batches) {}
 
-  /**
-   * Sends a fetch request. The future completes exceptionally if there is no valid response, and cancelling it abandons
-   * the request.
-   */
+  /** Sends a fetch request. The future fails without a valid response; cancelling it abandons the request. */
   CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout);
 }

@@ -53,8 +53,7 @@ public final class MetadataApplier implements MetadataListener {
   private final TopicProblems problems;
   private final DirectoryTasks tasks;
   /**
-   * Replicas whose metadata change must be retried, because the disk was full or the change failed or was deferred.
-   * Guarded by {@code this}.
+   * Replicas whose metadata change failed, was deferred or lacked disk space, to be retried. Guarded by {@code this}.
    */
   private final Set<TopicIdPartition> pendingRetry = new TreeSet<>();
   /** Replicas that have just become followers, with the ids of their leaders. Guarded by {@code this}. */
@@ -76,7 +75,6 @@ public final class MetadataApplier implements MetadataListener {
     this.tasks = tasks;
   }
 
-  /** Returns the latest metadata image. */
   MetadataImage image() {
     return image;
   }
@@ -247,10 +245,7 @@ public final class MetadataApplier implements MetadataListener {
     return problems.all(hostedTopics(), image);
   }
 
-  /**
-   * Returns the topics whose settings may have changed: those in the delta, or all topics if the cluster defaults have
-   * changed.
-   */
+  /** Returns the topics whose settings the delta changes, or all topics if it changes the cluster defaults. */
   private static List<TopicImage> configuredTopics(MetadataDelta delta) {
     if (delta.changedConfigs().contains(ConfigResource.CLUSTER)) {
       return delta.image().topics();
@@ -259,10 +254,7 @@ public final class MetadataApplier implements MetadataListener {
         .flatMap(resource -> delta.image().topic(resource.name()).stream()).toList();
   }
 
-  /**
-   * Applies a topic's settings to all of its local replicas. A change of min.insync.replicas alone can advance a high
-   * watermark.
-   */
+  /** Applies a topic's settings to its local replicas. A new min.insync.replicas alone can advance a high watermark. */
   private void applySettings(TopicImage topic, MetadataImage now) {
     for (int number = 0; number < topic.partitions().size(); number++) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), number);
@@ -314,10 +306,7 @@ public final class MetadataApplier implements MetadataListener {
     pendingRetry.add(id);
   }
 
-  /**
-   * Removes the replicas that a reassignment has moved off this broker. Their logs are deleted only after the new state
-   * has been applied.
-   */
+  /** Removes the replicas reassigned away from this broker: applies the new state, then deletes their logs. */
   private void removeReassigned(SortedMap<TopicIdPartition, PartitionState> left, MetadataImage now) {
     left.forEach((id, state) -> {
       tryToApply(id, state, now); // fails the appends that wait for acks, because the leadership has ended
@@ -386,7 +375,7 @@ public final class MetadataApplier implements MetadataListener {
     });
   }
 
-  /** Applies the view, or defers it and returns empty if the log directory hangs. */
+  /** Applies the partition's metadata to the replica, or defers that and returns empty if the log directory hangs. */
   private Optional<Transition> applyUnlessHung(LocalReplica hosted, PartitionView view) {
     Optional<Transition> transition;
     if (startsToLead(hosted, view.state())) {

@@ -84,8 +84,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   /**
    * The dependencies of the replica manager.
    *
-   * @param fatal called when the process must exit because the last log directory has failed or an invariant is
-   *     violated
+   * @param fatal called when the process must exit: the last log directory has failed or an invariant is violated
    * @param memory the memory budget for requests from clients and other nodes
    * @param observer receives partition events for metrics
    * @param loop the event loop, which runs small appends, fetches and flushes
@@ -151,7 +150,6 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     cleaners.forEach(LogCleaner::start);
   }
 
-  /** Returns the replicas that this broker hosts. */
   Collection<LocalReplica> hosted() {
     return partitions.replicas();
   }
@@ -252,7 +250,6 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   // ---- metadata
 
-  /** Returns the component that applies metadata changes to the replicas. */
   public MetadataApplier metadata() {
     return metadata;
   }
@@ -273,9 +270,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   // ---- status
 
-  /**
-   * Returns the status of all hosted replicas. Digests are optional because computing them reads all committed records.
-   */
+  /** Returns the status of all hosted replicas. Log digests are optional, because they read all committed records. */
   public ReplicaStatusResponse status(boolean withDigests) {
     List<ReplicaStatusResponse.Replica> replicas = new ArrayList<>();
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {

@@ -19,7 +19,6 @@ final class TopicLogConfigs {
   /** Caches the last result, because the partitions of a topic are configured consecutively. */
   private volatile @Nullable CachedConfig last;
 
-  /** The log configuration of a topic in one metadata image. */
   private record CachedConfig(TopicImage topic, MetadataImage image, LogConfig config) {}
 
   /**
@@ -48,10 +47,7 @@ final class TopicLogConfigs {
             TopicConfigs.INDEX_INTERVAL_BYTES));
   }
 
-  /**
-   * Returns the effective value if the setting is set for the topic or the cluster, and otherwise the broker's default.
-   * The segment size and the index interval have per-broker defaults.
-   */
+  /** Returns {@code effective} if the topic or the cluster overrides the setting, else this broker's default. */
   private static int ownOr(int brokerDefault, int effective, TopicImage topic, MetadataImage image, String name) {
     return image.topicConfig(topic, name).source() == ConfigValue.Source.DEFAULT ? brokerDefault : effective;
   }

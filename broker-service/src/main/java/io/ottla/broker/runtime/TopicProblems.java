@@ -68,11 +68,7 @@ final class TopicProblems {
     return resource.equals(ConfigResource.CLUSTER) ? ALL_TOPICS : resource.name();
   }
 
-  /**
-   * Returns the current problems by topic name.
-   *
-   * @param topics the names of the topics that have a replica on this broker
-   */
+  /** Returns the current problems by topic name, given the names of the topics that this broker hosts. */
   SortedMap<String, String> all(Set<String> topics, MetadataImage image) {
     SortedMap<String, String> all = new TreeMap<>();
     add(all, ConfigResource.CLUSTER, image);

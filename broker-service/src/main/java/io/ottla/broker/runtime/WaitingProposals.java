@@ -9,11 +9,9 @@ import java.util.Map;
 import io.ottla.common.id.TopicIdPartition;
 
 /**
- * A queue of ISR proposals for the next request, with at most one proposal per partition. A leader's new proposal
- * supersedes its previous one, and the controller would reject one of two proposals for the same partition in a
- * request. Not thread-safe.
- *
- * @param <P> the proposal type
+ * A queue of proposed ISR changes for the next request to the controller, with at most one per partition. A leader's
+ * new proposal supersedes its previous one, and the controller would reject one of two proposals for the same partition
+ * in a request. Not thread-safe.
  */
 final class WaitingProposals<P> {
   private final Map<TopicIdPartition, P> waiting = new LinkedHashMap<>();

@@ -18,9 +18,6 @@ public final class Access {
   private final boolean isAuthenticationEnabled;
   private final Supplier<SecurityImage> image;
 
-  /**
-   * @param image supplies the current ACLs
-   */
   public Access(ClientSecurity settings, Supplier<SecurityImage> image, MeterRegistry meters) {
     this.enforcer = new AclEnforcer(settings, operation -> denied(meters, operation).increment());
     this.isAuthenticationEnabled = !settings.mechanisms().isEmpty();
@@ -45,7 +42,6 @@ public final class Access {
     return isAuthenticationEnabled;
   }
 
-  /** Returns whether the ACLs allow the client to perform the operation on the resource. */
   public boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name) {
     return !enforcesAcls() || enforcer.allow(image.get(), context.caller(), operation, type, name);
   }

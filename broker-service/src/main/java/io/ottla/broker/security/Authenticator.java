@@ -64,7 +64,6 @@ public final class Authenticator implements AutoCloseable {
   }
 
   /**
-   * @param image the current users and API keys
    * @param tokens verifies access tokens; null if no issuer is configured
    * @param wallClock milliseconds since the epoch
    */

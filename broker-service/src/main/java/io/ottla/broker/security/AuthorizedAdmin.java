@@ -67,7 +67,7 @@ public final class AuthorizedAdmin {
     return view.image();
   }
 
-  /** See {@link BrokerView#catchUp}. */
+  /** Waits for the latest committed metadata; see {@link BrokerView#catchUp}. */
   public boolean catchUp(Duration timeout) throws InterruptedException {
     return view.catchUp(timeout);
   }

@@ -117,8 +117,8 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   /**
-   * Returns the user whose per-user memory limit for offsets applies, or null. Administrators are exempt, because a
-   * restore writes the groups of all users.
+   * Returns the user to charge for the memory of committed offsets, or null if no per-user limit applies.
+   * Administrators are exempt, because restoring a backup writes the groups of all users.
    */
   private @Nullable String limitedUser() {
     boolean administrator = access.enforcesAcls()

@@ -28,8 +28,8 @@ import java.util.function.Function;
 /** Applies ACLs, quotas and per-user limits to the produce and fetch operations of one request. */
 final class AuthorizedRecords implements RecordGateway {
   /**
-   * The check interval without security, when a waiting read only checks that its client is connected. It is long
-   * because each check costs a request to the leader.
+   * How often a waiting read checks that its client is connected if authentication and ACLs are disabled. The interval
+   * is long because each check costs a request to the leader.
    */
   private static final long CONNECTION_CHECK_MS = 5_000;
 

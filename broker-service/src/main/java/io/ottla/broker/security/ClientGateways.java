@@ -22,7 +22,6 @@ public final class ClientGateways {
     this.gateways = gateways;
   }
 
-  /** Returns the produce and fetch operations. */
   public RecordGateway records(RequestContext context) {
     return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
   }
@@ -32,7 +31,6 @@ public final class ClientGateways {
         access, context);
   }
 
-  /** Returns the argument for the admin operations of {@code broker.admin}. */
   public AuthorizedAdmin admin(RequestContext context) {
     return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), view, access, context);
   }

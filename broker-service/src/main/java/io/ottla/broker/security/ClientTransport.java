@@ -4,13 +4,9 @@ import io.ottla.broker.admission.UserLimits.Connection;
 
 /** The transport-level information that a protocol adapter provides for one request. */
 public interface ClientTransport {
-  /** Returns the connection that carries the request. */
   Connection connection();
 
-  /**
-   * Returns whether the client has closed or reset the connection. Only the thread that handles the request may call
-   * this method.
-   */
+  /** Returns whether the client has closed or reset the connection. Only the request's own thread may call this. */
   boolean isClientGone();
 
   /** Returns the size of the request body after decompression, as far as it is known now. */

@@ -35,8 +35,8 @@ public final class ForwardedAuthorizer {
   /**
    * Checks that all of these clients may perform the operation on the topic.
    *
-   * @throws OttlaException NOT_AUTHORIZED if a client is denied. While this broker's ACLs may be out of date,
-   *     NOT_LEADER instead; for a write, BUSY, which is not retried, because other writes are queued behind it
+   * @throws OttlaException NOT_AUTHORIZED if a client is denied. If this broker's ACLs may be out of date, a read gets
+   *     NOT_LEADER instead, and a write gets BUSY, which brokers do not retry because other writes queue behind it
    */
   public void require(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
     require(clients, operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER,
@@ -49,7 +49,7 @@ public final class ForwardedAuthorizer {
   }
 
   /**
-   * @param actions supplies the actions to authorize; evaluated again after catching up, when the topic may be known
+   * @param actions supplies the actions to authorize; called again after a metadata catch-up
    */
   private void require(@Nullable List<Caller> clients, ErrorCode uncertain, Supplier<List<Action>> actions) {
     if (clients == null || allow(clients, actions.get())) {

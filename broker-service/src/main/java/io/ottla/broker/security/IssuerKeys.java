@@ -133,10 +133,7 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
       return connection;
     }
 
-    /**
-     * Reads and validates the token. The JDK would quote an illegal header value in its exception, which would be
-     * logged.
-     */
+    /** Reads and validates the token, which would otherwise leak into the log in the JDK's illegal-header exception. */
     private static String token(Path file) throws IOException {
       String token = SecretFiles.value(file);
       if (token.isEmpty() || token.chars().anyMatch(Character::isISOControl)) {

@@ -17,10 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores the owner of a consumer in the member's properties, where every broker and the group's coordinator can read
- * it.
- */
+/** Stores a consumer's owner in its member properties, where every broker and the group's coordinator can read it. */
 public final class MemberOwner {
   private static final String PRINCIPAL = "principal";
   /** The owner's groups as a JSON array. */
@@ -71,8 +68,8 @@ public final class MemberOwner {
   }
 
   /**
-   * Parses the legacy property. A line without the {@code Group:} prefix is the rest of a group name that contained a
-   * line break, and must not count as a principal.
+   * Parses the owner's groups as older brokers store them, one per line. A line without the {@code Group:} prefix is
+   * the rest of a group name that contained a line break, and must not count as a principal.
    */
   private static Set<String> legacyGroups(String lines) {
     return Arrays.stream(lines.split("\n")).filter(line -> line.startsWith("Group:")).collect(Collectors.toSet());

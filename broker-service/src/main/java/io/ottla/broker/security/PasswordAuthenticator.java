@@ -34,9 +34,7 @@ final class PasswordAuthenticator implements AutoCloseable {
   /** The key under which concurrent requests with the same credentials share one hash computation. */
   private record Check(ByteBuffer fingerprint, @Nullable User user) {}
 
-  /**
-   * An accepted password. It includes the address, because a proxy sends many clients' requests over one connection.
-   */
+  /** An accepted password's HMAC, with the client address because a proxy uses one connection for many clients. */
   private record Accepted(ByteBuffer fingerprint, String host) {}
 
   PasswordAuthenticator(Passwords passwords, MonotonicClock clock) {
@@ -45,8 +43,8 @@ final class PasswordAuthenticator implements AutoCloseable {
   }
 
   /**
-   * Returns whether a cached, correct password may be accepted now. During back-off, only a connection that has already
-   * authenticated with it may use it.
+   * Returns whether a cached, correct password may be accepted now. During the back-off after failed attempts, only a
+   * connection that has already authenticated with the password may use it.
    */
   boolean admits(String name, ByteBuffer fingerprint, String host, Object connection) {
     Accepted accepted = new Accepted(fingerprint, host);
@@ -128,7 +126,7 @@ final class PasswordAuthenticator implements AutoCloseable {
     private static final int FREE = 3;
     private static final long FIRST_MS = 1_000;
     private static final long LONGEST_MS = 60_000;
-    /** A cached password does not reset the count, so the count expires instead. */
+    /** Failures expire after this time, because authenticating with a cached password does not reset their count. */
     private static final long FORGET_AFTER_MS = 15 * 60_000;
     private static final int MAX_ENTRIES = 10_000;
 

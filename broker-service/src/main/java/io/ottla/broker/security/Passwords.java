@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  * wrong password, which limits the CPU share of a guessing attack. Thread-safe.
  */
 final class Passwords implements AutoCloseable {
-  /**
-   * A dummy hash that is checked for unknown users, so that the response time does not reveal whether a user exists.
-   */
+  /** A dummy hash to check for unknown users, so that the response time does not reveal whether a user exists. */
   private static final String DUMMY_VERIFIER =
       "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
           + Base64.getEncoder().encodeToString(new byte[32]);

@@ -3,12 +3,10 @@ package io.ottla.broker.security;
 import io.ottla.common.security.Caller;
 
 /**
- * The input of every authorization and quota decision about a request. A protocol adapter gets the context from
- * {@link Admission}.
+ * The input of every authorization and quota decision about a request, created by {@link Admission}.
  *
  * @param authentication the principal, its groups, the client's address, and the validity of its credentials
  * @param listener the name of the listener that received the request
- * @param transport the connection and the sizes of the request
  * @param usage accounts the request against quotas and per-user limits
  */
 public record RequestContext(Authentication authentication, String listener, ClientTransport transport,

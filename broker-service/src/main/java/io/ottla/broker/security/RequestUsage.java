@@ -27,8 +27,7 @@ public final class RequestUsage implements AutoCloseable {
   }
 
   /**
-   * Applies a byte quota to the request, and waits briefly if the user has exceeded it. Only the first call has an
-   * effect.
+   * Applies a byte quota to the request, waiting briefly if the user exceeds it. Only the first call has an effect.
    *
    * @throws ThrottledException if the wait would be too long
    */
@@ -67,10 +66,7 @@ public final class RequestUsage implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether the size of the response is charged, in which case the adapter must flush the response before it
-   * closes this object.
-   */
+  /** Returns whether the response size counts toward a quota; if so, flush the response before closing this object. */
   public synchronized boolean chargesResponse() {
     return Quotas.CONSUME.equals(quota) && throttle.isOn();
   }

@@ -24,9 +24,6 @@ public final class Throttle {
   private final MonotonicClock clock;
   private final MeterRegistry meters;
 
-  /**
-   * @param image supplies the current quotas
-   */
   public Throttle(Supplier<SecurityImage> image, MonotonicClock clock, MeterRegistry meters) {
     this.image = image;
     this.clock = clock;

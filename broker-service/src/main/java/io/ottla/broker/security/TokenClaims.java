@@ -16,9 +16,7 @@ import org.springframework.security.oauth2.jwt.Jwt;
 final class TokenClaims {
   static final String INVALID = "The access token is not valid for this cluster, or has expired.";
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
-  /**
-   * The token types that Keycloak signs with the same key as access tokens, and identifies in the claim {@code typ}.
-   */
+  /** The {@code typ} claims of tokens that Keycloak signs with its access token key but that are not access tokens. */
   private static final Set<String> OTHER_KINDS = Set.of("ID", "Refresh", "Offline", "Logout");
 
   private TokenClaims() {

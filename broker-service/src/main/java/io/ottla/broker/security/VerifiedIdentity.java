@@ -36,8 +36,8 @@ record VerifiedIdentity(String name, Set<String> groups, @Nullable User user, @N
   }
 
   /**
-   * Returns whether the credential is still valid. An external identity needs no user in the metadata, but a disabled
-   * user of the same name blocks it.
+   * Returns whether the credential is still valid. An identity from a token or certificate needs no user in the
+   * metadata, but a disabled user of the same name blocks it.
    */
   boolean isValid(SecurityImage now, long wallMs) {
     User current = now.users().get(name);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerPoll implements AutoCloseable {
   /** The time between two checks that the client is still connected and authorized. */
   private static final long CHECK_MS = 1_000;
-  /** The waits at the leaders are renewed after this many checks, because a deposed leader may not respond. */
+  /** A long poll at a leader is reissued after this many client checks, because a deposed leader may not respond. */
   private static final int CHECKS_PER_WAIT = 5;
   private static final long RETRY_MS = 50;
   /** How long to wait for the consumer's earlier poll to end. That poll's client may have just disconnected. */
@@ -43,8 +43,8 @@ public final class ConsumerPoll implements AutoCloseable {
   /** The time that a poll may take in addition to its timeout. */
   private static final long WORK_MS = 30_000;
   /**
-   * Every reset is reported in a response header, and proxies limit headers to about 4 KiB. Further resets wait for the
-   * next poll.
+   * The size limit of the response header that reports a poll's offset resets, because proxies limit headers to about 4
+   * KiB. Further resets wait for the next poll.
    */
   private static final int MAX_RESET_CHARACTERS = 2_000;
 
@@ -111,7 +111,7 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /** Starts the poll at the coordinator, which acknowledges the records of the consumer's previous poll. */
+  /** Starts the poll at the coordinator. Doing so acknowledges the records of the consumer's previous poll. */
   private void begin() {
     long giveUpMs = clock.millis() + EARLIER_POLL_MS;
     while (true) {
@@ -240,10 +240,7 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the id with which the next poll can acknowledge this response; empty if the coordinator's version lacks
-   * support.
-   */
+  /** Returns the id that the next poll sends to acknowledge this response; empty if the coordinator is too old. */
   public OptionalLong receiptId() {
     return checksReceipt ? OptionalLong.of(id) : OptionalLong.empty();
   }
@@ -253,9 +250,7 @@ public final class ConsumerPoll implements AutoCloseable {
     return cursor.assignment().epoch();
   }
 
-  /**
-   * Returns the positions that this poll has reset. The client must be informed of them, even if the poll fails later.
-   */
+  /** Returns this poll's offset resets, which must be reported to the client even if the poll fails later. */
   public List<PositionReset> resets() {
     return List.copyOf(resets);
   }
@@ -269,7 +264,7 @@ public final class ConsumerPoll implements AutoCloseable {
     return cursor.count();
   }
 
-  /** Reports that the response was sent, so that the consumer's next poll acknowledges its records. */
+  /** Reports to the coordinator that the response was sent, so that the next poll acknowledges its records. */
   public void confirm() {
     confirm(true);
   }

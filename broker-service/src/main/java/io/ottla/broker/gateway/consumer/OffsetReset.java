@@ -49,10 +49,7 @@ public final class OffsetReset {
     this.wallClock = wallClock;
   }
 
-  /**
-   * Sets a start position for each assigned partition that has none. Partitions whose leader is unavailable are
-   * skipped.
-   */
+  /** Sets a start position for each assigned partition that has none, unless its leader is unavailable. */
   public Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment) {
     List<Part> parts = assignment.parts().stream().filter(part -> part.position() == null).toList();
     if (parts.isEmpty()) {
@@ -111,9 +108,7 @@ public final class OffsetReset {
     return policy.equals(EARLIEST) ? OffsetSpec.earliest() : OffsetSpec.latest();
   }
 
-  /**
-   * Looks up start positions with one request per leader, and repeats it for partitions that did not fit in a response.
-   */
+  /** Looks up start positions with one request per leader, and repeats this for partitions that a response omits. */
   private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from) {
     List<GroupCall.Start> starts = new ArrayList<>();
     List<Part> left = parts;

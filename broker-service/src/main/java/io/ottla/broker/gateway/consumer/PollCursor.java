@@ -41,9 +41,7 @@ final class PollCursor {
   private List<TopicRecords> found = List.of();
   private boolean incomplete;
 
-  /**
-   * The read state of one partition. A read starts at {@code next} and has covered the offsets before {@code reached}.
-   */
+  /** The state of one partition: the last read started at offset {@code next} and stopped before {@code reached}. */
   private static final class PartitionCursor {
     private final Part part;
     private long next;
@@ -94,7 +92,7 @@ final class PollCursor {
     return cursors.size() < assignment.parts().size();
   }
 
-  /** Returns whether the last read left out a partition, so that it should be retried soon. */
+  /** Returns whether the last read left out a partition, so that the read should be retried soon. */
   boolean isIncomplete() {
     return incomplete;
   }
@@ -208,9 +206,7 @@ final class PollCursor {
     return waits;
   }
 
-  /**
-   * Keeps only the first {@code count} records, and returns the range read in each partition whose position advances.
-   */
+  /** Keeps only the first {@code count} records, and returns the range read in each partition that advances. */
   List<GroupCall.Read> keepFirst(int count) {
     int[] left = {count};
     if (count < count()) {
@@ -248,9 +244,7 @@ final class PollCursor {
     return parts().mapToInt(PackedRecords::size).sum();
   }
 
-  /**
-   * Returns the key and value bytes found, plus one byte per record because a record may have neither key nor value.
-   */
+  /** Returns the key and value bytes found, plus one byte per record so that empty records also count. */
   long bytes() {
     return parts().mapToLong(part -> part.payloadBytes() + part.size()).sum();
   }

@@ -16,10 +16,7 @@ import java.util.UUID;
 public record BatchPage(ByteBuffer batches, long startOffset, long nextOffset, long highWatermark, long logStartOffset,
     UUID topicId) {
 
-  /**
-   * Returns a page of the leading batches that together hold at most {@code maxRecords} records, but at least one
-   * batch.
-   */
+  /** Returns the leading batches that together hold at most {@code maxRecords} records, but at least one batch. */
   public static BatchPage of(ReadOutcome.Ok found, int maxRecords, UUID topicId) {
     long next = found.startOffset();
     long records = 0;

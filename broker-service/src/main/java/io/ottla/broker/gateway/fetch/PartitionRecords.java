@@ -6,7 +6,6 @@ import java.util.List;
 
 /** Records of one partition, in offset order. */
 public record PartitionRecords(int partition, PackedRecords records) {
-  /** Converts the records to {@link PackedRecords}, unless they already have that form. */
   public PartitionRecords(int partition, List<Record> records) {
     this(partition, PackedRecords.of(records));
   }

@@ -8,25 +8,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stateless read of one partition.
  *
- * @param from the position at which the read starts
  * @param maxBytes the limit on key and value bytes; at least one record is returned if any is available
  * @param minBytes the read returns as soon as this many bytes are available
- * @param maxRecords the maximum number of records
  * @param timeoutMs how long to wait for the first record; 0 to return immediately
- * @param topicId the expected topic id, or null to accept any. If the topic has another id, the read fails with
- *     UNKNOWN_TOPIC_ID
+ * @param topicId the expected topic id, or null to accept any; a mismatch fails with UNKNOWN_TOPIC_ID
  * @param check runs periodically while the read waits, and aborts the read by throwing
  */
 public record ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
     int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
 
-  /** Creates a read without an access check. */
   public ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
       int timeoutMs, @Nullable UUID topicId) {
     this(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);
   }
 
-  /** Returns the same read with this check. */
   public ReadCommand checkedBy(AccessCheck access) {
     return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access);
   }

@@ -9,10 +9,7 @@ import java.util.UUID;
  *
  * @param records committed records, in offset order
  * @param nextOffset the offset at which the next read continues
- * @param highWatermark the first offset that is not committed
- * @param logStartOffset the first readable offset
- * @param topicId the id of the topic that was read. A topic that is deleted and re-created has a new id and unrelated
- *     offsets
+ * @param topicId the id of the topic that was read; a re-created topic has a new id and unrelated offsets
  */
 public record ReadResult(List<Record> records, long nextOffset, long highWatermark, long logStartOffset,
     UUID topicId) {}

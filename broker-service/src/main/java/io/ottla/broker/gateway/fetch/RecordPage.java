@@ -93,7 +93,6 @@ public final class RecordPage {
     return full || count() == maxRecords;
   }
 
-  /** Returns the bytes of memory that the page has reserved. */
   long reserved() {
     return reserved;
   }

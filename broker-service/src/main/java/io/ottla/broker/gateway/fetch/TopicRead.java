@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  * methods block.
  */
 public final class TopicRead {
-  /** A leader that has not responded within this time is skipped in the current round. */
+  /** A leader that has not responded within this time is skipped, and the read continues with the other leaders. */
   private static final long SLOW_LEADER_MS = 500;
   /**
-   * The additional wait for a slow leader in a read without a timeout that has found no records. Such a client does not
-   * retry, and would mistake an empty response for the end of the topic.
+   * The additional wait for a slow leader if a read with a timeout of 0 has found no records. The client of such a read
+   * does not retry, and would mistake an empty response for the end of the topic.
    */
   private static final long SINGLE_READ_WAIT_MS = 2_000;
   private static final long FIRST_RETRY_MS = 10;
@@ -57,7 +57,6 @@ public final class TopicRead {
   private final List<Run> runs = new ArrayList<>();
   private long batchBytes;
 
-  /** The state of the read in one partition. */
   private static final class PartitionRead {
     private final int partition;
     private OffsetSpec next;
@@ -78,7 +77,7 @@ public final class TopicRead {
     }
   }
 
-  /** The index range on the page that holds consecutive records of one partition. */
+  /** The index range, within the response's record list, that holds consecutive records of one partition. */
   private record Run(int partition, int from, int to) {}
 
   private record LeaderCall(int leader, PartitionService access, List<PartitionRead> reads) {}
@@ -161,9 +160,7 @@ public final class TopicRead {
     return ranges;
   }
 
-  /**
-   * Sends one read to each leader of these partitions. Returns the error for positions that are out of range, or null.
-   */
+  /** Sends one read to each leader of these partitions. Returns an error if a position is out of range, else null. */
   private @Nullable OttlaException round(List<PartitionRead> requested) {
     Map<PartitionRead, ReadOutcome> outcomes = outcomes(requested);
     OttlaException lost = null;
@@ -328,9 +325,7 @@ public final class TopicRead {
     return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost);
   }
 
-  /**
-   * Returns the next positions, starting with a partition whose records did not fit on this page, so that none starves.
-   */
+  /** Returns the next positions. A partition whose records did not fit comes first, so that no partition starves. */
   private List<ReadPosition> next() {
     List<ReadPosition> next = new ArrayList<>(reads.stream().map(PartitionRead::position).toList());
     for (int i = 0; i < reads.size(); i++) {

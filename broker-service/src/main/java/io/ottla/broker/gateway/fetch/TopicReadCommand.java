@@ -14,22 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param start the start position for partitions that are not in {@code positions}
  * @param maxBytes the limit on key and value bytes; at least one record is returned if any is available
  * @param minBytes the read returns as soon as this many bytes are available
- * @param maxRecords the maximum number of records
  * @param timeoutMs how long to wait for the first record of any partition; 0 to return immediately
- * @param topicId the expected topic id, or null to accept any. If the topic has another id, the read fails with
- *     UNKNOWN_TOPIC_ID
+ * @param topicId the expected topic id, or null to accept any; a mismatch fails with UNKNOWN_TOPIC_ID
  * @param check runs periodically while the read waits, and aborts the read by throwing
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
     int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
 
-  /** Creates a read without an access check. */
   public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
       int maxRecords, int timeoutMs, @Nullable UUID topicId) {
     this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);
   }
 
-  /** Returns the same read with this check. */
   public TopicReadCommand checkedBy(AccessCheck access) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access);
   }

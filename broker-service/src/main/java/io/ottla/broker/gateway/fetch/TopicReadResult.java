@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of reading several partitions of a topic.
  *
- * @param topicId the id of the topic that was read
  * @param records committed records; a partition can occur more than once, in ascending offset order
  * @param next the next position of each partition, in the order in which the next read serves them. An unavailable
  *     partition keeps its position

@@ -4,9 +4,9 @@ package io.ottla.broker.gateway.produce;
 public enum Acks {
   /** No acknowledgement. The response contains no offsets. */
   NONE(0),
-  /** The leader has appended the records. In {@code sync} mode, they are durable on the leader. */
+  /** The leader has appended the records and, in {@code sync} mode, flushed them to disk. */
   LEADER(1),
-  /** The high watermark has passed the records. In {@code sync} mode, they are durable on every in-sync replica. */
+  /** The high watermark has passed the records. In {@code sync} mode, every in-sync replica has flushed them. */
   ALL(-1);
 
   private final int wireValue;

@@ -14,14 +14,12 @@ import java.util.concurrent.CompletableFuture;
  * times out an attempt that receives none. Thread-safe.
  */
 final class AppendAttempt {
-  /**
-   * An idempotent batch is retried after this time without a response, because the connection may have failed silently.
-   */
+  /** An idempotent batch is retried after this time without a response, as the connection may have failed silently. */
   private static final long RETRY_AFTER_MS = 5_000;
 
   /**
-   * The minimum age at which a leader change ends an attempt. A leader that transfers leadership still responds, and
-   * its response gives a more certain outcome.
+   * How long after sending an attempt still waits for the old leader if the leader changes. A leader that transfers
+   * leadership still responds, and its response shows whether the batch was written.
    */
   private static final long OLD_LEADER_GRACE_MS = 50;
 

@@ -79,7 +79,7 @@ public final class BatchSender {
     return few && loop.offer(this::drain);
   }
 
-  /** Each batch is a separate task, so a slow disk delays neither the other batches nor the next drain. */
+  /** Sends each ready batch in a separate task, so that a slow disk delays neither other batches nor the next drain. */
   private void drain() {
     List<PartitionBatcher> batchers;
     synchronized (this) {

@@ -50,7 +50,7 @@ final class IdempotentProducer {
     return new Identity(producerId, epoch, sequence);
   }
 
-  /** Starts a new epoch, because the last batch was not acknowledged and no request is waiting for its outcome. */
+  /** Bumps the producer epoch, because the last batch was not acknowledged and no request waits for its outcome. */
   private void abandon() {
     open = false;
     sequence = 0;

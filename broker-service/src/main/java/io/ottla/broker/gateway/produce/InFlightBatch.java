@@ -30,7 +30,7 @@ public final class InFlightBatch {
    * which may be more certain than a timeout.
    */
   private static final long DEADLINE_TOLERANCE_MS = 500;
-  /** The first new producer id can come from an old block and be rejected too; the next comes from a new block. */
+  /** How often a rejected producer id is replaced. The first replacement may be from an old id block and fail too. */
   private static final int MAX_NEW_IDS = 3;
 
   private final LeaderRouter router;
@@ -41,7 +41,7 @@ public final class InFlightBatch {
   private final long sinceMs;
   private volatile @Nullable AppendAttempt attempt;
 
-  /** A batch that is encoded with one producer identity, and its first attempt. */
+  /** A batch encoded with one producer id, epoch and sequence, and the first attempt to send it. */
   private record Sent(SharedBatch batch, ByteBuffer bytes, boolean idempotent, AppendAttempt first) {}
 
   /**
@@ -87,7 +87,7 @@ public final class InFlightBatch {
     });
   }
 
-  /** Frees the in-flight slot before it completes the requests, so that a client's next request finds the slot free. */
+  /** Frees the in-flight slot before completing the requests, so that a client's next request finds it free. */
   private void end(@Nullable AppendOutcome outcome) {
     ended.accept(this);
     if (outcome != null) {
@@ -144,9 +144,9 @@ public final class InFlightBatch {
   }
 
   /**
-   * Sends a batch under a new identity if the leader has rejected its identity and the batch was certainly not written.
-   * A leader may remember another history of this producer after an unclean election, which a new epoch resolves. It
-   * may also have evicted the producer, which needs a new producer id.
+   * Retries a batch until its outcome is final. If the leader rejects the sequence or epoch and the batch was certainly
+   * not written, re-encodes it: with a new producer epoch if the leader has other state for this producer after an
+   * unclean election, or with a new producer id if the leader has evicted the producer.
    */
   private AppendOutcome conclude(Sent first) {
     Sent sent = first;

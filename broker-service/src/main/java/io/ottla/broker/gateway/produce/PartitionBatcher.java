@@ -68,7 +68,6 @@ public final class PartitionBatcher {
     schedule();
   }
 
-  /** Returns the number of queued requests. */
   public synchronized int waiting() {
     return waiting.size();
   }

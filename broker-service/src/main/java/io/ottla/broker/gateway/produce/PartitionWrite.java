@@ -87,7 +87,7 @@ final class PartitionWrite {
     return outcome instanceof AppendOutcome.Failed failed ? failed.records().isEmpty() : to == count;
   }
 
-  /** Records the outcome of the records that {@link #next} returned. */
+  /** Stores the outcome for the records that {@link #next} returned. */
   void settle(AppendOutcome outcome) {
     switch (outcome) {
       case AppendOutcome.Ok written -> written(written);

@@ -83,7 +83,6 @@ final class PendingProduce {
     return sinceNanos;
   }
 
-  /** Returns the clients on whose behalf the records are produced. */
   List<Caller> clients() {
     return clients;
   }

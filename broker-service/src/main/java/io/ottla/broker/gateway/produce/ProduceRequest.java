@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  * arrived or a partition has another batch to send. Each instance is used once.
  */
 public final class ProduceRequest {
-  /**
-   * The number of copies of a batch in memory while it is sent to the leader: as built, as stored, as sent, and in the
-   * network buffers.
-   */
+  /** The copies of a batch in memory on its way to the leader: as built, as stored, as sent, and in network buffers. */
   private static final int COPIES = 4;
 
   private final ProduceCommand command;

@@ -46,9 +46,6 @@ public final class ProducerIdManager implements ProducerIdSource {
   private long retryAtMs = Long.MIN_VALUE;
   private long failFastUntilMs = Long.MIN_VALUE;
 
-  /**
-   * @param view supplies the broker registration to which the blocks are assigned
-   */
   public ProducerIdManager(ControllerCalls controllers, BrokerView view, MonotonicClock clock) {
     this.controllers = controllers;
     this.view = view;

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param partition the target partition, or null to choose it by the key, or randomly if there is no key
  * @param timestamp milliseconds since the epoch, or null for the time of arrival
- * @param key null for no key
  * @param value null for a tombstone
  */
 public record ProducerRecord(@Nullable Integer partition, @Nullable Long timestamp, byte @Nullable [] key,

@@ -57,7 +57,6 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     }
   }
 
-  /** Creates an empty list with the given initial capacity. */
   public ProducerRecords(int expected) {
     fields = new long[expected * FIELDS];
     arrays = new byte[expected * 2][];
@@ -132,7 +131,6 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     return length(index, KEY) >= 0;
   }
 
-  /** Returns the partition that the record's key hashes to. */
   int partitionOfKey(int index, int partitions) {
     return Murmur2.partition(arrays[2 * index], at(index, KEY), length(index, KEY), partitions);
   }

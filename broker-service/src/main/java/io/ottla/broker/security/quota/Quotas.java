@@ -49,9 +49,7 @@ public final class Quotas {
     }
   }
 
-  /**
-   * Evicts buckets when there are too many: first full ones, then those that are not in debt, then all.
-   */
+  /** Evicts token buckets when there are too many: first full ones, then those without a negative balance, then all. */
   private void evict(long nowMs) {
     if (buckets.size() < MAX_BUCKETS) {
       return;
@@ -73,7 +71,6 @@ public final class Quotas {
     });
   }
 
-  /** Returns the number of buckets. */
   int bucketCount() {
     return buckets.size();
   }
