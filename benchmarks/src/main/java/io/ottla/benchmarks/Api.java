@@ -15,10 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/**
- * An HTTP client for the setup and verification requests around a measurement, where the client's overhead does not
- * matter.
- */
+/** An HTTP client for a benchmark's setup and verification requests, whose overhead does not matter. */
 public final class Api {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final long STEP_MS = 100;
@@ -72,7 +69,6 @@ public final class Api {
     }
   }
 
-  /** Returns the id of the cluster that the broker belongs to. */
   public String clusterId(String broker) {
     try {
       return get(broker + "/v3/clusters", Duration.ofSeconds(5)).json().path("data").path(0).path("cluster_id")
@@ -123,7 +119,6 @@ public final class Api {
     throw new BenchmarkFailure(topic + " is not in sync within " + limit.toSeconds() + " s: " + last);
   }
 
-  /** Sleeps for the given time, for example between two attempts. */
   public static void pause(long milliseconds) {
     try {
       Thread.sleep(milliseconds);

@@ -81,7 +81,6 @@ public final class Cluster implements AutoCloseable {
         distribution.unpacked(node.app()), marker, flags.apply(node)), Listener.SILENT);
   }
 
-  /** Waits until the nodes are ready. */
   public void awaitReady(List<NodeSpec> nodes, Duration limit) {
     try {
       cluster.awaitReady(nodes, limit, Listener.SILENT);

@@ -75,7 +75,6 @@ public final class Ottla extends CommandGroup {
     return context;
   }
 
-  /** Runs the command given by the process arguments and exits with its exit code. */
   public static void main(String[] arguments) {
     Map<String, String> environment = System.getenv();
     Console console = Console.system(environment, System.getProperty("ottla.tty", ""));

@@ -1,7 +1,4 @@
-/**
- * The {@code ottla} command-line tool. It has one class per command, does not use Spring, and reports each kind of
- * failure with its own exit code.
- */
+/** The {@code ottla} command-line tool: one class per command, no Spring, and one exit code per kind of failure. */
 @NullMarked
 package io.ottla.cli;
 

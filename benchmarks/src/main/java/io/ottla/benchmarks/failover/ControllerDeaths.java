@@ -21,10 +21,7 @@ final class ControllerDeaths {
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
   private static final long WAIT_SECONDS = 60;
   private static final int CREATIONS_AROUND = 10;
-  /**
-   * The number of topics created through each broker before the first round. Requests to a newly started broker take
-   * several times as long and would distort the measurement.
-   */
+  /** Topics created per broker before measuring, because a new broker's first requests take several times as long. */
   private static final int WARM_UP_CREATIONS = 100;
   private static final int MAX_DELAY_MS = 200;
 
@@ -68,7 +65,7 @@ final class ControllerDeaths {
         ProcessHandle process = cluster.process(victim);
         cluster.signal(victim, death.signal());
         if (death != Death.STOP) {
-          Cluster.awaitExit(victim, process); // After SIGTERM, the controller stays active for a short time.
+          Cluster.awaitExit(victim, process); // Wait for the exit: after SIGTERM, the controller stays active briefly.
         }
         client.await(CREATIONS_AROUND, death == Death.STOP ? since : System.nanoTime(), WAIT_SECONDS);
         gaps.add(client.timeline().longestGapMs(since));

@@ -35,9 +35,7 @@ final class FailoverResult {
     timeline.problems().forEach((what, count) -> problems.merge(what, count, Integer::sum));
   }
 
-  /**
-   * @param termGrowth the increase of the Raft term in each round, or an empty list if it was not measured
-   */
+  /** Records the gaps between acknowledgements and, if measured, the increase of the Raft term in each round. */
   void measured(Gaps main, List<Double> termGrowth) {
     gaps = main;
     terms.addAll(termGrowth);

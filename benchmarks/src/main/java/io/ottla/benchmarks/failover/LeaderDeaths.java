@@ -45,7 +45,6 @@ final class LeaderDeaths {
     this.topic = "failover-" + death.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Runs the given number of rounds. */
   FailoverResult measure(int rounds) {
     String kind = "produce acks=all, partition leader " + death.description();
     FailoverResult result = new FailoverResult(kind);
@@ -62,7 +61,7 @@ final class LeaderDeaths {
         long since = System.nanoTime();
         ProcessHandle process = cluster.process(leader);
         cluster.signal(leader, death.signal());
-        // After SIGTERM, the broker remains the leader for a short time.
+        // Wait for the exit, because the broker remains the leader for a short time after SIGTERM.
         Cluster.awaitExit(leader, process);
         client.await(RECORDS_AROUND, System.nanoTime(), WAIT_SECONDS);
         gaps.add(client.timeline().longestGapMs(since));

@@ -19,7 +19,6 @@ final class Quorum {
   private final Cluster cluster;
   private final Api api;
 
-  /** The active controller and its term. */
   record Active(NodeSpec node, long term) {}
 
   Quorum(Cluster cluster, Api api) {

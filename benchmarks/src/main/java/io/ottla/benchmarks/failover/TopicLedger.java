@@ -20,8 +20,8 @@ import java.util.TreeMap;
  * Acknowledged topics must exist, rejected topics must not exist, and topics with an unknown outcome may exist. Every
  * existing topic must have all of its partitions. Only one thread may use this class at a time.
  *
- * <p>A topic is deleted after it has survived the failover that follows the one in which it was created, so that
- * thousands of topics do not slow down the measurement. A deleted topic must not reappear.
+ * <p>Each topic is deleted after two failovers (the one during its creation and the next), so that thousands of topics
+ * do not slow down the measurement. A deleted topic must not reappear.
  */
 final class TopicLedger {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);

@@ -60,18 +60,12 @@ public final class AckTimeline {
     return new TreeMap<>(problems);
   }
 
-  /**
-   * Returns the longest gap between two consecutive acknowledgements, in milliseconds, among the gaps that end after
-   * the given time.
-   */
+  /** Returns the longest gap between consecutive acknowledgements that ends after the given time. */
   public double longestGapMs(long afterNanos) {
     return longestGapMs(afterNanos, Long.MAX_VALUE);
   }
 
-  /**
-   * Returns the longest gap between two consecutive acknowledgements, in milliseconds, among the gaps that overlap the
-   * given interval.
-   */
+  /** Returns the longest gap between consecutive acknowledgements that overlaps the given interval. */
   public synchronized double longestGapMs(long afterNanos, long beforeNanos) {
     long longest = 0;
     for (int i = 1; i < acknowledgedAt.size(); i++) {

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** The durations, in milliseconds, of one or more events of the same kind. */
+/** One or more measured durations of the same kind, such as the gaps between acknowledgements during failovers. */
 public record Gaps(String kind, List<Double> milliseconds) {
   private static final double P95 = 0.95;
 
@@ -17,7 +17,6 @@ public record Gaps(String kind, List<Double> milliseconds) {
     milliseconds = List.copyOf(milliseconds);
   }
 
-  /** Returns the longest duration. */
   public double worst() {
     return Collections.max(milliseconds);
   }

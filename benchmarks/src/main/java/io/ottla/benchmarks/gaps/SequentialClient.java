@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A closed-loop client that sends one request at a time on its own thread and records the time of each acknowledgement.
- */
+/** A closed-loop client that sends one request at a time on its own thread and times each acknowledgement. */
 public final class SequentialClient implements AutoCloseable {
   /** Sends a request and classifies the response. If it throws an exception, the outcome is unknown. */
   public interface Call {
@@ -17,7 +15,6 @@ public final class SequentialClient implements AutoCloseable {
     Result send(int number) throws IOException;
   }
 
-  /** The outcome of a request. */
   public enum Outcome {
     /** The request took effect. */
     ACKNOWLEDGED,

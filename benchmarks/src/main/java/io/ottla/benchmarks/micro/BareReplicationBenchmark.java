@@ -51,9 +51,7 @@ public class BareReplicationBenchmark {
     void on(ByteBuffer message) throws IOException;
   }
 
-  /**
-   * Starts the nodes. Their files are in the working directory, because the temporary directory may not be on a disk.
-   */
+  /** Starts the nodes. Their files are in the working directory, because the temporary directory may be in memory. */
   @Setup
   public void start() throws IOException {
     SocketChannel leader = node(flushing(), List.of(node(flushing(), List.of()), node(flushing(), List.of())));
@@ -75,7 +73,7 @@ public class BareReplicationBenchmark {
     };
   }
 
-  /** Starts a node and returns a connection to it. */
+  /** Starts a thread that simulates a node and forwards each message to {@code next}. Returns a connection to it. */
   private SocketChannel node(Work work, List<SocketChannel> next) throws IOException {
     try (ServerSocketChannel server = ServerSocketChannel.open()
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -96,7 +94,7 @@ public class BareReplicationBenchmark {
         caller.write(bytes.clear());
       }
     } catch (IOException e) {
-      // The run has finished. Otherwise, closing the connection makes the run fail.
+      // Expected when the run has finished. During the run, closing the connection makes the benchmark fail.
     }
   }
 

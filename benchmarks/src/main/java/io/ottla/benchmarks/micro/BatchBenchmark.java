@@ -34,7 +34,7 @@ public class BatchBenchmark {
   private final BatchBuilder builder = new BatchBuilder(16_384);
   private final ByteBuffer batch = build();
 
-  /** Builds a batch, as the gateway does for a produce request. */
+  /** Builds a batch, as a broker does for an HTTP produce request. */
   @Benchmark
   public ByteBuffer build() {
     builder.reset();

@@ -49,7 +49,6 @@ public class CompressionBenchmark {
     stored = build();
   }
 
-  /** Builds a compressed batch that is ready to be appended. */
   @Benchmark
   public ByteBuffer build() {
     builder.reset();

@@ -40,8 +40,8 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Measures the throughput of requests between two nodes, over HTTP and over a stream, with 8 concurrent clients and 300
- * bytes in each direction.
+ * Measures the throughput of requests between two nodes, as HTTP requests and as frames on a long-lived stream, with 8
+ * concurrent clients and 300 bytes in each direction.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
@@ -91,19 +91,16 @@ public class ExchangeBenchmark {
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "broker.secret.file", file.toString())));
   }
 
-  /** Sends one HTTP request with WebClient. */
   @Benchmark
   public PeerResponse http() {
     return Objects.requireNonNull(http).post("/echo", MediaType.APPLICATION_OCTET_STREAM, body, TIMEOUT).join();
   }
 
-  /** Sends one request as frames on the stream. */
   @Benchmark
   public PeerResponse stream() {
     return Objects.requireNonNull(stream).call(KIND, TIMEOUT, HeldMemory.unlimited(), ByteBuffer.wrap(body)).join();
   }
 
-  /** Closes the clients and the server. */
   @TearDown
   public void stop() {
     Objects.requireNonNull(http).close();

@@ -56,7 +56,6 @@ public class HandlerBenchmark {
       .getBytes(StandardCharsets.UTF_8);
   private static final int BODY_BYTES = 150;
 
-  /** The kind of handler to measure. */
   @Param({"servlet", "functional", "annotated"})
   public String handler = "";
 
@@ -65,7 +64,7 @@ public class HandlerBenchmark {
   private final byte[] received = new byte[4096];
   private byte[] request = {};
 
-  /** Spring MVC with both kinds of handlers. */
+  /** A Spring MVC configuration with one functional endpoint and one annotated controller method. */
   @EnableWebMvc
   @RestController
   public static class Mvc {
@@ -99,7 +98,6 @@ public class HandlerBenchmark {
     out.getOutputStream().write(RESPONSE_BODY);
   }
 
-  /** Starts the server and connects to it. */
   @Setup
   public void start() throws IOException, LifecycleException {
     LoggingSystem.get(getClass().getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
@@ -122,10 +120,7 @@ public class HandlerBenchmark {
         + BODY_BYTES + "\r\n\r\n" + "x".repeat(BODY_BYTES)).getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * Sends one request and reads the response. An error page lacks the final {@code $} of the expected response, so it
-   * makes the run fail.
-   */
+  /** Sends a request and reads up to the response's final {@code $}. An error page has none, which fails the run. */
   @Benchmark
   public int exchange() throws IOException {
     socket.getOutputStream().write(request);
@@ -136,7 +131,6 @@ public class HandlerBenchmark {
     return length;
   }
 
-  /** Closes the connection and stops the server. */
   @TearDown
   public void stop() throws IOException, LifecycleException {
     socket.close();

@@ -74,7 +74,6 @@ public class LogBenchmark {
     log.appendAsLeader(batch, 1, NOW);
   }
 
-  /** Deletes the files. */
   @TearDown
   public void remove() throws IOException {
     store.delete(List.of(ID));
@@ -93,7 +92,7 @@ public class LogBenchmark {
     return log.appendAsLeader(batch, 1, NOW);
   }
 
-  /** Flushes after every append, which is the worst case for durability {@code sync}. */
+  /** Flushes after every append, which is the worst case for {@code durability=sync} (fsync before acknowledging). */
   @Benchmark
   public long appendAndForce() {
     log.appendAsLeader(batch, 1, NOW);

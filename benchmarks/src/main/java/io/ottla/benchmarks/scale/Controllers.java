@@ -25,11 +25,8 @@ final class Controllers {
   private final Api api = new Api();
   private volatile String active;
 
-  /** The outcome of a request. */
   sealed interface Reply<T> {
-    /**
-     * @param url the URL of the controller that executed the request
-     */
+    /** The request was executed by the controller at {@code url}. */
     record Done<T>(T value, String url) implements Reply<T> {}
 
     /** The request definitely had no effect. */

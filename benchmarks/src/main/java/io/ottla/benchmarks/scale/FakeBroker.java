@@ -26,9 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated broker that registers with the controllers and sends heartbeats. It listens on its own socket, so that a
- * controller's process watch finds it alive. It stores no logs and responds to no requests. It runs on a few virtual
- * threads.
+ * A simulated broker that registers with the controllers and sends heartbeats, using a few virtual threads. It stores
+ * no logs and responds to no requests. It still accepts connections, because a controller treats a refused connection
+ * as a sign that the broker's process has exited.
  */
 final class FakeBroker implements AutoCloseable {
   private static final long BEAT_MS = 300;
@@ -106,7 +106,6 @@ final class FakeBroker implements AutoCloseable {
     throw new BenchmarkFailure("broker " + id + " could not register: " + reply);
   }
 
-  /** Starts sending heartbeats. */
   void startBeating() {
     beating = true;
     heart = Thread.ofVirtual().name("broker-" + id).start(() -> {
@@ -156,10 +155,7 @@ final class FakeBroker implements AutoCloseable {
     return lastBeatNanos;
   }
 
-  /**
-   * Simulates a process exit: closes the listening socket and all connections. Returns the {@code nanoTime} of the
-   * exit.
-   */
+  /** Simulates a process exit by closing all sockets, and returns the {@code nanoTime} of the exit. */
   long die() {
     stopBeating();
     long now = System.nanoTime();

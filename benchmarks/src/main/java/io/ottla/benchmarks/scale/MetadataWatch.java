@@ -87,10 +87,7 @@ final class MetadataWatch implements AutoCloseable {
     return image;
   }
 
-  /**
-   * Waits until the image satisfies {@code wanted}. The condition is checked after entries have been applied, but not
-   * necessarily after each entry.
-   */
+  /** Waits until the metadata image satisfies {@code wanted}. Intermediate images may be skipped without a check. */
   synchronized Seen await(String what, Predicate<MetadataImage> wanted, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!wanted.test(image)) {

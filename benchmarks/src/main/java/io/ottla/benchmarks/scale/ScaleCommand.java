@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * The {@code scale} benchmark. It runs real controllers with simulated brokers and a configurable number of partitions.
- */
+/** The {@code scale} benchmark, which runs real controllers with simulated brokers and many partitions. */
 @Command(name = "scale", mixinStandardHelpOptions = true,
     description = "Measure real controllers that manage many partitions on simulated brokers.")
 public final class ScaleCommand implements Callable<Integer> {

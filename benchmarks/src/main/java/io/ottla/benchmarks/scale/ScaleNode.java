@@ -66,7 +66,6 @@ final class ScaleNode {
     cluster.launch(List.of(spec));
   }
 
-  /** Waits until the node reports that it is ready. */
   void awaitReady(Duration limit) {
     cluster.awaitReady(List.of(spec), limit);
   }
@@ -96,10 +95,7 @@ final class ScaleNode {
     }
   }
 
-  /**
-   * Triggers a full garbage collection, which briefly pauses the node. Returns false if {@code jcmd} is missing or
-   * fails.
-   */
+  /** Triggers a full garbage collection, which briefly pauses the node. Returns false if jcmd is missing or fails. */
   boolean collectGarbage() {
     return jcmd("GC.run", Redirect.DISCARD);
   }

@@ -100,10 +100,7 @@ final class ScaleRun {
     }
   }
 
-  /**
-   * Creates a topic. Like a client, it retries after a rejection or an unknown outcome, because the active controller
-   * may change at any time.
-   */
+  /** Creates a topic, retrying after a rejection or an unknown outcome, because the active controller may change. */
   private void mustCreate(String name, int partitions, int replicas) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Reply<CreateTopicResponse> reply = createOnce(name, partitions, replicas);
@@ -155,7 +152,7 @@ final class ScaleRun {
     report.gaps(new Gaps("one change (a topic of 1 partition) " + when, millis));
   }
 
-  /** Measures the status request, which operators and health checks send frequently. */
+  /** Measures the latency of a controller's quorum status endpoint, which operators and health checks call often. */
   private void status() {
     long applied = -1;
     double millis = 0;
@@ -180,7 +177,7 @@ final class ScaleRun {
     }
   }
 
-  /** Returns the node's readiness report, which has less detail than the status but is cheap to compute. */
+  /** Returns the node's readiness report, which is cheaper to compute but less detailed than the quorum status. */
   private JsonNode health(ScaleNode node) {
     try {
       return api.get(node.managementUrl() + "/actuator/health/readiness", STATUS_LIMIT).json();
@@ -285,7 +282,7 @@ final class ScaleRun {
   }
 
   /**
-   * @param end makes the broker fail and returns the {@code nanoTime} from which the failure is measured
+   * @param end makes the broker fail and returns the {@code nanoTime} from which the recovery time is measured
    */
   private void lose(String name, FakeBroker fake, ToLongFunction<FakeBroker> end) {
     int[] roles = roles(watch.image(), fake.id());
@@ -306,10 +303,7 @@ final class ScaleRun {
     report.number("  brokers still unfenced", activeBrokers(last.image()), "of " + (fakes.size() + 1));
   }
 
-  /**
-   * Returns three counts: the partitions that the broker leads, the ISRs that contain it, and all partitions without a
-   * leader.
-   */
+  /** Counts the partitions that the broker leads, the ISRs that contain it, and all leaderless partitions. */
   private static int[] roles(MetadataImage image, int brokerId) {
     int[] counts = new int[3];
     image.forEachPartition((topic, number, state) -> {

@@ -55,7 +55,6 @@ final class AclOptions {
    */
   private record Principal(@Nullable String name, String permission, List<String> hosts) {}
 
-  /** Returns whether no filter is specified. */
   boolean isEmpty() {
     return resources().isEmpty() && principals().isEmpty() && hosts.isEmpty() && operations.isEmpty();
   }
@@ -74,10 +73,7 @@ final class AclOptions {
     return filters(ANY);
   }
 
-  /**
-   * Returns the filters for removing ACLs. Unlike in {@link #toFind}, a resource name matches only literal ACLs unless
-   * a pattern type is specified, as in kafka-acls.
-   */
+  /** Returns the filters for removing ACLs. As in kafka-acls, a resource name matches only literal ACLs by default. */
   List<ObjectNode> toRemove() {
     return filters(removesOnlyLiterals() ? LITERAL : ANY);
   }

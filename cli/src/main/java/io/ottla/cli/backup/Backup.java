@@ -52,11 +52,7 @@ public final class Backup {
     this.maintenance = new Maintenance(client);
   }
 
-  /**
-   * Writes the backup to a directory, which must be empty or not exist.
-   *
-   * @return the command's exit code
-   */
+  /** Writes the backup to a directory, which must be empty or not exist, and returns the command's exit code. */
   public int write(Path path) throws IOException, InterruptedException {
     BackupDirectory directory = BackupDirectory.create(path);
     ObjectNode cluster = Json.object().put("format", BackupDirectory.format())

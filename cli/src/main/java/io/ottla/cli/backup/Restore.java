@@ -139,9 +139,7 @@ public final class Restore {
     return topic.path("name").asText();
   }
 
-  /**
-   * Returns the backup's topics that are selected for the restore. Fails if any of them already exists in the cluster.
-   */
+  /** Returns the backup's topics that are selected for the restore. Fails if the cluster already has any of them. */
   private static List<JsonNode> wanted(JsonNode all, List<String> only, List<Summary> existing) {
     List<JsonNode> wanted = new ArrayList<>();
     all.forEach(wanted::add);

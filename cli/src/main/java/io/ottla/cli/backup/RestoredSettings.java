@@ -24,7 +24,7 @@ final class RestoredSettings {
       RETENTION_BYTES, "-1", "max.message.bytes", Integer.toString(Integer.MAX_VALUE), "message.timestamp.type",
       "CreateTime", "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE), "message.timestamp.after.max.ms",
       Long.toString(Long.MAX_VALUE));
-  /** The minimum time for which already expired records are retained after a restore. */
+  /** The minimum time for which a restored topic keeps records that are already older than its retention limit. */
   private static final long GRACE_MS = Duration.ofDays(1).toMillis();
 
   private final String topic;

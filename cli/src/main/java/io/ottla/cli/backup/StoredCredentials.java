@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Helper methods for the users, API keys, ACLs and quotas in a backup, which are stored in the JSON format of
+ * Helpers for a backup's users, API keys, ACLs and quotas, in the JSON format of
  * {@link io.ottla.cli.client.Credentials}.
  */
 final class StoredCredentials {
@@ -67,15 +67,11 @@ final class StoredCredentials {
         .collect(Collectors.joining(", "));
   }
 
-  /** Returns a copy that contains only the ACLs. */
   static ObjectNode acls(ObjectNode credentials) {
     return credentials.deepCopy().retain(Kind.ACL.field);
   }
 
-  /**
-   * Returns messages that list the restored users and API keys, because some of them may have been revoked after the
-   * backup was taken.
-   */
+  /** Returns messages that list the restored users and API keys, which may have been revoked since the backup. */
   static List<String> describeRestored(JsonNode credentials) {
     return Stream.of(Kind.USER, Kind.KEY).filter(kind -> !credentials.path(kind.field).isEmpty())
         .map(kind -> "these " + kind.label + " are valid again: " + StreamSupport

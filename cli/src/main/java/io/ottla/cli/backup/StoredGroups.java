@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * The consumer groups in a backup's {@code cluster.json}. For each group, {@code offsets} holds the committed offsets,
- * and {@code starts} holds the start positions in partitions without a commit. Older backups have no {@code starts}.
+ * and {@code starts} holds the offsets at which the group started to consume partitions that have no commit yet. Older
+ * backups have no {@code starts}.
  */
 final class StoredGroups {
   private static final String COMMITS = "offsets";
@@ -85,8 +86,8 @@ final class StoredGroups {
   }
 
   /**
-   * Stores the translated offsets of each group for the restored topics. If one group fails, the other groups are still
-   * restored before the failure is thrown.
+   * Translates each group's offsets to the restored topics, whose offsets restart at 0, and stores them. If one group
+   * fails, the other groups are still restored before the failure is thrown.
    */
   void restore(ClusterClient client, Map<String, TopicContents> restored) {
     Map<String, CommandFailure> failures = new LinkedHashMap<>();
@@ -127,7 +128,7 @@ final class StoredGroups {
           .put("commit_metadata", position.metadata()).put("is_start", position.start());
     }
     Reply reply = client.write("PUT", path(client, group), body);
-    if (reply.status() == 404) { // A broker of the previous release can store start positions only as commits.
+    if (reply.status() == 404) { // A broker of the previous release lacks this endpoint, so commit all offsets.
       new Groups(client).reset(group,
           positions.stream().collect(Collectors.toMap(Position::partition, Position::offset)));
     } else {

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The result of one pass over a topic's records in a backup. The pass validates the file before the restore changes the
- * cluster.
+ * The record counts, sizes and first timestamps of a topic in a backup, collected in one pass over its file. The pass
+ * also validates the file before the restore changes the cluster.
  */
 final class TopicContents {
   /**
@@ -27,7 +27,7 @@ final class TopicContents {
   private final List<PartitionContents> partitions = new ArrayList<>();
 
   private static final class PartitionContents {
-    /** Maps each group offset to the number of records between the next lower group offset and that offset. */
+    /** Maps each consumer group offset to the number of records below it, counted from the next lower key. */
     private final NavigableMap<Long, Long> recordsBefore = new TreeMap<>();
     private long records;
     private long bytes;
@@ -79,10 +79,7 @@ final class TopicContents {
     return partitions.get(partition).records;
   }
 
-  /**
-   * Translates an offset of the original partition to the restored partition. The result is the number of records in
-   * the backup before that offset.
-   */
+  /** Converts an original offset to the restored offset, which is the number of earlier records in the backup. */
   long translate(int partition, long offset) {
     return partitions.get(partition).recordsBefore.headMap(offset, true).values().stream().mapToLong(Long::longValue)
         .sum();

@@ -1,7 +1,4 @@
-/**
- * The {@code backup} and {@code restore} commands, which copy a cluster's topics, records and consumer groups to and
- * from a directory.
- */
+/** The {@code backup} and {@code restore} commands, which copy topics, records and groups to and from a directory. */
 @NullMarked
 package io.ottla.cli.backup;
 

@@ -14,10 +14,7 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Runs a benchmark: warms up the target, then measures each workload (one row of the report) in sequence, for the
- * configured number of repetitions.
- */
+/** Runs a benchmark: warms up the target, then repeatedly measures each workload (one row of the report) in turn. */
 public final class Bench {
   private static final double NANOS = 1e9;
   private static final int WARMUP_ROUND_SECONDS = 5;
@@ -88,10 +85,7 @@ public final class Bench {
     return new BenchReport(subject, lines, rows);
   }
 
-  /**
-   * Cycles through the workloads for the warm-up period, so that the servers have JIT-compiled the code that will be
-   * measured.
-   */
+  /** Cycles through the workloads for the warm-up period, so that the servers JIT-compile the measured code. */
   private void warmUp() {
     if (options.warmupSeconds > 0)
       progress.accept("warming up for " + options.warmupSeconds + " s");

@@ -106,7 +106,6 @@ public final class BenchOptions {
       throw new IllegalArgumentException(option + " must be at least " + least + ", not " + value);
   }
 
-  /** Returns the report lines that describe the workloads. */
   Map<String, String> described() {
     Map<String, String> lines = new LinkedHashMap<>();
     lines.put("topic", topic.isEmpty() ? partitions + " partitions, " + replicas + " replicas" : topic);

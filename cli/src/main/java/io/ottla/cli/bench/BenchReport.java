@@ -146,13 +146,8 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     return root;
   }
 
-  /**
-   * A workload, which is one row of the report.
-   *
-   * @param clients the number of concurrent requests
-   */
+  /** A workload, which is one row of the report, with {@code clients} concurrent requests. */
   public record Work(String name, int clients) {
-    /** Returns the workload of produce requests with the given number of records each. */
     public static Work produce(int records, int clients) {
       return new Work("produce, " + records + (records == 1 ? " record" : " records"), clients);
     }

@@ -18,7 +18,6 @@ public interface BenchTarget {
   /** Consumes all records of the topic that {@link #fill} has filled. */
   Measured drain(ReadFormat format);
 
-  /** Returns whether the target can return records in this format. */
   default boolean supports(ReadFormat format) {
     return true;
   }

@@ -15,7 +15,7 @@ final class DrainScript implements Script {
   private final long endOffset;
   private long offset;
   private int fromBatches;
-  /** Keeps the last key and value, so that the JIT compiler cannot eliminate the copies. */
+  /** Keeps the last key and value, so that the JIT compiler cannot optimize away copying them out of the batch. */
   private final byte[] @Nullable [] last = new byte[2][];
 
   DrainScript(Endpoint endpoint, String topic, int partition, ReadFormat format, long endOffset) {

@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * A benchmark target for servers with a Kafka REST Proxy API. It uses an existing topic, or creates temporary topics
- * and deletes them on close.
- */
+/** Benchmarks servers with a Kafka REST Proxy API, on an existing topic or on temporary topics deleted on close. */
 public final class HttpTarget implements BenchTarget, AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration IN_SYNC_LIMIT = Duration.ofMinutes(1);
@@ -70,10 +67,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     return name;
   }
 
-  /**
-   * Returns whether the server can read a partition directly. Other REST proxies support reads only through consumer
-   * groups.
-   */
+  /** Returns whether the server can read a partition directly. Other REST proxies require a consumer group. */
   private boolean supportsPartitionReads() {
     return client.read("/topics/" + written + "/partitions/0/records?offset=earliest", "*/*").ok();
   }

@@ -151,7 +151,7 @@ final class LoadLoop {
         LockSupport.parkNanos(due - now());
       }
       if (inFlight.get() == 0)
-        lastProgressAt = now(); // a pause in the schedule is not a stall
+        lastProgressAt = now(); // so that a scheduled pause does not count as a stall
       inFlight.incrementAndGet();
       connection.exchange(request, response);
       long completedAt = now();

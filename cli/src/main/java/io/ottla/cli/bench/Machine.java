@@ -12,17 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Describes the machine that a benchmark runs on. Values are read from {@code /proc}, and are unknown or zero on
- * systems without it.
- */
+/** Describes the machine that a benchmark runs on. Without {@code /proc}, values are unknown or zero. */
 public final class Machine {
   private static final int FLUSHES = 200;
 
   private Machine() {
   }
 
-  /** Returns the report lines that describe the machine. */
   public static Map<String, String> described() {
     Map<String, String> lines = new LinkedHashMap<>();
     lines.put("processors", Runtime.getRuntime().availableProcessors() + " × " + cpuModel());

@@ -13,7 +13,6 @@ import org.HdrHistogram.Histogram;
 public record Measured(long requests, long records, long refused, long nanos, Histogram latencies) {
   private static final double NANOS = 1e9;
 
-  /** Creates the result of a run without rejected requests. */
   public Measured(long requests, long records, long nanos, Histogram latencies) {
     this(requests, records, 0, nanos, latencies);
   }

@@ -5,7 +5,7 @@ import io.ottla.cli.terminal.ExitCode;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Cycles through prebuilt, keyed produce requests with acks=all. */
+/** Supplies one benchmark connection with prebuilt, keyed produce requests (acks=all), repeated in a cycle. */
 final class ProduceScript implements Script {
   private static final int BYTES_BUILT_PER_SCRIPT = 256 * 1024;
   private static final int MAX_VARIANTS = 64;

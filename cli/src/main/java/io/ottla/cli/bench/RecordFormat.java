@@ -17,7 +17,7 @@ public enum RecordFormat {
     return "application/vnd.kafka." + word() + ".v2+json";
   }
 
-  /** Returns a JSON text encoded as a key or value of this format. */
+  /** Encodes JSON text as a key or value of a request: unchanged for JSON, and as a Base64 string for BINARY. */
   String embed(String json) {
     return this == JSON ? json
         : "\"" + Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8)) + "\"";

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Response {
   private static final byte[] LABEL = "\"offset\":".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] SHIFTS = shifts();
-  /** The number of bytes that must follow a label in the buffer, which allows for spaces before the label's number. */
+  /** The bytes that must be buffered after an {@code "offset":} label, so that spaces before its number are covered. */
   private static final int LOOK_AHEAD = 16;
   private static final int MAX_KEPT_BYTES = 64 << 10;
 
@@ -71,10 +71,7 @@ final class Response {
     return new String(body, 0, length, StandardCharsets.UTF_8);
   }
 
-  /**
-   * Returns whether the server rejected the request with Retry-After, or rejected some of its records for lack of
-   * memory.
-   */
+  /** Returns whether the server rejected the request with Retry-After, or some of its records for lack of memory. */
   boolean isOverloaded() {
     String text = bodyText();
     return !text.contains("\"outcome\":\"unknown\"") && (status() == 200 ? text.contains("\"error_code\":50302")
@@ -86,10 +83,7 @@ final class Response {
     return discardedOffsets + countOffsets(length - 1);
   }
 
-  /**
-   * Counts the {@code "offset":} labels that end before the limit and are followed by a number. Uses a
-   * Boyer-Moore-Horspool search.
-   */
+  /** Counts each {@code "offset":} that ends before the limit and precedes a number (Boyer-Moore-Horspool search). */
   private int countOffsets(int limit) {
     int count = 0;
     for (int end = LABEL.length - 1; end < limit;) {
@@ -103,8 +97,8 @@ final class Response {
   }
 
   /**
-   * Builds the Horspool shift table: for each byte value, the minimum distance to the end of the label. Only the
-   * label's last byte has distance 0.
+   * Builds the Boyer-Moore-Horspool shift table for {@link #LABEL}: for each byte value, the distance from its last
+   * occurrence to the end of the label, or the label's length if it does not occur.
    */
   private static byte[] shifts() {
     byte[] shifts = new byte[256];

@@ -18,10 +18,7 @@ public final class SampleRecords {
     return "\"customer-" + random.nextInt(KEYS) + "\"";
   }
 
-  /**
-   * Returns a JSON object of the configured size, or a slightly larger one if that size is too small for the object's
-   * fields.
-   */
+  /** Returns a JSON object of the configured size, or slightly larger if its fields do not fit into that size. */
   public String value() {
     StringBuilder value = new StringBuilder("{\"amount\":").append(random.nextInt(100_000)).append(",\"note\":\"");
     while (value.length() < valueBytes - 2) {

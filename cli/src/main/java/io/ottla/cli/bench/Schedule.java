@@ -29,10 +29,7 @@ public final class Schedule {
     return new Schedule(Long.MAX_VALUE, 0);
   }
 
-  /**
-   * Returns a schedule of the given duration with a fixed total rate for all clients, or a closed loop if the rate is
-   * 0.
-   */
+  /** Returns a schedule with a fixed total rate for all clients, or a closed loop (no pacing) if the rate is 0. */
   public static Schedule lasting(long nanos, double requestsPerSecond) {
     return new Schedule(nanos, requestsPerSecond == 0 ? 0 : NANOS / requestsPerSecond);
   }

@@ -18,10 +18,7 @@ interface Script {
     return new Response(null);
   }
 
-  /**
-   * Returns the size of the connection's buffers. The default is small, because a run may have thousands of
-   * connections.
-   */
+  /** Returns the connection's buffer size. The default is small, because a run may have thousands of connections. */
   default int bufferBytes() {
     return 4 << 10;
   }

@@ -78,8 +78,8 @@ public final class BrokersCommand extends CommandGroup {
     private boolean json;
 
     /**
-     * @param others the number of up-to-date voters other than the node to restart
-     * @param needed the number of voters that form a majority
+     * A controller quorum in which {@code others} voters stay up to date during the restart, and {@code needed} voters
+     * form a majority.
      */
     private record Quorum(int voters, int others, int needed) {
       boolean isSafe() {

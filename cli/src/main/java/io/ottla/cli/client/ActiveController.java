@@ -84,7 +84,6 @@ public final class ActiveController {
     return !reply.ok() && reply.json().path("code").asText().equals("BUSY");
   }
 
-  /** Converts an error response to a command failure. */
   public static CommandFailure failure(Reply reply) {
     boolean unknown = reply.json().path("code").asText().equals("INDETERMINATE");
     int exit = unknown ? ExitCode.UNKNOWN_OUTCOME : ExitCode.FAILED;

@@ -33,9 +33,7 @@ public final class ClusterClient {
   private final Duration timeout;
   private final Consumer<String> warnings;
   private volatile @Nullable String clusterPath;
-  /**
-   * The index of the broker that last responded without a server error. The next request is sent to that broker first.
-   */
+  /** The index of the broker to try first, which is the last one that responded without a server error. */
   private final AtomicInteger preferred = new AtomicInteger();
 
   public ClusterClient(List<URI> servers, Duration timeout) {
@@ -54,7 +52,6 @@ public final class ClusterClient {
     this(new HttpTransport(credentials), servers, timeout, warnings);
   }
 
-  /** Creates a client with a transport that the caller has configured. */
   public ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout, Consumer<String> warnings) {
     this.transport = transport;
     if (servers.isEmpty())
@@ -64,10 +61,7 @@ public final class ClusterClient {
     this.warnings = warnings;
   }
 
-  /**
-   * Discovers the cluster's other brokers and adds them as fallback servers. A broker that is currently unreachable is
-   * not added.
-   */
+  /** Discovers the cluster's other brokers and adds those that are currently reachable as fallback servers. */
   public void discoverBrokers() throws InterruptedException {
     for (JsonNode broker : get(cluster() + "/brokers").path("data")) {
       String host = broker.path("host").asText();
@@ -106,10 +100,7 @@ public final class ClusterClient {
     return timeout;
   }
 
-  /**
-   * Sends a GET request and returns the response body as JSON. Throws a {@link CommandFailure} unless the status is
-   * 2xx.
-   */
+  /** Sends a GET request and returns the JSON body. Throws a {@link CommandFailure} unless the status is 2xx. */
   public JsonNode get(String path) {
     return checked(read(path, "*/*")).json();
   }
@@ -119,7 +110,7 @@ public final class ClusterClient {
     return reportWarnings(checked(read(cluster() + path, "*/*"))).json().path("data");
   }
 
-  /** Changes a v3 resource, or throws the error. The path is relative to the cluster's path. */
+  /** Changes a v3 resource, whose path is relative to the cluster's path. Throws unless the status is 2xx. */
   public Reply change(String method, String path, Object body) {
     return checked(write(method, cluster() + path, body));
   }
@@ -134,10 +125,7 @@ public final class ClusterClient {
     return call(Call.get(path, accept), true, limit);
   }
 
-  /**
-   * Sends a request that changes state. Once a server may have received the request, it is not retried on another
-   * server.
-   */
+  /** Sends a request that changes state. It is not retried elsewhere once a server may have received it. */
   public Reply write(String method, String path, Object body) {
     byte[] bytes = body instanceof String text && text.isEmpty() ? new byte[0] : bytes(body);
     return reportWarnings(call(new Call(method, path, JSON, JSON, bytes), false, timeout));
@@ -151,8 +139,8 @@ public final class ClusterClient {
   }
 
   /**
-   * Sends a request to a single server, without failover. {@code serverOffset} selects the server by its position after
-   * the preferred server, so a caller rotates through the servers by incrementing it.
+   * Sends a request to one server, without failover. An offset of 0 selects the server that last responded without a
+   * server error, and a caller rotates through the other servers by incrementing {@code serverOffset}.
    */
   public Result attempt(Call call, int serverOffset, Duration limit) throws InterruptedException {
     return exchange(call, Math.floorMod(preferred.get() + serverOffset, servers.size()), limit);

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * A client for the users, API keys, ACLs and quotas that the controllers store, including the hashes of passwords and
- * keys. Controllers serve this data only to callers that know a node secret; the REST API never exposes the hashes. The
- * data is read in the same JSON format as the request that creates it.
+ * keys. Controllers serve this data only to callers that know a secret that nodes use to authenticate each other; the
+ * REST API never exposes the hashes. Reads return the same JSON format that creation requests use.
  */
 public final class Credentials {
   private static final String PATH = "/cluster/v1/credentials";

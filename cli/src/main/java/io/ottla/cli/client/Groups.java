@@ -49,7 +49,6 @@ public final class Groups {
     return reply.status() == 404 ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
   }
 
-  /** Returns the group's committed offsets. */
   public Map<Partition, Long> offsets(String group) {
     Map<Partition, Long> offsets = new LinkedHashMap<>();
     client.get(offsetsPath(group)).path("offsets").forEach(one -> offsets
@@ -58,8 +57,8 @@ public final class Groups {
   }
 
   /**
-   * Returns the topics in which the group has a start position. The list is empty if the group does not exist or the
-   * broker is too old to report start positions.
+   * Returns the topics in which the group has a start position: the offset at which it started to consume a partition
+   * that has no commit yet. The list is empty if the group does not exist or the broker is too old to report this.
    */
   public List<String> startedTopics(String group) {
     return found(client.read(path(group) + "/offsets", ClusterClient.JSON)).stream()
@@ -105,7 +104,6 @@ public final class Groups {
     ClusterClient.checked(reply);
   }
 
-  /** Returns the failure for a group that does not exist. */
   public static CommandFailure notFound(String group) {
     return new CommandFailure(ExitCode.NOT_FOUND, "group " + group + " does not exist",
         "`ottla groups list` shows the existing groups");

@@ -31,10 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpTransport {
   private static final String SESSION_HEADER = "Ottla-Session";
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-  /**
-   * The connect timeout is longer with TLS, because the JDK counts the handshake as part of connecting, and a handshake
-   * needs CPU time on both sides.
-   */
+  /** Longer than without TLS, because the JDK includes the handshake, which needs CPU time on both sides. */
   private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
   static {
@@ -52,7 +49,6 @@ public final class HttpTransport {
   /** The addresses of nodes that were found not to use TLS. */
   private final Set<String> plain = ConcurrentHashMap.newKeySet();
 
-  /** Creates a transport without credentials. */
   public HttpTransport() {
     this(ClientCredentials.NONE);
   }
@@ -67,13 +63,12 @@ public final class HttpTransport {
     this(credentials.authorization(), credentials.trust(), () -> NodeSecrets.NONE, null, connectTimeout);
   }
 
-  /** Returns the connect timeout to use if the user does not specify one. */
   public static Duration defaultConnectTimeout(boolean tls) {
     return tls ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT;
   }
 
   /**
-   * @param secrets supplies the node secrets, which are empty if the nodes do not use a secret
+   * @param secrets supplies the secrets that authenticate requests between nodes; empty if the nodes use none
    */
   public HttpTransport(Supplier<NodeSecrets> secrets) {
     this(secrets, null);
@@ -97,7 +92,6 @@ public final class HttpTransport {
     this.client = (trust == null ? builder : builder.sslContext(trust)).build();
   }
 
-  /** The result of sending a request. */
   public sealed interface Result {
     /** The server sent a response, which may have any status. */
     record Responded(Reply reply) implements Result {}
@@ -133,7 +127,7 @@ public final class HttpTransport {
   public Result exchange(URI server, Call call, Duration timeout) throws InterruptedException {
     CallerSession known = sessions.get(server.getAuthority());
     if (known == null && !secrets.get().all().isEmpty()) {
-      // Start a session first, because nodes count and report requests without one.
+      // Authenticate first, because nodes count and report requests that carry no session signature.
       known = startSession(server, timeout);
     }
     Result result = send(server, call, timeout, known);

@@ -18,7 +18,6 @@ public final class Maintenance {
     this.client = client;
   }
 
-  /** Identifies a partition by topic name and partition number. */
   public record Partition(String topic, int number) {
     /** Returns the partition that an element of a v3 response refers to. */
     public static Partition of(JsonNode element) {
@@ -120,11 +119,7 @@ public final class Maintenance {
     return topic.map(name -> checked(reply, name)).orElseGet(() -> ClusterClient.checked(reply)).json();
   }
 
-  /**
-   * Deletes a partition's records before an offset.
-   *
-   * @return the partition's new log start offset
-   */
+  /** Deletes a partition's records before an offset, and returns the new log start offset. */
   public long deleteRecords(Partition partition, long beforeOffset) {
     String path = topicPath(partition.topic()) + "/partitions/" + partition.number() + "/records:delete";
     return checked(client.write("POST", path, Json.object().put("before_offset", beforeOffset)), partition.topic())
@@ -133,9 +128,7 @@ public final class Maintenance {
 
   // ---- brokers
 
-  /**
-   * Returns one broker's effective settings, or the cluster-wide settings if no broker is given, each with its source.
-   */
+  /** Returns the effective settings, with their sources, of one broker or, if none is given, of the cluster. */
   public JsonNode brokerConfigs(Optional<Integer> broker) {
     String path = broker.map(id -> brokerPath(id) + "/configs").orElseGet(() -> client.cluster() + "/broker-configs");
     return checkedBroker(client.read(path, ClusterClient.JSON)).json().path("data");
@@ -150,7 +143,6 @@ public final class Maintenance {
     ClusterClient.checked(reply);
   }
 
-  /** Returns all registered brokers with their state. */
   public JsonNode brokers() {
     return client.get(client.cluster() + "/brokers/-/status").path("data");
   }
@@ -164,15 +156,11 @@ public final class Maintenance {
         ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
   }
 
-  /** Starts to decommission a broker. */
   public JsonNode decommission(int broker) {
     return checkedBroker(client.write("POST", brokerPath(broker) + "/decommission", Json.object())).json();
   }
 
-  /**
-   * Returns the progress of a broker's decommissioning, or empty if the broker has been removed or is not being
-   * decommissioned.
-   */
+  /** Returns the decommissioning progress, or empty if the broker is removed or is not being decommissioned. */
   public Optional<JsonNode> decommissionProgress(int broker) {
     Reply reply = client.read(brokerPath(broker) + "/decommission", ClusterClient.JSON);
     return reply.status() == 404 ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());

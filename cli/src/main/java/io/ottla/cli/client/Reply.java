@@ -44,7 +44,6 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
     return errorBody().path("outcome").asText();
   }
 
-  /** Returns whether the error body has a field with this name. */
   public boolean hasErrorField(String member) {
     return errorBody().has(member);
   }

@@ -6,9 +6,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * Thrown when no server could serve a request. The request was either not processed by any server or is safe to retry.
- */
+/** Thrown when no server could serve a request. The request was either not processed or is safe to retry. */
 public final class ServerUnreachable extends CommandFailure {
   private static final long serialVersionUID = 1L;
 

@@ -20,13 +20,9 @@ public final class Topics {
     this.client = client;
   }
 
-  /** A topic's entry in the topic list. */
   public record Summary(String name, int partitions, int replicationFactor, boolean internal) {}
 
-  /**
-   * The specification of a topic to create. If the partition count or replication factor is absent, the cluster's
-   * default applies.
-   */
+  /** A topic to create. If the partition count or replication factor is absent, the cluster's default applies. */
   public record NewTopic(String name, OptionalInt partitions, OptionalInt replicationFactor,
       Map<String, String> configs) {}
 
@@ -40,10 +36,7 @@ public final class Topics {
     return topics;
   }
 
-  /**
-   * Returns the topic's partitions, leaders, replicas and effective configuration. Fails with "not found" if the topic
-   * does not exist.
-   */
+  /** Returns the topic's partitions, leaders, replicas and effective configuration. Fails if it does not exist. */
   public JsonNode describe(String name) {
     Reply reply = client.read("/topics/" + ClusterClient.segment(name), ClusterClient.V2);
     if (reply.status() == 404)
@@ -51,10 +44,7 @@ public final class Topics {
     return ClusterClient.checked(reply).json();
   }
 
-  /**
-   * Returns whether a topic's description has the given number of partitions that each have a leader and the given
-   * number of in-sync replicas.
-   */
+  /** Returns whether the described topic has this many partitions, each with a leader and this many ISR members. */
   public static boolean isInSync(JsonNode description, int partitions, int replicas) {
     return partitions == description.path("partitions").valueStream()
         .filter(one -> one.path("leader").asInt(-1) >= 0

@@ -42,15 +42,15 @@ public final class ClusterStart {
   }
 
   /**
-   * Stores the requested cluster layout in the data directory. If the directory already has a cluster, adds the
-   * requested settings and brokers to that cluster.
+   * Stores the requested nodes, ports and settings in the data directory. If the directory already has a cluster, adds
+   * the requested settings and brokers to that cluster.
    */
   public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted) {
     return adopt(directory, wanted, List.of());
   }
 
   /**
-   * Stores the requested cluster layout and settings for {@code up} and {@code dev}. A node reads its settings only at
+   * Stores the requested nodes, ports and settings for {@code up} and {@code dev}. A node reads its settings only at
    * startup, so running nodes with outdated settings are stopped if {@code restart} is true. Otherwise the command
    * fails, but the new settings remain stored so that the user can restart one node at a time.
    */
@@ -107,7 +107,7 @@ public final class ClusterStart {
     return spec.controllers().size() + " controllers, " + spec.brokers().size() + " brokers (" + ports + ")";
   }
 
-  /** Builds the missing AOT caches of these nodes. */
+  /** Builds the missing JVM ahead-of-time (AOT) caches that speed up the start of these nodes. */
   public void train(List<NodeSpec> nodes) throws InterruptedException {
     // Check the ports first, because AOT training takes a while.
     Ports.requireFree(nodes);

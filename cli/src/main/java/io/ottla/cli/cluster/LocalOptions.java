@@ -15,10 +15,7 @@ final class LocalOptions {
       description = "The cluster's data directory. Default: the directories of `up` and `dev`.")
   private @Nullable Path dataDirectory;
 
-  /**
-   * Returns the cluster in the specified directory, or else the clusters in the default directories. Fails if there is
-   * none.
-   */
+  /** Returns the cluster in {@code --data-dir}, or else those in the default directories. Fails if there is none. */
   List<LocalCluster> clusters(Context context) {
     List<LocalCluster> clusters = find(context);
     if (clusters.isEmpty()) {

@@ -73,9 +73,7 @@ final class RemoteStatus {
     inSync += broker.path("in_sync").asInt();
   }
 
-  /**
-   * Returns whether all nodes are in service and in sync, so that stopping one node removes only one replica or vote.
-   */
+  /** Returns whether all nodes are in service and all replicas are in sync, which makes it safe to stop one node. */
   boolean inSync() {
     return replicas == inSync && nodes.stream().anyMatch(node -> node.state().equals("leader"))
         && nodes.stream().allMatch(Node::inService);

@@ -50,7 +50,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
 
   abstract Path defaultDirectory();
 
-  /** Returns the layout to start. Anything that the options do not specify is taken from the stored layout. */
+  /** Returns the nodes and ports to start. Anything that the options do not specify comes from {@code stored}. */
   abstract ClusterSpec wanted(Optional<ClusterSpec> stored, int firstPort);
 
   abstract void printSummary(ClusterSpec spec, boolean started, double seconds);
@@ -102,10 +102,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     console.print("  ./ottla consume demo --from-beginning" + dataDirectory(cluster));
   }
 
-  /**
-   * Returns the {@code --data-dir} option for the example commands, or an empty string if the cluster is in a default
-   * directory, where commands find it automatically.
-   */
+  /** Returns the {@code --data-dir} option for the example commands, or an empty string for a default directory. */
   private static String dataDirectory(LocalCluster cluster) {
     boolean standard = cluster.directory().root().getParent() != null
         && cluster.directory().root().getParent().endsWith(".ottla");

@@ -38,7 +38,6 @@ public final class CredentialOptions {
           + "certificate's file.")
   private @Nullable Path key;
 
-  /** Returns whether any of these options was specified. */
   public boolean isSpecified() {
     return user != null || passwordFile != null || tokenFile != null || authorities != null || certificate != null
         || key != null;
@@ -74,7 +73,7 @@ public final class CredentialOptions {
             password(context, or(passwordFile, path(context, "OTTLA_PASSWORD_FILE")), "Password of " + name));
   }
 
-  /** Reads the password from the file, or prompts for it. */
+  /** Reads the password from the file, or prompts for it if the file is null. */
   public static String password(Context context, @Nullable Path file, String prompt) {
     if (file != null) {
       return SecretFile.read(file);

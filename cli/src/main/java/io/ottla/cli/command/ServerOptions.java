@@ -74,10 +74,7 @@ public final class ServerOptions {
         () -> new ActiveController(context.internalTransport(dataDirectory), controllers(context), timeout()));
   }
 
-  /**
-   * Returns the internal URLs of the local cluster's controllers, or else the URLs in {@code OTTLA_CONTROLLERS}. The
-   * list may be empty.
-   */
+  /** Returns the internal URLs of the local cluster's controllers, or else those in OTTLA_CONTROLLERS, if any. */
   public List<URI> controllers(Context context) {
     Optional<LocalCluster> local = local(context);
     if (local.isPresent()) {

@@ -43,10 +43,7 @@ final class GroupConsumer {
   private final String group;
   private final String instance;
   private final String name = "ottla-" + UUID.randomUUID();
-  /**
-   * The id of the last poll response. It is null before the first response, and if the broker was too old to send an
-   * id.
-   */
+  /** The id of the last poll response, or null before the first one or if the broker was too old to send an id. */
   private @Nullable String lastPollId;
 
   /**
@@ -104,7 +101,7 @@ final class GroupConsumer {
     if (reply.isPresent() && !isGoneOrConflict(reply.get())) {
       Reply page = ClusterClient.checked(reply.get());
       Optional<String> id = page.headers().firstValue("Poll-Id").filter(text -> text.matches("[0-9a-f]{1,16}"));
-      // Otherwise an older broker served the retry and skipped the lost records, so rejoin the group.
+      // A retry without a poll id came from an older broker, which skipped the lost records; rejoin in that case.
       if (id.isPresent() || !retried) {
         lastPollId = id.orElse(null);
         return new Page(page.json(), OffsetReset.of(page), true);
@@ -116,10 +113,7 @@ final class GroupConsumer {
     return new Page(Json.array(), List.of(), false);
   }
 
-  /**
-   * Returns whether a response indicates that the consumer no longer exists or is in a state in which it cannot
-   * continue.
-   */
+  /** Returns whether a response indicates that the consumer no longer exists (404) or cannot continue (409). */
   private static boolean isGoneOrConflict(Reply reply) {
     return reply.status() == 404 || reply.status() == 409;
   }
@@ -144,15 +138,11 @@ final class GroupConsumer {
     }
   }
 
-  /** Returns the group's committed offsets. */
   JsonNode committed() throws InterruptedException {
     return get(group + "/offsets").path("offsets");
   }
 
-  /**
-   * Returns the partitions currently assigned to this consumer. The request also acts as a heartbeat, which keeps the
-   * consumer's session from expiring.
-   */
+  /** Returns this consumer's assigned partitions. The request also acts as a heartbeat for its group session. */
   Set<Partition> assigned() throws InterruptedException {
     Set<Partition> assigned = new HashSet<>();
     get(instance + "/assignments").path("partitions")

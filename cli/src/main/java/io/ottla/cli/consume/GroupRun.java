@@ -34,7 +34,7 @@ public final class GroupRun {
   private static final int FLUSHED_TOGETHER = 100;
   /** The heartbeat interval, which is much shorter than a group member's session timeout. */
   private static final long HEARTBEAT_INTERVAL_MS = 5000;
-  /** The number of heartbeat intervals between two broker discoveries, which is one minute. */
+  /** The number of heartbeats between two refreshes of the broker list, which amounts to one minute. */
   private static final int HEARTBEATS_PER_DISCOVERY = 12;
   private static final Duration FOREVER = Duration.ofDays(36_500);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
@@ -50,10 +50,7 @@ public final class GroupRun {
   private final CountDownLatch read = new CountDownLatch(1);
   private final CountDownLatch left = new CountDownLatch(1);
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
-  /**
-   * For each partition, the offset after the last record flushed to the output. An entry is removed once it is
-   * committed.
-   */
+  /** The offset after the last record flushed to the output, by partition. Entries are removed once committed. */
   private final Map<Partition, Long> written = new ConcurrentHashMap<>();
   /** The end offset of each partition at the start of the run. An entry is removed once that offset is reached. */
   private final Map<Partition, Long> ends = new HashMap<>();
@@ -179,10 +176,7 @@ public final class GroupRun {
     }
   }
 
-  /**
-   * Reports an offset reset to the user. The new position is included in the next commit, so that the next run does not
-   * report the same reset again.
-   */
+  /** Reports an offset reset, and includes the new position in the next commit so that no later run reports it. */
   private void report(OffsetReset reset) {
     console.printErr(reset.describe());
     written.put(reset.partition(), reset.to());
@@ -234,10 +228,7 @@ public final class GroupRun {
 
   // ---- committing
 
-  /**
-   * Commits the offsets of the flushed records. Commits are serialized, because otherwise an older commit could
-   * overwrite a newer one.
-   */
+  /** Commits the offsets of the flushed records. Synchronized so that an older commit cannot overwrite a newer one. */
   private synchronized void commit(Duration within) throws InterruptedException {
     Map<Partition, Long> uncommitted = Map.copyOf(written);
     if (!uncommitted.isEmpty()) {

@@ -5,10 +5,7 @@ import io.ottla.cli.client.Reply;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * An entry of a poll's {@code Offset-Reset} header, which reports that the broker has reset a position that was outside
- * the partition's log.
- */
+/** An entry of a poll's {@code Offset-Reset} header: the broker has reset a position that was outside the log. */
 record OffsetReset(Partition partition, long from, long to) {
   private static final Pattern ENTRY = Pattern.compile("([\\w.-]+)-(\\d+);from=(\\d+);to=(\\d+)");
 
@@ -19,7 +16,6 @@ record OffsetReset(Partition partition, long from, long to) {
         .toList();
   }
 
-  /** Returns the message for the user. */
   String describe() {
     String cause = to > from
         ? "offsets " + from + " to " + (to - 1) + " were deleted before the group read them"

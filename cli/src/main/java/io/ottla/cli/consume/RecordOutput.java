@@ -9,13 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/**
- * Prints consumed records to standard output. It ends the run when the record limit is reached or the process that
- * reads the output has closed it.
- */
+/** Prints consumed records to standard output, until the record limit is reached or the output pipe is closed. */
 final class RecordOutput {
   private static final int WAIT_INTERVAL_MS = 20;
-  /** The number of wait intervals between two checks for a closed output, which is half a second. */
+  /** The number of wait intervals between two checks for a closed output, which amounts to half a second. */
   private static final int WAITS_PER_CHECK = 25;
   private final Console console;
   private final boolean values;

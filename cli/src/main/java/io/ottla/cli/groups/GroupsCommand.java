@@ -216,8 +216,8 @@ public final class GroupsCommand extends CommandGroup {
    * The total lag of a group.
    *
    * @param known the sum of the lags of the partitions whose lag is known
-   * @param unknown the number of other partitions that may have records; their lag is unknown because the group has no
-   *     commit or start position there, or because they have no leader
+   * @param unknown the number of other partitions that may have records; their lag is unknown because the group has
+   *     never committed or started to consume there, or because they have no leader
    */
   record Lag(long known, int partitions, int unknown) {
     static final Lag UNKNOWN = new Lag(0, 0, 0);

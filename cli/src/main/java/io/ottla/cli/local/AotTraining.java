@@ -153,8 +153,8 @@ public final class AotTraining {
   }
 
   /**
-   * Exercises the code that determines controller failover time: a new leader takes over and processes its first
-   * metadata changes. Each controller leads for one round.
+   * Exercises the code that determines controller failover time, so that the AOT cache covers it. Each controller in
+   * turn becomes the leader and processes its first metadata changes.
    */
   private static void exercise(LocalCluster cluster, ClusterClient client) throws InterruptedException {
     Topics topics = new Topics(client);
@@ -180,8 +180,8 @@ public final class AotTraining {
   }
 
   /**
-   * Exercises the failover after a crash of the active controller. The recording controller detects the crash and
-   * becomes the next leader, because it is first in the order of candidates.
+   * Exercises the failover after a crash of the active controller. The controller that records the AOT cache detects
+   * the crash and becomes the next leader, because it is the first to stand for election.
    */
   private static void failOver(LocalCluster cluster, NodeSpec victim, ClusterClient client)
       throws InterruptedException {

@@ -69,16 +69,12 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     return nodes.stream().filter(node -> node.app().isBroker()).toList();
   }
 
-  /** Returns the client URLs of all brokers. */
   @JsonIgnore
   public List<URI> clientUrls() {
     return brokers().stream().map(node -> URI.create(clientUrl(node))).toList();
   }
 
-  /**
-   * Returns a node's client URL, or an empty string for a controller. The scheme is https if the settings enable TLS on
-   * the client listener.
-   */
+  /** Returns a node's client URL (https if the client listener uses TLS), or an empty string for a controller. */
   public String clientUrl(NodeSpec node) {
     boolean tls = !settings.getOrDefault("ssl.bundle.client", "").isBlank()
         && Arrays.stream(settings.getOrDefault("listener.security.protocol.map", "").split(",")).map(String::strip)
@@ -100,7 +96,6 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     return new ClusterSpec(version, basePort, merged, nodes);
   }
 
-  /** Returns a copy without the given settings. */
   public ClusterSpec withoutSettings(Collection<String> names) {
     Map<String, String> kept = new java.util.TreeMap<>(settings);
     names.forEach(kept::remove);

@@ -58,10 +58,7 @@ public record DataDirectory(Path root) {
     return root.resolve("run").resolve("node-" + node.id() + ".pid");
   }
 
-  /**
-   * Returns the cluster's secret files by role, {@code controller} and {@code broker}. The map is empty if the cluster
-   * has no secrets.
-   */
+  /** Returns the secret files by role ({@code controller}, {@code broker}), or an empty map if there are none. */
   public Map<String, Path> secretFiles() {
     Map<String, Path> files = new LinkedHashMap<>();
     for (String role : List.of("controller", "broker")) {
@@ -73,7 +70,6 @@ public record DataDirectory(Path root) {
     return files;
   }
 
-  /** Reads the secrets from the cluster's secret files. */
   public NodeSecrets secrets() {
     return SecretFile.nodeSecrets(secretFiles().values());
   }
@@ -96,7 +92,7 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /** Returns the stored layout, or empty if no cluster was ever started in this directory. */
+  /** Returns the cluster's stored nodes, ports and settings, or empty if no cluster was ever started here. */
   public Optional<ClusterSpec> load() {
     Path file = root.resolve(STATE_FILE);
     if (!Files.exists(file))
@@ -114,13 +110,13 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /** Returns the stored layout. Fails with "not found" if there is none. */
+  /** Returns the cluster's stored nodes, ports and settings. Fails with "not found" if there is no cluster. */
   public ClusterSpec require() {
     return load().orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster in " + root,
         "start one with `ottla up`, or specify its directory with `--data-dir DIR`"));
   }
 
-  /** Stores the layout atomically: a concurrent reader sees either the old or the new layout. */
+  /** Stores the specification atomically: a concurrent reader sees either the old or the new version. */
   public void store(ClusterSpec spec) {
     try {
       Files.createDirectories(root.resolve("logs"));
@@ -134,10 +130,7 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /**
-   * Runs the work while holding the directory's file lock. Fails if another {@code up}, {@code down} or {@code node}
-   * command holds the lock.
-   */
+  /** Runs the work while holding the directory's file lock. Fails if another command holds the lock. */
   public void exclusively(Work work) throws InterruptedException {
     try {
       Files.createDirectories(root);
@@ -155,7 +148,6 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /** The action that {@link #exclusively(Work)} runs. */
   public interface Work {
     void run() throws InterruptedException;
   }
@@ -168,10 +160,7 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /**
-   * Deletes the whole directory. Fails if the directory contains no cluster, so that a mistyped path cannot delete
-   * other data.
-   */
+  /** Deletes the whole directory. Fails if it contains no cluster, so that a mistyped path deletes nothing. */
   public void wipe() {
     if (!Files.exists(root.resolve(STATE_FILE))) {
       throw new CommandFailure(ExitCode.NOT_FOUND, "no local cluster in " + root + ", nothing removed");

@@ -46,7 +46,7 @@ public final class Distribution {
       return isTrained ? Optional.of(cachePath) : Optional.empty();
     }
 
-    /** Returns a copy that starts without the AOT cache, as required for a training run. */
+    /** Returns a copy that starts without the AOT cache, as required for the training run that creates that cache. */
     public Packaged untrained() {
       return new Packaged(jar, cachePath, false);
     }
@@ -110,10 +110,7 @@ public final class Distribution {
         + "package`");
   }
 
-  /**
-   * Unpacks a jar into a temporary directory and renames that directory atomically. If several processes do this
-   * concurrently, the first rename wins.
-   */
+  /** Unpacks a jar into a temporary directory and renames it atomically. If processes race, the first rename wins. */
   private void unpack(Path source, Path target) {
     Path draft = target.resolveSibling(target.getFileName() + "." + ProcessHandle.current().pid() + ".new");
     try {

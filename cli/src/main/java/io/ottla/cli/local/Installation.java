@@ -14,10 +14,7 @@ public record Installation(Path home) {
   private static final String APPS = "apps";
   private static final String STATE = ".ottla";
 
-  /**
-   * Returns the archive or checkout that contains the given class's jar, or the user's home directory if the jar is in
-   * neither.
-   */
+  /** Returns the archive or checkout that contains the class's jar, or else the user's home directory. */
   public static Installation around(Class<?> started) {
     CodeSource source = started.getProtectionDomain().getCodeSource();
     if (source != null) {
@@ -53,10 +50,7 @@ public record Installation(Path home) {
     return (isArchive() ? userHome() : home).resolve(STATE);
   }
 
-  /**
-   * Returns the user's home directory. Prefers {@code $HOME}, as the shell does, because the JVM takes
-   * {@code user.home} from the system's user database.
-   */
+  /** Returns {@code $HOME} if it is set, as the shell does; the JVM takes {@code user.home} from the user database. */
   private static Path userHome() {
     String home = System.getenv("HOME");
     return Path.of(home == null || home.isEmpty() ? System.getProperty("user.home") : home);

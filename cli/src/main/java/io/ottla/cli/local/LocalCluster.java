@@ -18,10 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Manages the processes of one cluster on this machine: starts them, waits until they are ready, and stops them. Not
- * thread-safe.
- */
+/** Starts the processes of one local cluster, waits until they are ready, and stops them. Not thread-safe. */
 public final class LocalCluster {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final long POLL_MS = 100;
@@ -43,7 +40,6 @@ public final class LocalCluster {
     default void started(NodeSpec node, long pid) {
     }
 
-    /** Called when the observed state of a node has changed. */
     default void changed(NodeSpec node, NodeState state) {
     }
 
@@ -72,7 +68,6 @@ public final class LocalCluster {
     return new NodeProcess(directory, node);
   }
 
-  /** Probes all nodes and returns their current states. */
   public List<NodeStatus> probeNodes() throws InterruptedException {
     List<NodeStatus> seen = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
@@ -102,8 +97,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Waits until these nodes are ready and each of their brokers lists all of their brokers, after which the cluster
-   * accepts produce requests. A broker that this command is not allowed to query only has to be ready.
+   * Waits until these nodes are ready and every broker among them lists all the others, after which the cluster accepts
+   * produce requests. A broker that this command is not allowed to query only has to be ready.
    */
   public void awaitReady(List<NodeSpec> nodes, Duration limit, Listener listener) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();

@@ -24,9 +24,9 @@ public final class NodeCommandLine {
       "-XX:+UseTransparentHugePages");
 
   /**
-   * Flags that shorten controller failover. Replaying the AOT cache's profiles only keeps the C1 compiler busy when
-   * code is first used, and a new leader runs a lot of code for the first time. Huge pages help because the kernel
-   * frees a killed process's memory before it closes the connections, and frees huge pages faster.
+   * Flags that shorten controller failover. Replay of the AOT cache's method profiles is disabled: it only keeps the C1
+   * compiler busy when code is first used, and a new leader runs a lot of code for the first time. Huge pages help
+   * because the kernel frees a killed process's memory before it closes the connections, and frees huge pages faster.
    */
   private static final List<String> CONTROLLER_FLAGS = List.of("-XX:TieredStopAtLevel=1",
       "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining",

@@ -16,7 +16,6 @@ public final class NodeProbe {
     this.timeout = timeout;
   }
 
-  /** The observed state of one node, and its process if it is running. */
   public record NodeStatus(NodeSpec node, NodeState state, Optional<ProcessHandle> process) {}
 
   public NodeStatus inspect(NodeProcess process) throws InterruptedException {

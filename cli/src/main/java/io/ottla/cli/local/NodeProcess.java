@@ -47,18 +47,12 @@ public final class NodeProcess {
     return "-Dottla.node=" + directory.nodeData(node);
   }
 
-  /**
-   * Returns the running process. The result is empty if there is no PID file, the process has exited, or an unrelated
-   * process has reused the PID.
-   */
+  /** Returns the running process, or empty if there is no PID file, the process has exited, or its PID was reused. */
   public Optional<ProcessHandle> running() {
     return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isThisNode);
   }
 
-  /**
-   * Returns the settings on the command line of the running process, or empty if the node is stopped or its arguments
-   * cannot be read.
-   */
+  /** Returns the settings on the process's command line, or empty if the node is stopped or they cannot be read. */
   Optional<Map<String, String>> settings() {
     return running().flatMap(NodeProcess::arguments).map(arguments -> {
       Map<String, String> settings = new HashMap<>();
@@ -142,10 +136,7 @@ public final class NodeProcess {
     Files.move(draft, directory.pidFile(node), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /**
-   * Sends SIGTERM to the process. A suspended process is also resumed, because otherwise it could not handle the
-   * signal.
-   */
+  /** Sends SIGTERM to the process, and resumes it if it is suspended, so that it can handle the signal. */
   public static void terminate(ProcessHandle process) {
     process.destroy();
     if (isSuspended(process))
@@ -164,7 +155,6 @@ public final class NodeProcess {
     }
   }
 
-  /** Deletes the PID file after the process has exited. */
   public void clearPid() {
     try {
       Files.deleteIfExists(directory.pidFile(node));
@@ -184,7 +174,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Sends a signal for which Java has no API: {@code STOP} or {@code CONT}. */
+  /** Sends the named signal, such as {@code STOP} or {@code CONT}, for which Java has no API. */
   public static void signal(ProcessHandle process, String name) {
     try {
       // Use the shell's built-in kill, which is usually available even where the kill program is not installed.
@@ -196,7 +186,6 @@ public final class NodeProcess {
     }
   }
 
-  /** Returns the last lines of the node's log. */
   public List<String> logTail(int lines) {
     try (FileChannel channel = FileChannel.open(directory.logFile(node), StandardOpenOption.READ)) {
       long start = Math.max(0, channel.size() - LOG_TAIL_BYTES);

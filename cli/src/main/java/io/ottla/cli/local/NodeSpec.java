@@ -28,7 +28,6 @@ public record NodeSpec(int id, App app, int clientPort, int internalPort, int ma
     return (app == App.COMBINED ? "node" : app.name().toLowerCase(java.util.Locale.ROOT)) + " " + id;
   }
 
-  /** Returns all ports that this node binds. */
   public List<Integer> ports() {
     return clientPort == 0 ? List.of(internalPort, managementPort) : List.of(clientPort, internalPort, managementPort);
   }

@@ -26,7 +26,6 @@ public final class Ports {
     }
   }
 
-  /** Returns whether all ports of the nodes are free. */
   public static boolean allFree(List<NodeSpec> nodes) {
     return nodes.stream().flatMap(node -> node.ports().stream()).allMatch(Ports::isFree);
   }

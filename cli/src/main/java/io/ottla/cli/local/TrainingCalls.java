@@ -54,10 +54,7 @@ final class TrainingCalls {
     topics.delete(TOPIC);
   }
 
-  /**
-   * Produces through one of two brokers while {@code loss} kills the other. The surviving broker has to retry batches
-   * and take over as leader.
-   */
+  /** Produces through one of two brokers while {@code loss} kills the other, to exercise retries and failover. */
   void produceAcross(Runnable loss) throws InterruptedException {
     new Topics(client).create(new NewTopic(FAILOVER_TOPIC, OptionalInt.of(4), OptionalInt.of(2),
         Map.of("min.insync.replicas", "1")));
@@ -69,9 +66,7 @@ final class TrainingCalls {
     }
   }
 
-  /**
-   * Runs a consumer through its whole lifecycle, on varying brokers. Some polls find records, and others have to wait.
-   */
+  /** Runs a consumer through its whole lifecycle on varying brokers. Some polls find records, and others wait. */
   private void consume(String group) throws InterruptedException {
     String consumer = group + "/instances/reader";
     send("POST", group, "{\"name\":\"reader\",\"format\":\"json\",\"auto.offset.reset\":\"earliest\"}", V2, 0);
@@ -101,10 +96,7 @@ final class TrainingCalls {
     call(new Call(method, path, "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), serverOffset);
   }
 
-  /**
-   * Sends a request and fails on a 4xx response, because a rejected request does not exercise the code that is to be
-   * trained.
-   */
+  /** Sends a request and fails on a 4xx response, which would not exercise the code that the AOT cache should cover. */
   private void call(Call call, int serverOffset) throws InterruptedException {
     if (client.attempt(call, serverOffset, client.timeout()) instanceof Result.Responded(Reply reply)
         && reply.status() >= 400

@@ -64,10 +64,7 @@ final class ReplicaReports {
     return Collections.unmodifiableSortedMap(partitions);
   }
 
-  /**
-   * Compares the replicas of a partition. Their contents differ if any two replicas with the same offset range have
-   * different digests.
-   */
+  /** Compares a partition's replicas. They diverge if two with the same offset range have different digests. */
   Agreement agreement(int partition) {
     List<Replica> replicas = partitions.getOrDefault(partition, List.of());
     if (digests && distinct(replicas, one -> List.of(one.logStart(), one.highWatermark(), one.digest())) > distinct(
@@ -83,7 +80,6 @@ final class ReplicaReports {
     return replicas.stream().map(by).distinct().count();
   }
 
-  /** Returns the number of partitions with this comparison result. */
   int count(Agreement wanted) {
     return (int) partitions.keySet().stream().filter(partition -> agreement(partition) == wanted).count();
   }

@@ -1,9 +1,6 @@
 package io.ottla.cli.produce;
 
-/**
- * Thrown when a part of the input cannot be converted to a record. Unless the error is fatal, reading can continue
- * after it.
- */
+/** Thrown when input cannot be converted to a record. Unless the error is fatal, reading can continue. */
 final class BadLine extends Exception {
   private static final long serialVersionUID = 1L;
   private final long line;

@@ -11,6 +11,5 @@ import java.util.List;
  * @param allRows whether rows that look like units, totals or a repeated header are data
  */
 public record CsvOptions(String valueColumn, List<String> columns, boolean header, boolean allRows) {
-  /** The defaults, which apply if no CSV option is specified. */
   public static final CsvOptions NONE = new CsvOptions("", List.of(), false, false);
 }

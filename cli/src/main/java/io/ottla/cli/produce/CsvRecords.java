@@ -139,10 +139,7 @@ final class CsvRecords implements RecordSource {
     return names.line() == 0 ? "--columns must name every column of the file" : TITLE;
   }
 
-  /**
-   * Rejects the non-data rows that spreadsheets often contain: a repeated header, a row of units, or a final row of
-   * totals.
-   */
+  /** Rejects non-data rows that spreadsheets often contain: a repeated header, units, or a final row of totals. */
   private void requireData(Row names, Row row) throws IOException, BadLine {
     boolean first = firstRow;
     firstRow = false;

@@ -36,7 +36,6 @@ final class CsvRows {
     }
   }
 
-  /** Thrown for a row that is not valid CSV. */
   static final class BadRow extends IOException {
     private static final long serialVersionUID = 1L;
     private final long line;

@@ -56,7 +56,7 @@ record CsvStart(char separator, boolean blankAfter) {
    * Warns if input that will be produced line by line looks like CSV. Rejects the input if a cell spans several lines,
    * because its row would be split across records.
    *
-   * @param whole whether {@code head} is the entire input
+   * @param whole whether {@code head}, the first bytes of the input, is the entire input
    */
   static void warn(byte[] head, boolean whole, Consumer<String> notices) throws IOException, BadLine {
     CsvStart start = of(head);
@@ -85,7 +85,7 @@ record CsvStart(char separator, boolean blankAfter) {
         notices.accept(
             "the input looks like CSV, but each line is written as text; use --input csv for one JSON object per row");
     } catch (CsvRows.BadRow e) {
-      // The input is not CSV, or the head ends in the middle of a row.
+      // The input is not CSV, or the inspected prefix ends in the middle of a row.
     }
   }
 

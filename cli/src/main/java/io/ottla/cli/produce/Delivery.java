@@ -20,7 +20,6 @@ sealed interface Delivery {
   /** No record was written because the request is too large. Smaller requests may succeed. */
   record TooLarge() implements Delivery {}
 
-  /** The result for one record. */
   record Entry(Fate fate, int partition, long offset, @Nullable String reason) {}
 
   /** The outcome for one record: written, not written but retriable, unknown, or permanently rejected. */

@@ -23,7 +23,7 @@ final class FormatDetector {
   private final int lineEnd;
 
   /**
-   * @param whole whether {@code head} is the entire input
+   * @param whole whether {@code head}, the first bytes of the input, is the entire input
    */
   FormatDetector(byte[] head, boolean whole) {
     this.head = head;
@@ -32,7 +32,6 @@ final class FormatDetector {
     this.lineEnd = lineEnd(start);
   }
 
-  /** Returns the detected format. It is used if the user has not specified one. */
   InputFormat format() throws IOException, BadLine {
     if (start == head.length)
       return InputFormat.TEXT;
@@ -47,10 +46,7 @@ final class FormatDetector {
     };
   }
 
-  /**
-   * Returns whether the input is a single line with an array of objects. The user may then have intended one record per
-   * object.
-   */
+  /** Returns whether the input is one line with an array of objects, which the user may have meant as many records. */
   boolean isOnlyAnArrayOfObjects() throws IOException {
     if (!whole || start == head.length || head[start] != '[' || skipWhitespace(lineEnd) < head.length)
       return false;

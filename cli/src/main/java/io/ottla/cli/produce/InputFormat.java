@@ -2,10 +2,7 @@ package io.ottla.cli.produce;
 
 /** The format of the input of {@code produce}. */
 public enum InputFormat {
-  /**
-   * Detects the format from the start of the input: the output of {@code consume}, JSON objects or arrays, or else
-   * text.
-   */
+  /** Detects the format from the start of the input: {@code consume} output, JSON objects or arrays, or else text. */
   AUTO,
   /** Each line is one record value. */
   TEXT,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record InputOptions(InputFormat format, @Nullable Charset encoding, boolean anyBytes, LineEnds lineEnds,
     String keyField, String keySeparator, @Nullable KeyBytes keys, CsvOptions csv, boolean keepPartitions,
     boolean fromBackup) {
-  /** The options for a topic's file in a backup. */
+  /** The options for reading a topic's file of records in a backup. */
   public static final InputOptions BACKUP = new InputOptions(InputFormat.RECORD, StandardCharsets.UTF_8, false,
       LineEnds.LF, "", "", null, CsvOptions.NONE, true, true);
 

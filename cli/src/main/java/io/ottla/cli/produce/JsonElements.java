@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads one JSON array and returns each element as a record value. The elements are streamed, so the array does not
- * have to fit into memory.
- */
+/** Streams the elements of one JSON array as record values, so the array does not have to fit into memory. */
 final class JsonElements implements RecordSource {
   private final LineSource lines;
   private final List<String> keyPath;

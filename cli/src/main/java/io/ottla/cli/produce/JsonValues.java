@@ -92,10 +92,7 @@ final class JsonValues implements RecordSource {
         "it is not JSON: " + reason.replaceFirst("(:| \\(|, from) ?(enable |consider enabling )?`.*", ""));
   }
 
-  /**
-   * Extracts the key from the JSON value at the parser's current token. Afterwards, the parser is at the last token of
-   * that value.
-   */
+  /** Extracts the key from the JSON value at the parser's current token, and advances to that value's last token. */
   private static byte @Nullable [] key(long line, JsonParser parser, List<String> path, int depth, KeyBytes keys)
       throws IOException, BadLine {
     if (depth == path.size())

@@ -10,10 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * How a key is serialized to bytes, which determines its partition. Each constant matches one of the REST API's
- * formats.
- */
+/** How a key is serialized to bytes, which determines its partition. Each constant matches a REST API format. */
 public enum KeyBytes {
   /** As in the REST API's JSON format: a string key includes its quotes. */
   JSON,

@@ -50,7 +50,6 @@ final class LineSource {
     }
   }
 
-  /** Returns whether a line contains only whitespace. */
   static boolean isBlank(byte[] line) {
     for (byte b : line) {
       if (b != ' ' && b != '\t' && b != '\r')

@@ -62,10 +62,7 @@ final class ProduceInput {
     return format == InputFormat.AUTO ? InputFormat.TEXT : format;
   }
 
-  /**
-   * Decodes the start of the input to UTF-8. If more input follows, the result is truncated after the last complete
-   * line.
-   */
+  /** Decodes the start of the input to UTF-8. If more input follows, an incomplete last line is dropped. */
   private static byte[] text(TextEncoding encoding, InputHead start) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream(start.bytes().length);
     try (InputStream decoded = encoding.utf8(new ByteArrayInputStream(start.bytes()))) {
@@ -73,7 +70,7 @@ final class ProduceInput {
     } catch (UnreadableText e) {
       if (start.whole())
         throw e;
-      // The head may end in the middle of a character. A real encoding error is detected when the stream is read.
+      // The prefix may end in the middle of a character. A real encoding error is detected when the stream is read.
     }
     byte[] all = text.toByteArray();
     int end = all.length;
@@ -120,8 +117,8 @@ final class ProduceInput {
   }
 
   /**
-   * Validates the start of the input by parsing it without sending anything. An error that may be caused by the
-   * truncation of {@code head} is ignored here; the real run detects it if it is genuine.
+   * Validates {@code head}, the first bytes of the input, by parsing it without sending anything. An error that may be
+   * caused by cutting the input there is ignored; if it is genuine, it recurs when the whole input is read.
    */
   private void validateHead(byte[] head, boolean whole, InputFormat format, boolean carriageReturnEnds)
       throws IOException, BadLine {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code produce}. A reader thread parses the input, the {@link Producer}'s lanes send the records, and the
+ * Runs {@code produce}. A reader thread parses the input, the {@link Producer}'s threads send the records, and the
  * calling thread shows the progress and prints the summary.
  */
 public final class ProduceRun {
@@ -45,7 +45,7 @@ public final class ProduceRun {
   public ProduceRun(Console console, ClusterClient client, Request request, int partitions) {
     this.console = console;
     this.request = request;
-    // If all records go to one partition, use a single lane to preserve their total order.
+    // If all records go to one partition, keep only one batch in flight to preserve their total order.
     int lanes = request.partition() != null || partitions == 1 ? 1 : request.inFlight();
     Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
         request.retryFor(), request.retryUnknown(), request.skipRejected());
@@ -73,10 +73,7 @@ public final class ProduceRun {
     return exitCode;
   }
 
-  /**
-   * The shutdown hook for Ctrl-C. It delays the exit for a limited time, so that the records already read are sent and
-   * the summary is printed.
-   */
+  /** The shutdown hook. It waits a limited time for the records already read to be sent and for the summary. */
   private void finishAfterInterrupt() {
     producer.stopReading();
     inputProblem = "interrupted";

@@ -42,7 +42,7 @@ final class Producer implements AutoCloseable {
   private int keyless;
 
   /**
-   * @param lanes the maximum number of batches in flight
+   * @param lanes the number of independent send queues, and therefore the maximum number of batches in flight
    * @param retryFor how long to retry a batch that was definitely not written
    * @param retryUnknown whether to retry a batch whose outcome is unknown, which may duplicate its records
    * @param skipRejected whether to continue after a record is permanently rejected
@@ -62,10 +62,7 @@ final class Producer implements AutoCloseable {
     }
   }
 
-  /**
-   * Enqueues a record, and blocks while the memory limit is reached. Returns false if the run has stopped and the
-   * record was not accepted.
-   */
+  /** Enqueues a record, blocking while the buffer is full. Returns false and adds nothing if the run has stopped. */
   boolean put(InputRecord input) throws InterruptedException {
     memoryKib.acquire(kib(input));
     if (stopped.get())
@@ -115,7 +112,7 @@ final class Producer implements AutoCloseable {
       return Math.floorMod(partition, lanes.size());
     if (key != null)
       return Math.floorMod(mixed(Arrays.hashCode(key)), lanes.size());
-    // Assign consecutive records to the same lane, so that the first lanes get full batches instead of one record each.
+    // Put consecutive keyless records in the same send queue, so that batches fill up instead of holding one record.
     return Math.floorMod(keyless++ / KEYLESS_RUN, lanes.size());
   }
 
@@ -158,10 +155,7 @@ final class Producer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether the run has failed. Queued records must then not be sent, because they would overtake the failed
-   * records.
-   */
+  /** Returns whether the run has failed. Queued records must then not be sent: they would overtake the failed ones. */
   boolean failed() {
     int code = exitCode.get();
     return code != ExitCode.OK && code != ExitCode.PARTLY_DONE;
@@ -189,7 +183,7 @@ final class Producer implements AutoCloseable {
     retrying.set(false);
   }
 
-  /** Counts records that are not retried any more. A record that an earlier attempt may have written is unknown. */
+  /** Counts records whose retries have ended as not written, or as unknown if an earlier attempt may have succeeded. */
   private void notWritten(List<InputRecord> batch, String reason) {
     List<InputRecord> unknown = batch.stream().filter(maybeWritten::contains).toList();
     List<InputRecord> notWritten = batch.stream().filter(input -> !maybeWritten.contains(input)).toList();

@@ -16,10 +16,7 @@ final class Tally {
   private long unknown;
   private long notWritten;
 
-  /**
-   * A snapshot of the counts. {@code durableThrough} is the line up to which every line has been either acknowledged or
-   * permanently rejected.
-   */
+  /** A snapshot of the counts. Lines through {@code durableThrough} are acknowledged or permanently rejected. */
   record Counts(long acknowledged, long bytes, long rejected, long unknown, long notWritten, long durableThrough,
       List<String> problems) {
     boolean complete() {
@@ -45,10 +42,7 @@ final class Tally {
     problem("line " + line + " rejected: " + reason);
   }
 
-  /**
-   * Counts records whose outcome is unknown. Their lines remain unresolved, so {@code durableThrough} does not advance
-   * past them.
-   */
+  /** Counts records whose outcome is unknown. {@code Counts.durableThrough} never advances past their input lines. */
   synchronized void unknown(List<InputRecord> batch, String reason) {
     unknown += batch.size();
     problem(lines(batch) + " may or may not have been written: " + reason);

@@ -57,7 +57,6 @@ public final class QuorumCommand extends CommandGroup {
     }
   }
 
-  /** A change that applies to one voter. */
   abstract static class VoterChange extends Change {
     @Parameters(paramLabel = "NODE", description = "The controller's node ID.")
     int nodeId;
@@ -79,8 +78,9 @@ public final class QuorumCommand extends CommandGroup {
   static final class AddVoter extends VoterChange {
     private static final long RETRY_MS = 200;
     /**
-     * How long to wait for a new metadata directory to appear. A controller whose disk was replaced may still be
-     * starting, and until then only its old directory is known, as a voter.
+     * How long to wait for the leader to see a controller's new metadata directory. A controller whose disk was
+     * replaced may still be starting; until it has started, the leader knows only its old directory, which is already a
+     * voter.
      */
     private static final long APPEARS_MS = 20_000;
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60",
@@ -101,8 +101,7 @@ public final class QuorumCommand extends CommandGroup {
           reply = active.post("/raft/v1/voters/add", voter());
           reason = message(reply);
         } catch (ServerUnreachable | OutcomeUnknown elected) {
-          // An election is in progress or has interrupted the request. A retry is safe, because a directory is added
-          // only once.
+          // An election is in progress or has interrupted the request. A retry is safe: a voter is added only once.
           if (isLast(deadlineMs)) {
             progress.clear();
             throw responseLost && elected instanceof ServerUnreachable ? doubtful(elected.text()) : elected;
@@ -126,10 +125,7 @@ public final class QuorumCommand extends CommandGroup {
       return nowMs() + RETRY_MS >= deadlineMs;
     }
 
-    /**
-     * Reports the final response. If an earlier response was lost, an error now does not prove that the earlier request
-     * failed.
-     */
+    /** Reports the final response. After a lost response, an error does not prove that the earlier attempt failed. */
     private int conclude(Reply reply, boolean responseLost) {
       if (reply.ok() || !responseLost) {
         return report(reply, QuorumCommand::voters);
@@ -161,10 +157,7 @@ public final class QuorumCommand extends CommandGroup {
       return !reply.ok() && message(reply).contains("no other directory of it has shown itself");
     }
 
-    /**
-     * Returns whether the request failed because the controller has not appeared or caught up yet, so that a retry may
-     * succeed.
-     */
+    /** Returns whether a retry may succeed, because the controller has merely not appeared or caught up yet. */
     private static boolean mayCome(Reply reply) {
       return ActiveController.isBusy(reply)
           || (!reply.ok() && message(reply).contains("follows this leader as observer"));

@@ -77,10 +77,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     };
   }
 
-  /**
-   * Returns the report of the leader with the highest term, because a partitioned former leader may still report itself
-   * as the leader.
-   */
+  /** Returns the report of the leader with the highest term, as a partitioned old leader may still claim to lead. */
   private static Optional<JsonNode> leader(List<StatusResponse> responses) {
     return responses.stream().flatMap(response -> Optional.ofNullable(response.report()).stream())
         .filter(report -> report.path("role").asText().equalsIgnoreCase("leader"))

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param trust the trusted CAs and the client certificate, or null for the JDK's CAs and no certificate
  */
 public record ClientCredentials(@Nullable String authorization, @Nullable SSLContext trust) {
-  /** An anonymous client. */
   public static final ClientCredentials NONE = new ClientCredentials(null, null);
 
   /** Returns the HTTP Basic {@code Authorization} value for a user and password, or for an API key and its secret. */

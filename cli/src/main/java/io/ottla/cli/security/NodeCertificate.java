@@ -23,10 +23,7 @@ public record NodeCertificate(SSLContext tls, boolean optional, Set<String> node
     return of(settings, Set.of());
   }
 
-  /**
-   * Builds the configuration from node settings, for which {@code settings} returns an empty string if they are not
-   * set. Returns null if nodes do not use TLS.
-   */
+  /** Builds the configuration from node settings (an empty string means unset). Returns null if TLS is not used. */
   public static @Nullable NodeCertificate of(UnaryOperator<String> settings, Set<String> nodes) {
     String bundle = settings.apply("ssl.bundle.internal");
     if (bundle.isEmpty()) {

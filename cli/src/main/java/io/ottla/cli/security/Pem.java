@@ -91,10 +91,7 @@ public final class Pem {
     return managers.getKeyManagers();
   }
 
-  /**
-   * Returns whether the private key matches the public key. Without this check, a wrong key would surface only as a
-   * failed handshake.
-   */
+  /** Returns whether the private key matches the public key. A mismatch would otherwise only fail the handshake. */
   private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
     String algorithm = SIGNATURES.get(certified.getAlgorithm());
     if (algorithm == null) {

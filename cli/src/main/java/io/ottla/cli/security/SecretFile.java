@@ -42,7 +42,7 @@ public final class SecretFile {
     return secret;
   }
 
-  /** Returns the node secrets in these files. The CLI offers all of them in this order, and the node selects one. */
+  /** Returns the node authentication secrets in these files. The CLI offers all in order, and the node selects one. */
   public static NodeSecrets nodeSecrets(Collection<Path> files) {
     List<NodeSecret> secrets = new ArrayList<>();
     for (Path file : files) {

@@ -28,10 +28,7 @@ public final class Console {
   public record Terminals(boolean in, boolean out, boolean err) {
     public static final Terminals NONE = new Terminals(false, false, false);
 
-    /**
-     * Parses the list of file descriptors that are terminals, which the launcher script passes as digits, such as
-     * {@code "012"}.
-     */
+    /** Parses the launcher script's list of the file descriptors that are terminals, such as {@code "012"}. */
     public static Terminals parse(String descriptors) {
       return new Terminals(descriptors.contains("0"), descriptors.contains("1"), descriptors.contains("2"));
     }
@@ -51,10 +48,7 @@ public final class Console {
     this.isProcess = isProcess;
   }
 
-  /**
-   * Returns a console for the real streams of this process. Output is buffered, so call {@link #flush()} before
-   * exiting.
-   */
+  /** Returns a console for this process's real streams. Output is buffered, so call {@link #flush()} before exiting. */
   public static Console system(Map<String, String> environment, String terminalDescriptors) {
     Terminals terminals = Terminals.parse(terminalDescriptors);
     boolean colour = terminals.err() && !environment.containsKey("NO_COLOR")
@@ -107,9 +101,7 @@ public final class Console {
     return colour;
   }
 
-  /**
-   * Flushes standard output and returns whether its reader has closed it, as {@code head} does when it has read enough.
-   */
+  /** Flushes standard output and returns whether its reader has closed it, as {@code head} does. */
   public boolean outputClosed() {
     return out.checkError();
   }

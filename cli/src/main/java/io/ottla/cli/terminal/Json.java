@@ -13,10 +13,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 
-/**
- * The CLI's shared JSON mapper. It rejects duplicate keys and trailing text, and parses numbers without loss of
- * precision.
- */
+/** The CLI's shared JSON mapper. It rejects duplicate keys and trailing text, and parses numbers losslessly. */
 public final class Json {
   private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()).build())
@@ -44,7 +41,6 @@ public final class Json {
     return MAPPER.readTree(bytes);
   }
 
-  /** Serializes a value as compact JSON on one line. */
   public static String compact(Object value) {
     return write(MAPPER.writer(), value);
   }

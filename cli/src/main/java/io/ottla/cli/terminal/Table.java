@@ -3,10 +3,7 @@ package io.ottla.cli.terminal;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A text table whose columns are padded to their widest cell. It has no borders, so that tools such as {@code awk} can
- * parse it.
- */
+/** A text table with padded columns and no borders, so that tools such as {@code awk} can parse it. */
 public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 

@@ -50,7 +50,6 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     private List<String> partitions = new ArrayList<>();
   }
 
-  /** A request to delete a partition's records before an offset. */
   private record Deletion(Partition partition, long before, long records) {}
 
   @Override
