@@ -22,7 +22,6 @@ public final class CleanedGroup {
     return fresh;
   }
 
-  /** Returns the number of bytes that replacing the old segments frees. */
   public long bytesFreed() {
     return old.stream().mapToLong(Segment::size).sum() - fresh.size();
   }

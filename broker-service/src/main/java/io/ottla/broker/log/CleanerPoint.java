@@ -38,10 +38,7 @@ public final class CleanerPoint {
     offset = newOffset;
   }
 
-  /**
-   * Lowers the checkpoint to at most {@code newOffset}, so that records written from there on count as dirty. The
-   * change is durable on return.
-   */
+  /** Durably lowers the checkpoint to at most {@code newOffset}, so that later records count as uncompacted. */
   void lower(long newOffset) throws IOException {
     if (newOffset < offset) {
       moveTo(newOffset);

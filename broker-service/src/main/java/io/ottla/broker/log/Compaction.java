@@ -22,10 +22,7 @@ public record Compaction(double minDirtyRatio, long tombstoneRetentionMs, long m
     }
   }
 
-  /**
-   * Returns the delete horizon for tombstones that are first compacted at {@code nowMs}. The result is capped at
-   * {@code Long.MAX_VALUE}, so unlimited retention does not overflow.
-   */
+  /** Returns when tombstones that are first compacted at {@code nowMs} may be removed, capped to avoid overflow. */
   public long deleteHorizonMs(long nowMs) {
     return nowMs + Math.min(tombstoneRetentionMs, Long.MAX_VALUE - nowMs);
   }

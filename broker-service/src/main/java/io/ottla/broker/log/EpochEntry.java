@@ -3,7 +3,6 @@ package io.ottla.broker.log;
 /**
  * A leader epoch and its start offset.
  *
- * @param epoch the leader epoch
  * @param startOffset the offset of the epoch's first record, or the log end offset at the time its leader was elected
  */
 public record EpochEntry(int epoch, long startOffset) {}

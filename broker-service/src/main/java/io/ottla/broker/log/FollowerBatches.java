@@ -37,9 +37,9 @@ record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
   }
 
   /**
-   * If the first batch is an empty placeholder that starts before {@code logEndOffset} and contains it, moves the start
-   * of the batch to that offset. The leader's cleaner may have merged a range of removed offsets whose first part this
-   * log already holds.
+   * Trims the first batch to start at {@code logEndOffset} if it is an empty placeholder for compacted offsets and
+   * straddles that offset. The leader's cleaner may have merged a range of removed offsets into one placeholder,
+   * although this log already holds the first part of the range.
    */
   void trimVacancy(long logEndOffset) {
     int at = bytes.position();

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A disk watermark for one log directory. Appends are rejected while free space is below the margin, because retention,
- * record deletion and truncation must write checkpoints before they can free anything. Committed offsets and new logs
- * may use half of the margin, so consumer groups keep working after producers have filled the disk. Safe for concurrent
- * use.
+ * The minimum free disk space (the margin) of one log directory. Appends are rejected while free space is below the
+ * margin, because retention, record deletion and truncation must write checkpoints before they can free anything.
+ * Consumer offset commits and new logs may use half of the margin, so consumer groups keep working after producers have
+ * filled the disk. Thread-safe.
  */
 final class FreeSpaceMargin {
   private static final long MIB = 1024 * 1024;
@@ -19,25 +19,25 @@ final class FreeSpaceMargin {
   private static final int DISK_FRACTION = 8;
   /** Even the smallest write can allocate a file system block. */
   private static final long BLOCK_BYTES = 4096;
-  /** A new log has a directory, a metadata file and an epoch checkpoint. */
+  /** The disk space for a new log: one block each for its directory, metadata file and epoch checkpoint. */
   private static final long NEW_LOG_BYTES = 3 * BLOCK_BYTES;
-  /** The controllers add a suffix if a user's topic already has this name. */
+  /** Only a prefix, because the controllers add a suffix to the offsets topic if a user's topic has this name. */
   private static final String OFFSETS_TOPIC_PREFIX = "__consumer_offsets";
 
   private final LogDirectory disk;
-  /** Bytes that may be admitted before the file system is queried again. */
+  /** The number of bytes that may still be written before the free disk space is queried again. */
   private final AtomicLong credit = new AtomicLong();
 
   FreeSpaceMargin(LogDirectory disk) {
     this.disk = disk;
   }
 
-  /** Throws {@link StorageFullException} if an append of this size to this topic would use the margin. */
+  /** Throws {@link StorageFullException} if this append would take free disk space below the required minimum. */
   void admitAppend(String topic, int bytes) throws IOException {
     admit(bytes + BLOCK_BYTES, topic.startsWith(OFFSETS_TOPIC_PREFIX));
   }
 
-  /** Throws {@link StorageFullException} if this number of new logs would use more than half of the margin. */
+  /** Throws {@link StorageFullException} if the new logs would leave less than half of the free-space margin. */
   void admitNewLogs(int count) throws IOException {
     admit(count * NEW_LOG_BYTES, true);
   }
@@ -61,7 +61,7 @@ final class FreeSpaceMargin {
     }
     long margin = Math.clamp(space.totalBytes() / DISK_FRACTION, MIN_BYTES, MAX_BYTES);
     long left = space.usableBytes() - bytes;
-    // Only half of the distance is granted, because the journal writes small appends a second time.
+    // Allow only half of the space above the margin, because the journal writes small appends a second time.
     credit.set(Math.clamp((left - margin) / 2, 0, MIB));
     long required = mayUseHalf ? margin / 2 : margin;
     if (left < required) {

@@ -31,27 +31,27 @@ import org.jspecify.annotations.Nullable;
 public final class Journal {
   static final List<String> FILES = List.of("journal-0", "journal-1");
   /**
-   * The maximum size of one round. When a round is full, logs are flushed individually, which bounds the journal's
-   * share of disk space and bandwidth.
+   * The maximum size of the entries written between two checkpoints. Beyond this size, logs are flushed individually,
+   * which bounds the journal's use of disk space and bandwidth.
    */
   static final int MAX_ROUND_BYTES = 32 * 1024 * 1024;
   private static final int WRITE_BYTES = 256 * 1024;
 
   private final ReentrantLock checkpointing = new ReentrantLock();
-  /** Guards the rounds. Held while a file is created or entries are written, but never while entries are flushed. */
+  /** Guards {@link #current} and {@link #previous}. Held to create a file or write entries, never to flush entries. */
   private final ReentrantLock lock = new ReentrantLock();
   private final LogDirectory directory;
   private final int maxRoundBytes;
   private final LongSupplier salts;
-  /** Whether both files exist and the directory is marked as requiring them. */
+  /** Whether both journal files exist and the log directory is marked as requiring them. */
   private boolean created;
   private Round current;
-  /** The preceding round. Its set of logs is empty except during a checkpoint. */
+  /** The journal file that is not being appended to. Its set of logs is empty except during a checkpoint. */
   private Round previous;
   private volatile @Nullable Throwable failure;
 
   /**
-   * One round of entries in a journal file.
+   * A journal file during one round, which is the period between two checkpoints.
    *
    * @param logs the logs for which the file may contain an entry
    */
@@ -66,7 +66,7 @@ public final class Journal {
   /**
    * Creates a journal. The journal files must not exist when {@link #flush} is first called.
    *
-   * @param salts supplies a random number for each round
+   * @param salts supplies the random numbers that distinguish current entries from stale entries in a reused file
    */
   Journal(LogDirectory directory, int maxRoundBytes, LongSupplier salts) {
     this.directory = directory;
@@ -140,8 +140,8 @@ public final class Journal {
   }
 
   /**
-   * Creates the journal files if necessary. The directory is marked after both files exist and before the first entry
-   * is written, so a file that is missing from a marked directory has been lost.
+   * Creates the journal files if necessary. The directory is marked as requiring them after both exist and before the
+   * first entry is written, so a file that is missing from a marked directory has been lost.
    */
   private void createFiles() throws IOException {
     if (!created) {
@@ -153,8 +153,8 @@ public final class Journal {
   }
 
   /**
-   * Removes the directory's journal mark and then the journal files. The journal must not be open, and all of its
-   * batches must be durable in the segments.
+   * Marks the directory as not requiring a journal, and then deletes the journal files. The journal must not be open,
+   * and all of its batches must be durable in the segments.
    */
   static void remove(LogDirectory directory) throws IOException {
     if (directory.isJournalRequired()) {
@@ -172,7 +172,7 @@ public final class Journal {
     }
   }
 
-  /** Frees the space of the entries and leaves valid, empty files. */
+  /** Truncates the journal files to their headers, which frees disk space and keeps the files valid. */
   private static void truncateFiles(LogDirectory directory) throws IOException {
     for (String name : FILES) {
       if (directory.hasJournal(name)) {
@@ -235,8 +235,8 @@ public final class Journal {
   }
 
   /**
-   * Starts a new round and returns the round that ended. If the current round has no entries, keeps it and returns
-   * null.
+   * Switches to the other journal file and returns the previous one. If the current file has no entries, keeps it and
+   * returns null.
    */
   private @Nullable Round endRound() {
     lock.lock();

@@ -31,7 +31,7 @@ final class JournalReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
   private final List<JournalFile> files = new ArrayList<>();
-  /** The journal entries, by replica incarnation. */
+  /** The journal entries, by the random id (incarnation) of the log that they belong to. */
   private final Map<UUID, List<Found>> entries = new HashMap<>();
   private final List<String> corruptions = new ArrayList<>();
 
@@ -42,10 +42,7 @@ final class JournalReplay implements AutoCloseable {
    * @param endOffsets the offset that each replica's log had reached according to its entries
    */
   record Outcome(List<String> corruptions, Map<TopicIdPartition, Long> endOffsets) {
-    /**
-     * Returns the corruptions of the journal files, plus one for each recovered log that has a gap before one of its
-     * journal entries.
-     */
+    /** Returns the journal file corruptions, plus one for each recovered log that ends before its journal entries. */
     List<String> corruptionsAfter(List<RecoveryReport> recoveries) {
       List<String> all = new ArrayList<>(corruptions);
       for (RecoveryReport log : recoveries) {
@@ -98,8 +95,8 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * Opens and scans the journal files. Without the journal mark, only entries in format 1 are valid; files in the
-   * current format are then leftovers, and the scan finds no entries in them.
+   * Opens and scans the journal files. Unless {@link LogDirectory#isJournalRequired} is true, only entries in the
+   * legacy format 1 are valid; files in the current format are then leftovers and yield no entries.
    */
   private void read(LogDirectory directory) throws IOException {
     boolean required = directory.isJournalRequired();
@@ -140,9 +137,9 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * Returns whether the entry belongs to the last segment, or starts a segment whose empty file was lost in a power
-   * failure. Returns false if an earlier startup has already replayed the journal and written a durable copy of the
-   * log's tail.
+   * Returns whether a journal entry can be replayed: it belongs to the last segment, or starts a segment whose empty
+   * file was lost in a power failure. Returns false if an earlier startup has already replayed the journal and written
+   * a durable copy of the log's tail.
    */
   private static boolean isRestorable(PartitionDirectory replica, Found first) throws IOException {
     List<String> names = replica.list();

@@ -29,10 +29,7 @@ public final class LeaderEpochCache {
     this.entries = List.copyOf(entries);
   }
 
-  /**
-   * Returns the entries of the checkpoint file, or null if the file is missing or corrupt and must be rebuilt from the
-   * log.
-   */
+  /** Reads the checkpoint file. Returns null if it is missing or corrupt and must be rebuilt from the log. */
   static @Nullable List<EpochEntry> load(CheckpointDirectory directory) throws IOException {
     List<String> lines = ChecksummedText.decode(KIND, directory.readCheckpoint(FILE));
     if (lines == null) {
@@ -82,9 +79,7 @@ public final class LeaderEpochCache {
     return new EpochEnd(epoch, end);
   }
 
-  /**
-   * Records that a leader epoch starts at the log end offset. The new entry replaces an earlier epoch without records.
-   */
+  /** Records that a leader epoch starts at the log end offset, replacing an earlier epoch that has no records. */
   void assignLeaderEpoch(int epoch, long logEndOffset) throws IOException {
     if (epoch == latestEpoch()) {
       return;
@@ -119,10 +114,7 @@ public final class LeaderEpochCache {
     replaceOrDefer(entries.stream().filter(entry -> entry.startOffset() < logEndOffset).toList());
   }
 
-  /**
-   * Removes the epochs that end at or below the log start offset. The epoch that contains the log start offset then
-   * starts at that offset.
-   */
+  /** Removes the epochs that end at or below the log start offset, and moves the first epoch's start up to it. */
   void truncateFromStart(long logStartOffset) throws IOException {
     List<EpochEntry> next = new ArrayList<>(entries);
     while (next.size() > 1 && next.get(1).startOffset() <= logStartOffset) {
@@ -166,7 +158,6 @@ public final class LeaderEpochCache {
     directory.writeCheckpoint(FILE, encode(entries));
   }
 
-  /** Returns the content of the checkpoint file for the given entries. */
   static byte[] encode(List<EpochEntry> entries) {
     return ChecksummedText.encode(KIND, entries.stream()
         .map(entry -> entry.epoch() + " " + entry.startOffset()).toList());

@@ -13,17 +13,13 @@ import org.jspecify.annotations.Nullable;
 public final class LogBudget {
   /** A budget without limits. It has no clock, so it does not limit time-based rolls either. */
   public static final LogBudget UNLIMITED = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE, null);
-  /** Time-based retention needs a few segments in every log, however many logs there are. */
+  /** The minimum share of segments, because time-based retention needs a few segments in every log. */
   static final int MIN_SEGMENTS_PER_LOG = 8;
-  /**
-   * Every broker writes to a partition as two producers, so a smaller share would constantly evict active producers.
-   */
+  /** Every broker writes to a partition with two producer ids, so a lower limit would keep evicting active ones. */
   public static final int MIN_PRODUCERS_PER_LOG = 32;
   /** The estimated heap usage of a segment, its two indexes and their three file handles. */
   private static final int SEGMENT_HEAP_BYTES = 2 * 1024;
-  /**
-   * The estimated heap usage of a producer with five batches, including its copies in the states kept for truncation.
-   */
+  /** The estimated heap usage of a producer's state with five batches, including the copies kept for truncation. */
   private static final int PRODUCER_HEAP_BYTES = 1280;
 
   private final long maxSegments;
@@ -55,10 +51,7 @@ public final class LogBudget {
     segments.addAndGet(count);
   }
 
-  /**
-   * Returns whether the broker has reached its segment limit and a log with {@code logSegments} segments has used up
-   * its share.
-   */
+  /** Returns whether the broker is at its segment limit and a log with this many segments has used up its share. */
   boolean isOutOfSegments(int logSegments) {
     return segments.get() >= maxSegments && logSegments >= share(maxSegments, MIN_SEGMENTS_PER_LOG);
   }

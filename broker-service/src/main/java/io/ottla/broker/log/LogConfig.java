@@ -30,7 +30,6 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
     @Nullable Compaction compaction, long segmentJitterMs, FlushPolicy flushPolicy, LogBudget budget) {
   private static final int DEFAULT_INDEX_BYTES = 10 * 1024 * 1024;
 
-  /** The default settings: segments of 1 GiB, and one index entry per 4 KiB. */
   public static final LogConfig DEFAULT = new LogConfig(1024 * 1024 * 1024, 4096, AppendLimits.DEFAULT);
 
   /**
@@ -51,7 +50,6 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
     }
   }
 
-  /** Creates settings with an unlimited budget. */
   public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs, int segmentIndexBytes,
       Retention retention, @Nullable Compression compression, @Nullable Compaction compaction, long segmentJitterMs,
       FlushPolicy flushPolicy) {
@@ -66,7 +64,6 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
         FlushPolicy.NEVER);
   }
 
-  /** Returns a copy of these settings with the given budget. */
   public LogConfig within(LogBudget shared) {
     return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression,
         compaction, segmentJitterMs, flushPolicy, shared);

@@ -10,7 +10,6 @@ import java.io.IOException;
 public final class LogFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The extent of the failure. */
   public enum Scope {
     /** The stored data is corrupt. This replica must be rebuilt from its leader; other replicas are not affected. */
     REPLICA,
@@ -20,17 +19,13 @@ public final class LogFailedException extends RuntimeException {
 
   private final Scope scope;
 
-  /**
-   * Derives the scope from the cause: corrupt data affects only its replica, and any other failure affects the
-   * directory.
-   */
+  /** Derives the scope from the cause: corrupt data affects one replica, any other failure the whole directory. */
   public LogFailedException(String message, Throwable cause) {
     super(message, cause);
     boolean contents = cause instanceof MalformedBatchException || cause instanceof CorruptLogException;
     this.scope = contents ? Scope.REPLICA : Scope.DIRECTORY;
   }
 
-  /** Returns whether the replica or the entire log directory must go offline. */
   public Scope scope() {
     return scope;
   }

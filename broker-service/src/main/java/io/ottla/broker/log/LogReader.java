@@ -16,10 +16,7 @@ final class LogReader {
   private LogReader() {
   }
 
-  /**
-   * Implements {@link PartitionLog#read}. Throws {@link MalformedBatchException} if the stored data is not a valid
-   * batch.
-   */
+  /** Implements {@link PartitionLog#read}. Throws {@link MalformedBatchException} if a stored batch is invalid. */
   static LogSlice read(LogView view, long startOffset, int maxBytes, long upTo) throws IOException {
     checkRange(view, startOffset);
     long limit = Math.min(upTo, view.logEndOffset());
@@ -47,10 +44,7 @@ final class LogReader {
     }
   }
 
-  /**
-   * Extends the slice past its first batch for as long as it stays within {@code maxBytes} and below the offset
-   * {@code limit}.
-   */
+  /** Returns a slice of the first batch and those after it that fit in {@code maxBytes} and end below {@code limit}. */
   private static LogSlice extend(LogView view, int i, BatchWalk first, int maxBytes, long limit) throws IOException {
     Segment segment = view.segments()[i];
     BatchWalk walk = first;

@@ -175,9 +175,7 @@ final class LogRecovery {
     return first;
   }
 
-  /**
-   * Checks that a sealed segment ends where the next one starts. Its batches are validated later, when they are read.
-   */
+  /** Checks that an inactive segment ends where the next one starts. Its batches are validated when they are read. */
   private boolean inspectSealed(int i, long nextBase) throws IOException {
     Segment segment = segments.get(i);
     if (deep) {
@@ -226,17 +224,14 @@ final class LogRecovery {
     return new BatchWalk(segment.file(), 0, segment.size());
   }
 
-  /**
-   * Rebuilds the offset index of a sealed segment from its batch headers, and returns a new walk over the whole
-   * segment.
-   */
+  /** Rebuilds an inactive segment's offset index from its batch headers, and returns a new cursor over the segment. */
   private BatchWalk rebuildIndex(Segment segment) throws IOException {
     segment.rebuildOffsetIndex(config.indexIntervalBytes());
     indexesRebuilt++;
     return wholeWalk(segment);
   }
 
-  /** Validates a corrupt sealed segment from its start, to find the end of the prefix that can be kept. */
+  /** Validates a corrupt inactive segment from its start, to find the end of the prefix that can be kept. */
   private void findValidEnd(Segment segment) throws IOException {
     segment.index().clear();
     scan(segment, 0, segment.baseOffset());

@@ -27,9 +27,7 @@ final class LogReset {
   /** The content of the checkpoint: the log start offset, and whether a reset to that offset is still in progress. */
   record LogStart(long offset, boolean resetting) {}
 
-  /**
-   * Returns the log start offset, or null if the checkpoint is corrupt. A log without a checkpoint starts at offset 0.
-   */
+  /** Returns the log start offset, which is 0 without a checkpoint file, or null if the file is corrupt. */
   static @Nullable LogStart load(PartitionDirectory directory) throws IOException {
     byte[] content = directory.readCheckpoint(FILE);
     if (content == null) {

@@ -70,7 +70,6 @@ public final class LogSegments {
     config = newConfig;
   }
 
-  /** Returns the view that readers currently see. */
   public LogView view() {
     return view;
   }
@@ -85,7 +84,6 @@ public final class LogSegments {
 
   // ---- reading and flushing, on any thread
 
-  /** A read operation on one view of the log. */
   public interface ReadOperation<T> {
     T in(LogView view) throws IOException;
   }
@@ -132,8 +130,8 @@ public final class LogSegments {
   }
 
   /**
-   * Advances the durable offset. A roll moves that offset to the start of the new segment, so a size that refers to an
-   * earlier segment is never applied.
+   * Advances the durable offset and its byte position in the active segment. A roll moves the durable offset to the
+   * start of the new segment, so a position from an earlier segment is never applied.
    */
   private void raiseDurable(long offset, int activeSize) {
     if (offset > durableOffset) {
@@ -142,10 +140,7 @@ public final class LogSegments {
     }
   }
 
-  /**
-   * Flushes all earlier appends in the segment file and returns the new durable offset. Appends may continue
-   * concurrently.
-   */
+  /** Flushes earlier appends in the segment file and returns the new durable offset. Appends may run concurrently. */
   long flush() {
     while (!closed) {
       checkUsable();
@@ -223,10 +218,7 @@ public final class LogSegments {
     }
   }
 
-  /**
-   * Rolls back a failed append by durably truncating the files to their previous end. Readers never saw the removed
-   * bytes.
-   */
+  /** Rolls back a failed append, which readers never saw, by durably truncating the files to their previous end. */
   void undo(PendingAppend append, LogView before, IOException cause) {
     try {
       truncateFiles(append.segments(), before.segments().length - 1, before.activeSize(), before.logEndOffset());
@@ -310,7 +302,7 @@ public final class LogSegments {
     }
   }
 
-  /** Advances the log start offset and retires the segments that end at or before it. */
+  /** Advances the log start offset and schedules the segments that end at or before it for deletion. */
   void startAt(long newStartOffset) throws IOException {
     LogView before = view;
     LogView after = before.startingAt(newStartOffset);
@@ -353,14 +345,11 @@ public final class LogSegments {
 
   // ---- deletion, closing and failure
 
-  /**
-   * Deletes the files of retired segments whose delete delay has elapsed. May be called on any thread, but not
-   * concurrently.
-   */
+  /** Deletes removed segments whose delete delay has elapsed. May run on any thread, but not concurrently. */
   void removeRetired(long nowMs) {
     checkUsable();
     try {
-      // A log that exceeds its share of segments keeps retired segments no longer than the default delay.
+      // If the log exceeds its share of the broker's segment limit, cap the delete delay at its default.
       long delayMs = config.retention().deleteDelayMs();
       retired.removeOld(directory, isOverShare() ? Math.min(delayMs, LIMITED_DELETE_DELAY_MS) : delayMs, nowMs);
     } catch (IOException e) {

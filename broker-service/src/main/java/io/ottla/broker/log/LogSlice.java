@@ -32,7 +32,7 @@ public final class LogSlice {
     return new LogSlice(null, 0, 0, offset, offset, 0);
   }
 
-  /** Returns the log's truncation count at the time the slice was created. */
+  /** Returns how often the log had been truncated when this slice was created. */
   int generation() {
     return generation;
   }

@@ -30,10 +30,7 @@ import org.slf4j.LoggerFactory;
  * error is thrown as a {@link LogFailedException}, after which the caller must take the directory offline.
  */
 public final class LogStore implements AutoCloseable {
-  /**
-   * The file that stores the broker's last registration. If a directory lacks this file, the broker starts as lossy: it
-   * may have lost records.
-   */
+  /** The file with the broker's last registration. Without it, the broker assumes that it may have lost records. */
   public static final String REGISTRATION_FILE = "broker-registration";
   private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
   private static final String CLEAN_SHUTDOWN_FILE = "clean-shutdown";
@@ -53,10 +50,7 @@ public final class LogStore implements AutoCloseable {
   private final Map<TopicIdPartition, PartitionDirectory> corrupt = new ConcurrentSkipListMap<>();
   private volatile int journalCorruptions;
 
-  /**
-   * Creates a store for tests and benchmarks, with the tail policy for frequently flushed logs and predictable journal
-   * salts.
-   */
+  /** Creates a store for tests and benchmarks, with predictable journal salts and {@link UnflushedTailPolicy#COPY}. */
   public LogStore(LogDirectory directory, LogConfig defaults) {
     this(directory, defaults, UnflushedTailPolicy.COPY, new AtomicLong()::incrementAndGet);
   }
@@ -93,7 +87,7 @@ public final class LogStore implements AutoCloseable {
    */
   public record StartReport(OptionalLong cleanShutdownEpoch, List<RecoveryReport> recoveries, List<String> setAside,
       List<String> journalCorruptions) {
-    /** Returns whether acknowledged data may be missing, in which case the restart class is LOSSY. */
+    /** Returns whether acknowledged data may be missing, in which case the broker reports its restart as LOSSY. */
     public boolean isCorrupt() {
       return !setAside.isEmpty() || !journalCorruptions.isEmpty()
           || recoveries.stream().anyMatch(RecoveryReport::isCorrupt);
@@ -145,7 +139,7 @@ public final class LogStore implements AutoCloseable {
 
   /**
    * Logs the journal corruptions and, if there are any, deletes the registration file before the corrupt journal is
-   * removed. Every startup is then lossy until the controllers have accepted a registration.
+   * removed. Every startup then reports possible data loss until the controllers have accepted a registration.
    */
   private void recordCorruptions(List<String> corruptions) throws IOException {
     journalCorruptions = corruptions.size();
@@ -198,7 +192,6 @@ public final class LogStore implements AutoCloseable {
     return report;
   }
 
-  /** Returns the partition's log, or empty if the log is not open. */
   public Optional<PartitionLog> log(TopicIdPartition id) {
     return Optional.ofNullable(logs.get(id));
   }
@@ -213,15 +206,11 @@ public final class LogStore implements AutoCloseable {
     return corrupt.containsKey(id);
   }
 
-  /**
-   * Like {@link #isCorrupt}, but does not wait for a removal or repair in progress, which may be blocked by a hung
-   * disk.
-   */
+  /** Like {@link #isCorrupt}, but does not wait for a deletion or repair, which a hung disk may be blocking. */
   public boolean isKnownCorrupt(TopicIdPartition id) {
     return corrupt.containsKey(id);
   }
 
-  /** Creates one log as {@link #create(List)} does. */
   public PartitionLog create(PartitionMetadata metadata) {
     return create(List.of(new NewLog(metadata, NewLog.NO_EPOCH))).getFirst();
   }
@@ -376,11 +365,7 @@ public final class LogStore implements AutoCloseable {
     return journal.flush(appended);
   }
 
-  /**
-   * Checks that the disk has space for appends.
-   *
-   * @throws OttlaException STORAGE_FULL while free space is below the margin
-   */
+  /** Throws STORAGE_FULL while free disk space is below the minimum that {@link FreeSpaceMargin} requires. */
   public void requireSpaceForAppends() {
     try {
       margin.requireSpace();
@@ -400,11 +385,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Replaces the high watermark checkpoint.
-   *
-   * @throws OttlaException STORAGE_FULL if the disk is full; the old checkpoint is kept
-   */
+  /** Replaces the high watermark checkpoint. On a full disk, keeps the old checkpoint and throws STORAGE_FULL. */
   public void checkpointHighWatermarks(Map<TopicIdPartition, Long> offsets) {
     try {
       highWatermarks.storeIfSpace(offsets);

@@ -42,7 +42,7 @@ final class LogTruncation {
     this.cleaned = cleaned;
   }
 
-  /** Returns the offset that a checkpoint may store as the log's recovery point. May be called on any thread. */
+  /** Returns the offset that a checkpoint may store as the log's recovery point. Thread-safe. */
   long recoveryPoint() {
     long limit = recoveryPointLimit; // read first: the limit is lifted only after the segments' value is lowered
     return Math.min(limit, segments.recoveryPoint());

@@ -20,14 +20,12 @@ import java.util.Map;
  * @param leaderEpoch the leader epoch that starts at offset 0, or {@link #NO_EPOCH} if the first record determines it
  */
 public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
-  /** Indicates that the new log has no initial leader epoch. */
   public static final int NO_EPOCH = -1;
 
   private List<EpochEntry> epochs() {
     return leaderEpoch == NO_EPOCH ? List.of() : List.of(new EpochEntry(leaderEpoch, 0));
   }
 
-  /** Returns the initial content of the log's directory. */
   NewPartition content() {
     return new NewPartition(metadata, List.of(SegmentNames.log(0)),
         leaderEpoch == NO_EPOCH ? Map.of() : Map.of(LeaderEpochCache.FILE, LeaderEpochCache.encode(epochs())));

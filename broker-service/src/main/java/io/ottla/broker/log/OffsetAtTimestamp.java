@@ -3,7 +3,6 @@ package io.ottla.broker.log;
 /**
  * The result of an offset lookup by timestamp.
  *
- * @param offset the offset of the record that was found
  * @param timestamp the record's timestamp, which is at or after the requested timestamp
  * @param leaderEpoch the epoch of the leader that appended the record
  */

@@ -36,7 +36,7 @@ final class OffsetCheckpoint {
     return offsets;
   }
 
-  /** Stores offsets that must replace the old ones, using reserved space if necessary. */
+  /** Stores offsets that recovery depends on. On a full disk, uses the space that is reserved for checkpoints. */
   void store(Map<TopicIdPartition, Long> offsets) throws IOException {
     directory.writeCheckpoint(file, encode(offsets));
   }

@@ -99,10 +99,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.view().sizeInBytes();
   }
 
-  /**
-   * Returns whether the log's storage has failed. If so, all methods except the simple accessors throw
-   * {@link LogFailedException}.
-   */
+  /** Returns whether storage has failed. If so, all methods but simple accessors throw {@link LogFailedException}. */
   public boolean hasFailed() {
     return segments.hasFailed();
   }
@@ -111,7 +108,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.config();
   }
 
-  /** Replaces the log's settings. The new settings apply to subsequent appends. */
+  /** Replaces the settings for subsequent appends. */
   public void updateConfig(LogConfig newConfig) {
     segments.updateConfig(newConfig);
   }
@@ -147,7 +144,6 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return producers.states().duplicateOf(batch);
   }
 
-  /** Returns the state of the log's idempotent producers. */
   public ProducerStates producers() {
     return producers.states();
   }
@@ -165,10 +161,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return write(batches, sent.check(end, lastEpoch, epochs.entries()));
   }
 
-  /**
-   * Writes validated batches whose offsets are already assigned, rolls segments as needed, and makes all of the batches
-   * visible atomically.
-   */
+  /** Writes validated batches with assigned offsets, rolls segments as needed, and publishes all of them atomically. */
   private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs) {
     if (!batches.hasRemaining()) {
       return new AppendResult(logEndOffset(), logEndOffset(), 0, 0);
@@ -191,7 +184,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
   }
 
-  /** Checks the free-space margin, then writes the checkpoints that a full disk has deferred. */
+  /** Checks that enough disk space is free, then writes the checkpoints that were deferred while the disk was full. */
   private void prepareAppend(int bytes) {
     try {
       margin.admitAppend(segments.directory().metadata().topicName(), bytes);
@@ -352,10 +345,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return offset;
   }
 
-  /**
-   * Returns whether the log start offset has reached the log end offset while the active segment still holds the
-   * deleted records.
-   */
+  /** Returns whether all records are below the log start offset but still take up space in the active segment. */
   public boolean hasOnlyDeletedRecords() {
     LogView view = segments.view();
     return view.logStartOffset() == view.logEndOffset() && view.activeSize() > 0;
@@ -392,8 +382,8 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Deletes the files of retired segments whose delete delay has elapsed, and evicts producer state that exceeds the
-   * log's share. May be called on any thread, but not concurrently.
+   * Deletes the files of removed segments whose delete delay has elapsed, and evicts producer state that exceeds the
+   * log's share of the {@link LogBudget}. May be called on any thread, but not concurrently.
    *
    * @param nowMs the current time on any monotonic clock
    */

@@ -18,7 +18,7 @@ final class PendingAppend {
   private final PartitionDirectory directory;
   private final LogConfig config;
   private final RollLimiter limiter;
-  /** The number of retired segments, which are no longer part of the log but still use memory. */
+  /** The number of segments that await deletion: they are no longer part of the log but still use memory. */
   private final int retired;
   private Segment[] segments;
   private long flushedOffset = -1;
@@ -41,10 +41,7 @@ final class PendingAppend {
     return flushedOffset;
   }
 
-  /**
-   * Writes the batches and returns their number. Consecutive batches that fit into the same segment are written with
-   * one call.
-   */
+  /** Writes the batches, with one write call per segment, and returns their number. */
   int writeAll(ByteBuffer batches) throws IOException {
     int count = 0;
     int at = batches.position();
@@ -95,10 +92,7 @@ final class PendingAppend {
     return limiter.mayRollByAge(span) ? span : Long.MAX_VALUE;
   }
 
-  /**
-   * Rolls a new segment. The old segment and the new segment's directory entry are flushed before the new segment is
-   * used.
-   */
+  /** Rolls a new segment, after flushing the old one. The new directory entry is flushed before the segment is used. */
   void roll() throws IOException {
     Segment full = segments[segments.length - 1];
     full.completeTimes();

@@ -38,10 +38,7 @@ final class RecoveryPoints {
     }
   }
 
-  /**
-   * Removes the recovery points of the given replicas, so that new logs with the same ids start without one. The change
-   * is durable on return.
-   */
+  /** Durably removes the replicas' recovery points, so that new logs with the same ids do not inherit them. */
   synchronized void forget(Collection<TopicIdPartition> ids) throws IOException {
     if (ids.stream().anyMatch(stored::containsKey)) {
       Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
@@ -50,10 +47,7 @@ final class RecoveryPoints {
     }
   }
 
-  /**
-   * Advances the recovery point of each given log to the offset up to which its segments are flushed. The recovery
-   * points of other replicas are unchanged.
-   */
+  /** Advances each given log's recovery point to its segments' flushed offset. Other replicas are not affected. */
   synchronized void refresh(Collection<PartitionLog> logs) throws IOException {
     Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
     for (PartitionLog log : logs) {

@@ -13,10 +13,8 @@ public interface ReplicaLog {
   /** Returns the random id that was assigned when this log was created. */
   UUID incarnation();
 
-  /** Returns the first readable offset. */
   long logStartOffset();
 
-  /** Returns the offset that the next record will be assigned. */
   long logEndOffset();
 
   /**
@@ -25,10 +23,7 @@ public interface ReplicaLog {
    */
   long durableOffset();
 
-  /**
-   * Returns the leader epoch of the last record. If the log has no records, returns the newest known epoch, or -1 if
-   * there is none.
-   */
+  /** Returns the last record's leader epoch. For an empty log, returns the newest known epoch, or -1 if none. */
   int lastEpoch();
 
   /** Returns the log's largest leader epoch that is not above {@code epoch}, and the end offset of that epoch. */
@@ -85,8 +80,8 @@ public interface ReplicaLog {
   long truncateTo(long offset);
 
   /**
-   * Advances the log start offset, durably on return, and retires the segments that lie entirely below it. The new
-   * offset may lie inside a batch. An offset below the current log start offset has no effect.
+   * Durably advances the log start offset, and schedules the segments entirely below it for deletion. The new offset
+   * may lie inside a batch. An offset below the current log start offset has no effect.
    *
    * @param highWatermark the high watermark, which {@code offset} must not exceed
    * @return the resulting log start offset

@@ -8,7 +8,6 @@ package io.ottla.broker.log;
  * @param deleteDelayMs how long the files of a removed segment are kept for reads in progress
  */
 public record Retention(long maxAgeMs, long maxBytes, long deleteDelayMs) {
-  /** Retention without a time or size limit. */
   public static final Retention KEEP_ALL = new Retention(-1, -1, 60_000);
 
   public Retention {

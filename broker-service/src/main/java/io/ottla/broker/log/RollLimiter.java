@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RollLimiter {
   /**
-   * The size to which segments grow while the log exceeds its share of segments. The size of the disk then bounds the
-   * number of segments.
+   * The size to which segments grow while the log exceeds its share of the broker's segment limit. The size of the disk
+   * then bounds the number of segments.
    */
   static final int LIMITED_SEGMENT_BYTES = 1 << 30;
   private static final Logger LOG = LoggerFactory.getLogger(RollLimiter.class);
@@ -33,8 +33,8 @@ final class RollLimiter {
   }
 
   /**
-   * Records the log's number of segments, including retired segments, and returns whether the log is over its share of
-   * the budget.
+   * Records the log's number of segments, including those that await deletion, and returns whether the log exceeds its
+   * share of the broker's segment limit.
    */
   synchronized boolean isOverShare(int segments) {
     if (!closed && segments != counted) {
@@ -62,7 +62,7 @@ final class RollLimiter {
     lastAgeRollMs = budget.nowMs();
   }
 
-  /** Releases the log's share of the budget. */
+  /** Removes the log and its segments from the counts in the {@link LogBudget}. */
   synchronized void close() {
     if (!closed) {
       closed = true;

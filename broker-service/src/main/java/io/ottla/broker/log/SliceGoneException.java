@@ -1,9 +1,6 @@
 package io.ottla.broker.log;
 
-/**
- * Thrown when a slice's segment is deleted or truncated during a read. This is not a failure; the caller retries the
- * read.
- */
+/** Thrown when a segment is deleted or truncated during a read. This is not a failure; the caller retries the read. */
 public final class SliceGoneException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

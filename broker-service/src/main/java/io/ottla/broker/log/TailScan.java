@@ -82,9 +82,7 @@ public final class TailScan {
     return problem == null;
   }
 
-  /**
-   * Loads {@code bytes} bytes from the current position into the buffer, or the rest of the file if that is shorter.
-   */
+  /** Loads {@code bytes} bytes from the current position into the buffer, or fewer if the file ends first. */
   private void fill(int bytes) throws IOException {
     int wanted = Math.min(bytes, fileSize - position);
     if (position - chunkAt + wanted <= chunk.limit()) {
@@ -117,17 +115,13 @@ public final class TailScan {
     return problem;
   }
 
-  /**
-   * Returns the start of the batches that may not have reached the disk, or null if all are known to have been flushed.
-   */
+  /** Returns the start of the batches that may not have reached the disk, or null if all are known to be flushed. */
   @Nullable
   UnflushedTail unflushedTail() {
     return unflushedTail;
   }
 
-  /**
-   * Returns the leader epochs in the scanned range with their start offsets, including the epoch of the first batch.
-   */
+  /** Returns the leader epochs of the scanned batches, including the first batch, with their start offsets. */
   List<EpochEntry> epochs() {
     return epochs;
   }

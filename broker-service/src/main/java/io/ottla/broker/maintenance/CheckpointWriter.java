@@ -47,7 +47,7 @@ public final class CheckpointWriter implements AutoCloseable {
   /**
    * Creates the writer without starting its threads.
    *
-   * @param time supplies the trusted wall-clock time, in milliseconds since the epoch
+   * @param time supplies the wall-clock time that {@code ClockTrust} has verified, in milliseconds since the epoch
    * @param periodicTasks other tasks to run about once a second
    * @param fatal called if the periodic tasks throw, which indicates a bug
    */
@@ -134,8 +134,8 @@ public final class CheckpointWriter implements AutoCloseable {
   }
 
   /**
-   * Clears the failure record of each directory that failed during an earlier run, once that directory is online and
-   * holds none of its old logs.
+   * Removes from {@code dir} the record that a directory failed during an earlier run, once the failed directory is
+   * online again and holds none of its old logs.
    */
   private void forgetFailures(LogDir dir) {
     for (LogDir other : dirs) {

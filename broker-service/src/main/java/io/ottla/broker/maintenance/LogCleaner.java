@@ -36,9 +36,7 @@ public final class LogCleaner implements AutoCloseable {
   private long sincePause;
 
   /**
-   * Creates a cleaner for the given replicas, without starting it.
-   *
-   * @param cleaners the number of cleaners on this broker
+   * @param cleaners the number of cleaners on this broker, which share the memory and I/O limits
    */
   public LogCleaner(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock, int cleaners) {
     this.replicas = replicas;
@@ -85,10 +83,7 @@ public final class LogCleaner implements AutoCloseable {
     return due[0];
   }
 
-  /**
-   * Runs one compaction pass over a log. The copying runs outside the replica's lock, which is taken to swap in each
-   * group of segments.
-   */
+  /** Runs one compaction pass. Copies records outside the replica's lock, and takes the lock to swap in segments. */
   private void clean(LocalReplica replica) {
     if (replica.serves()) {
       replica.maintain("cleaning", () -> {

@@ -15,10 +15,7 @@ final class LoopThread implements AutoCloseable {
   private final Thread thread;
 
   /**
-   * Creates the thread without starting it.
-   *
-   * @param threadFactory creates the thread that runs {@code work}
-   * @param work the loop, which must exit when {@link #pause} returns false
+   * @param work the loop to run after {@link #start}; it must exit when {@link #pause} returns false
    */
   LoopThread(Function<Runnable, Thread> threadFactory, Runnable work) {
     thread = threadFactory.apply(work);

@@ -24,9 +24,7 @@ public final class MisplacedReplicas {
     this.brokerId = brokerId;
   }
 
-  /**
-   * Compares the replica's actual directory with the partition's metadata, and tracks the replica only if they differ.
-   */
+  /** Tracks the replica if its actual directory differs from the one in the metadata, and otherwise untracks it. */
   public synchronized void update(TopicIdPartition id, UUID directory, PartitionState state) {
     int replica = state.replicas().indexOf(brokerId);
     if (replica < 0 || state.directories().get(replica).equals(directory)) {
@@ -36,7 +34,6 @@ public final class MisplacedReplicas {
     }
   }
 
-  /** Stops tracking a replica that no longer exists. */
   public synchronized void forget(TopicIdPartition id) {
     replicas.remove(id);
   }

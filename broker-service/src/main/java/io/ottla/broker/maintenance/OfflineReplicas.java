@@ -22,18 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class OfflineReplicas {
   /** The maximum number of replicas reported in one heartbeat. */
   public static final int MAX_REPORTED = 5_000;
-  /**
-   * The leader epoch to use for a replica that has not reported its log to any other node since the broker registered.
-   */
+  /** The leader epoch for a replica that has not reported its log to another node since the broker registered. */
   public static final int NEVER_SERVED = -1;
 
-  /** The action to take for an offline replica. */
   public enum Verdict {
     /** The controllers have not removed the replica from the ISR and the ELR yet. */
     WAIT_FOR_REMOVAL,
-    /**
-     * The replica was removed, but the partition has no leader. The remaining log may be the best copy, so it is kept.
-     */
+    /** The replica has left the ISR and ELR, but there is no leader. Its log may be the best copy, so it is kept. */
     KEEP,
     /** Another broker is the leader, so the log is re-created and replicated from that leader. */
     REBUILD,
@@ -121,18 +116,12 @@ public final class OfflineReplicas {
     return true;
   }
 
-  /**
-   * Returns whether the replica leads as the result of an unclean election, which is the only way for a removed replica
-   * to become the leader.
-   */
+  /** Returns whether the replica won an unclean election, the only way to lead after leaving the ISR and the ELR. */
   private static boolean isUncleanChoice(Offline replica, PartitionState state) {
     return replica.confirmed() && state.isr().size() == 1;
   }
 
-  /**
-   * Returns the lost replicas to report in the next heartbeat, ordered by partition and limited to
-   * {@link #MAX_REPORTED}.
-   */
+  /** Returns up to {@link #MAX_REPORTED} lost replicas to report in the next heartbeat, ordered by partition. */
   public synchronized List<LostReplica> toReport() {
     List<LostReplica> lost = new ArrayList<>();
     replicas.forEach((id, replica) -> {

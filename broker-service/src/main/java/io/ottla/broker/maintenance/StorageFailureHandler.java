@@ -44,8 +44,6 @@ public final class StorageFailureHandler {
   private volatile Runnable onFailure = () -> {};
 
   /**
-   * Creates the handler.
-   *
    * @param replicas supplies the replicas that are in service
    * @param background runs the work that the caller must not wait for
    * @param fatal called when the last log directory has failed
@@ -116,7 +114,7 @@ public final class StorageFailureHandler {
     }
   }
 
-  /** Records the failure of directory {@code failed} in the manifest of directory {@code in}. */
+  /** Records the failure of directory {@code failed} on disk in directory {@code in}. */
   private void recordFailure(LogDir failed, LogDir in) {
     try {
       in.manifest().recordFailed(failed.id());
@@ -129,10 +127,7 @@ public final class StorageFailureHandler {
     }
   }
 
-  /**
-   * Tries to record the failure in the failed directory itself, with a timeout so that a hung disk does not hold up the
-   * exit of the process.
-   */
+  /** Tries to record the failure in the failed directory itself. Times out so that a hung disk cannot block exit. */
   private void recordFailureWithTimeout(LogDir dir) {
     CompletableFuture<Void> recorded = new CompletableFuture<>();
     background.execute(() -> {

@@ -37,7 +37,6 @@ public sealed interface AppendOutcome {
       records = List.copyOf(records);
     }
 
-    /** Creates a failure that applies to the whole batch. */
     public Failed(ErrorCode code, String message) {
       this(code, message, List.of());
     }

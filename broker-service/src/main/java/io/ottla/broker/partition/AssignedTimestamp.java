@@ -32,7 +32,7 @@ public record AssignedTimestamp(long ms, boolean toAll) {
   }
 
   /**
-   * Returns the timestamp that was assigned to the stored original of a duplicate batch, possibly by another leader.
+   * Returns the timestamp that a leader assigned when a retried batch was first appended.
    *
    * @return null if no timestamp was assigned, or if the records that received it have been removed
    */

@@ -23,7 +23,6 @@ import io.ottla.common.memory.HeldMemory;
 record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long highWatermark, long logEnd,
     int leaderEpoch, boolean proven) {
 
-  /** Resolves an offset specification to the offset at which the read starts. */
   long startOffset(OffsetSpec from) {
     long offset = switch (from) {
       case OffsetSpec.At at -> at.offset();
@@ -42,7 +41,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     return offset;
   }
 
-  /** Returns the high watermark. Throws if the value may be outdated or if the broker has no valid lease. */
+  /** Returns the high watermark. Throws if it may be outdated or the broker's lease from the controllers expired. */
   long end() {
     if (!proven) {
       throw new OttlaException(ErrorCode.OFFSET_NOT_AVAILABLE, "the new leader's high watermark has not caught up yet");
@@ -52,8 +51,8 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
   }
 
   /**
-   * Throws NOT_LEADER if the lease has expired, because another broker may have become leader and appended beyond this
-   * log's end.
+   * Throws NOT_LEADER if the broker's lease from the controllers has expired, because another broker may have become
+   * leader and appended beyond this log's end.
    */
   private void requireLease() {
     if (!session.leaseValid()) {

@@ -27,8 +27,8 @@ public final class DelayedFetch {
   }
 
   /**
-   * Reports to the leader the last time at which the follower was known to be waiting. This is done only when that time
-   * becomes relevant for the follower's lag, so that an idle partition costs nothing.
+   * Reports to the leader when this fetch was last known to be waiting, so that the wait does not count as follower
+   * lag. Called only when the lag is affected, so that an idle partition costs nothing.
    */
   void recordWait(@Nullable LeaderReplica leader) {
     if (leader != null && leader.leaderEpoch() == requested.currentLeaderEpoch()) {

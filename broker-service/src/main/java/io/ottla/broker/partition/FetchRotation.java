@@ -13,10 +13,10 @@ public final class FetchRotation {
   private volatile Set<Integer> isr = Set.of();
 
   /**
-   * Lower ranks are filled first. Partitions whose ISR contains the follower come first, because producers wait for
-   * them.
+   * A partition's priority in a fetch response; lower ranks are filled first. Partitions whose ISR contains the
+   * follower come first, because producers wait for them.
    *
-   * @param lastServed the sequence number under which the follower last got records of the partition, 0 if never
+   * @param lastServed the broker-wide sequence number at which the follower last got this partition's records, or 0
    */
   public record Rank(boolean outsideIsr, long lastServed) implements Comparable<Rank> {
     /** The rank of a partition that has no records to send. */
@@ -34,15 +34,11 @@ public final class FetchRotation {
     isr = members;
   }
 
-  /** Returns the partition's rank in a response to the given follower. */
   public Rank rank(int follower) {
     return new Rank(!isr.contains(follower), lastServed.getOrDefault(follower, 0L));
   }
 
-  /**
-   * Moves the partition to the end of the follower's rotation. Sequence numbers increase across all partitions of the
-   * broker.
-   */
+  /** Moves the partition to the end of the follower's round-robin order. {@code sequence} increases broker-wide. */
   public void served(int follower, long sequence) {
     lastServed.put(follower, sequence);
   }

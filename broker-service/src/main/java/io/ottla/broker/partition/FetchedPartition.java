@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch,
     long highWatermark, long logStartOffset, @Nullable EpochEnd diverged, @Nullable ByteBuffer records) {
 
-  /** Returns an error result for the requested partition. */
   public static FetchedPartition failed(FetchRequest.Partition requested, ErrorCode code) {
     return new FetchedPartition(requested.topicId(), requested.partition(), code, requested.currentLeaderEpoch(), -1,
         -1, null,

@@ -15,9 +15,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * thread flushes the leaders' appends, and the fetchers flush their own.
  */
 public final class FlushLoop implements AutoCloseable {
-  /** A slower flush would keep the event loop from its sockets for longer than a hand-off takes. */
+  /** The longest flush to run in the event loop. A slower one would delay socket I/O more than a thread switch does. */
   private static final long QUICK_NANOS = 1_500_000;
-  /** The moving average covers about this many flushes. */
+  /** The approximate number of flushes that the moving average of the flush time covers. */
   private static final int WINDOW = 16;
   private static final long CLOSE_SECONDS = 10;
 
@@ -66,7 +66,7 @@ public final class FlushLoop implements AutoCloseable {
     return averageNanos.get() < QUICK_NANOS;
   }
 
-  /** Records the duration of a flush. Thread-safe. */
+  /** Adds the duration of a flush to the moving average. Thread-safe. */
   void recordFlushTime(long nanos) {
     averageNanos.updateAndGet(average -> average + (nanos - average) / WINDOW);
   }
@@ -81,8 +81,8 @@ public final class FlushLoop implements AutoCloseable {
   }
 
   /**
-   * Returns the replicas that the event loop should flush. After the event loop has stalled, or during shutdown, hands
-   * them to the flush thread instead.
+   * Removes and returns the replicas that the event loop should flush. If the caller is no longer the event-loop thread
+   * because it stalled, or during shutdown, passes them to the flush thread instead.
    */
   private synchronized Set<LocalReplica> takeInline(boolean inLoop) {
     Set<LocalReplica> next = inline;
@@ -129,10 +129,7 @@ public final class FlushLoop implements AutoCloseable {
     awaitInlineFlush();
   }
 
-  /**
-   * Waits for a flush in the event loop to finish, so that none is in progress when the logs are closed. Times out if
-   * the disk hangs.
-   */
+  /** Waits for a flush in the event loop to finish before the logs are closed. Times out if the disk hangs. */
   private void awaitInlineFlush() {
     try {
       if (inlineFlush.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {

@@ -13,10 +13,7 @@ import java.util.function.Consumer;
 public interface Leadership {
   int epoch();
 
-  /**
-   * Returns the log end offset at the time this handle was created. All records acknowledged earlier are below this
-   * offset.
-   */
+  /** Returns the log end offset when this handle was created. All records acknowledged earlier are below it. */
   long start();
 
   /**
@@ -46,8 +43,8 @@ public interface Leadership {
   CompletableFuture<Boolean> committed(long offset);
 
   /**
-   * Returns whether the broker's lease guarantees that no other broker leads the partition. The check is unnecessary
-   * immediately after a successful commit.
+   * Returns whether the broker's time-limited lease from the controllers guarantees that no other broker leads the
+   * partition. The check is unnecessary immediately after records have been committed.
    */
   boolean isCertain();
 }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class LocalLeadership implements Leadership {
   private static final int ALL = -1;
   private static final int PAGE_BYTES = 1 << 20;
-  /** The commit timeout. It is longer than the ISR takes to drop unresponsive replicas. */
+  /** How long to wait for records to commit. It exceeds the time to remove an unresponsive replica from the ISR. */
   private static final long COMMIT_MS = 30_000;
 
   private final Partition partition;

@@ -141,9 +141,7 @@ public final class LocalReplica {
 
   // ---- following a leader
 
-  /**
-   * Returns the position for the next fetch from the given leader, or null if this replica does not follow that leader.
-   */
+  /** Returns the position for the next fetch from the given leader, or null if this replica does not follow it. */
   public FollowerReplica.@Nullable Position positionFor(int leaderId) {
     return lock.call(() -> {
       FollowerReplica follower = follower();
@@ -192,7 +190,6 @@ public final class LocalReplica {
         .ifPresent(proposal -> context.isr().accept(this, proposal));
   }
 
-  /** Applies the controller's response to a proposal. */
   public void onProposalResult(IsrProposal proposal, IsrProposalResult result) {
     lock.runOrDefer(() -> asLeader(leader -> {
       leader.onProposalResult(proposal, result);
@@ -200,7 +197,7 @@ public final class LocalReplica {
     }));
   }
 
-  /** Restarts the lag time of the followers, which could not fetch while this process was paused. */
+  /** Resets the followers' lag timers after this process was paused, because they could not fetch meanwhile. */
   public void onOwnStall() {
     lock.tryRun(() -> asLeader(leader -> leader.onOwnStall(context.clock().millis())));
   }
@@ -253,9 +250,7 @@ public final class LocalReplica {
     }
   }
 
-  /**
-   * Requests a flush after an append if acknowledgements wait for one, or if {@code flush.messages} is reached.
-   */
+  /** Requests a flush after an append if acknowledgements wait for one, or if {@code flush.messages} is reached. */
   public void flushIfDue() {
     if (context.flushBeforeAck() || log.isFlushDue()) {
       context.flusher().accept(this);
@@ -269,10 +264,7 @@ public final class LocalReplica {
     }
   }
 
-  /**
-   * Runs background maintenance on the log. Handles the cases in which the disk is full, the log fails, or the log is
-   * closed concurrently.
-   */
+  /** Runs background maintenance on the log, and handles a full disk, a log failure or a concurrent close. */
   public void maintain(String work, Runnable action) {
     try {
       action.run();
@@ -305,10 +297,7 @@ public final class LocalReplica {
 
   // ---- failure and shutdown
 
-  /**
-   * Handles a log failure by taking the replica or its whole directory offline, immediately and permanently. May be
-   * called with the lock held.
-   */
+  /** Takes the replica or its whole directory offline, immediately and permanently. The caller may hold the lock. */
   void failed(LogFailedException e) {
     if (e.scope() == LogFailedException.Scope.REPLICA) {
       offline = true;
@@ -352,11 +341,7 @@ public final class LocalReplica {
 
   // ---- status
 
-  /**
-   * A consistent snapshot of this replica.
-   *
-   * @param role LEADER, FOLLOWER or OFFLINE
-   */
+  /** A consistent snapshot of this replica. The role is LEADER, FOLLOWER or OFFLINE. */
   public record Snapshot(String role, int leaderEpoch, long logStartOffset, long highWatermark, long durableOffset,
       long logEndOffset) {}
 
@@ -414,10 +399,7 @@ public final class LocalReplica {
     return leads && serves();
   }
 
-  /**
-   * Returns the lag of the slowest follower in records, or 0 if this replica is not the leader. The value is up to half
-   * a second old.
-   */
+  /** Returns the slowest follower's lag in records, up to 500 ms old, or 0 if this replica is not the leader. */
   public long followerLag() {
     return followerLag;
   }
@@ -434,9 +416,7 @@ public final class LocalReplica {
     return serves() && !roleUnknown ? core.leader() : null;
   }
 
-  /**
-   * Returns the leader role, or null if this replica is not the leader or deferred metadata has a newer leader epoch.
-   */
+  /** Returns the leader role, or null if this replica does not lead or unapplied metadata has a newer leader epoch. */
   @Nullable
   LeaderReplica currentLeader() {
     LeaderReplica leader = leader();
@@ -448,8 +428,8 @@ public final class LocalReplica {
   }
 
   /**
-   * Returns the leader role or throws NOT_LEADER. A broker that was paused must first learn the current leader, also
-   * for requests that arrived during the pause.
+   * Returns the leader role or throws NOT_LEADER. After a process pause or a network partition, the broker must first
+   * catch up with the metadata, even for requests that arrived during the pause.
    */
   LeaderReplica requireLeader() {
     if (context.session().outdated()) {

@@ -32,13 +32,15 @@ public final class LogDir {
   /**
    * @param name the directory's path, for display
    * @param manifest the persisted list of replicas and the broker's last registration
-   * @param found the replicas found in the directory at start-up, including corrupt ones
+   * @param found the replicas found in the directory at startup, including corrupt ones
    */
   public LogDir(String name, UUID id, LogStore store, DirectoryState manifest, List<TopicIdPartition> found) {
     this(name, id, store, manifest, found, new DirectoryIo(name));
   }
 
-  /** Creates a directory whose store and manifest run their file operations through {@code io}. */
+  /**
+   * @param io runs the file operations of {@code store} and {@code manifest}
+   */
   public LogDir(String name, UUID id, LogStore store, DirectoryState manifest, List<TopicIdPartition> found,
       DirectoryIo io) {
     this.io = io;
@@ -78,10 +80,7 @@ public final class LogDir {
     return io;
   }
 
-  /**
-   * Returns whether a file operation has been running for so long that new work should be deferred or go to another
-   * directory.
-   */
+  /** Returns whether a file operation has run for so long that new work should wait or use another directory. */
   public boolean isHung() {
     return io.isStalled(DirectoryIo.LONG_STALL_MS);
   }
@@ -118,7 +117,6 @@ public final class LogDir {
     return offsetsMoved.getAndSet(false);
   }
 
-  /** Measures the total and free space of the disk. */
   public void measureSpace() {
     File disk = new File(name);
     totalBytes = disk.getTotalSpace();
@@ -135,17 +133,14 @@ public final class LogDir {
     return freeBytes;
   }
 
-  /** Returns the number of replicas in this directory. */
   public int replicas() {
     return replicas.get();
   }
 
-  /** Increments the replica count after a log was opened in this directory. */
   public void replicaAdded() {
     replicas.incrementAndGet();
   }
 
-  /** Decrements the replica count after a log was removed from this directory. */
   public void replicaRemoved() {
     replicas.decrementAndGet();
     offsetsMoved();

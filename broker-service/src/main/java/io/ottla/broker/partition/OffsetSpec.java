@@ -11,7 +11,6 @@ public sealed interface OffsetSpec {
     }
   }
 
-  /** Starts at the log start offset. */
   record Earliest() implements OffsetSpec {}
 
   /** Starts {@code count} offsets before the high watermark, but not before the log start offset. */
@@ -44,7 +43,6 @@ public sealed interface OffsetSpec {
     };
   }
 
-  /** Decodes a number produced by {@link #wire}. */
   static OffsetSpec ofWire(long number) {
     if (number >= 0) {
       return new At(number);

@@ -131,9 +131,7 @@ public final class Partition {
     });
   }
 
-  /**
-   * Runs an append under the replica's lock. Throws INDETERMINATE if the log or the replica fails during the append.
-   */
+  /** Runs an append under the replica's lock. Throws INDETERMINATE (outcome unknown) if the log or replica fails. */
   <T> T appending(Supplier<T> append) {
     return replica.lock().call(() -> {
       try {
@@ -240,10 +238,7 @@ public final class Partition {
     });
   }
 
-  /**
-   * Registers a delayed read and returns true, unless the high watermark has already advanced or the leadership has
-   * ended.
-   */
+  /** Registers a delayed read and returns true, unless the high watermark has advanced or the leadership has ended. */
   private boolean delay(DelayedRead read, long knownHighWatermark) {
     return replica.lock().call(() -> {
       boolean waits = replica.leader() != null && replica.highWatermark() <= knownHighWatermark;
@@ -274,7 +269,6 @@ public final class Partition {
     return waits;
   }
 
-  /** Unregisters a wait that was registered with {@link #await}. */
   void remove(DelayedPoll poll) {
     replica.lock().runOrDefer(() -> replica.waiters().remove(poll));
   }
@@ -297,9 +291,7 @@ public final class Partition {
     }
   }
 
-  /**
-   * Converts an exception to a read result. A read has no side effects, so it can safely be retried at the next leader.
-   */
+  /** Converts an exception to a failed result. A read has no side effects, so it can be retried at the next leader. */
   private ReadOutcome.Failed readFailure(RuntimeException e) {
     return switch (e) {
       case OttlaException rejection -> new ReadOutcome.Failed(rejection.code(), rejection.getMessage());
@@ -345,10 +337,7 @@ public final class Partition {
 
   // ---- followers of this leader
 
-  /**
-   * Records a follower's position. Returns the result for this partition if one is available immediately, or null if
-   * the fetch was registered as delayed.
-   */
+  /** Records a follower's position and returns this partition's result, or null if the fetch must wait for records. */
   public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition requested, DelayedFetch fetch) {
     return replica.lock().<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
         () -> fetchLocked(request, requested, fetch), () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
@@ -393,7 +382,6 @@ public final class Partition {
     return null;
   }
 
-  /** Unregisters a follower's delayed fetch. */
   public void remove(DelayedFetch fetch) {
     replica.lock().runOrDefer(() -> replica.waiters().remove(fetch));
   }
@@ -408,7 +396,6 @@ public final class Partition {
     }, () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
   }
 
-  /** Returns this partition's position in the round-robin order of fetch responses. */
   public FetchRotation rotation() {
     return rotation;
   }

@@ -7,10 +7,8 @@ import io.ottla.broker.replica.port.ReplicaAlarms;
  * lock, so they must be fast and must not throw.
  */
 public interface PartitionObserver {
-  /** An observer that ignores all events. */
   PartitionObserver NONE = new PartitionObserver() {};
 
-  /** Called after a flush, with its duration. */
   default void flushed(String logDir, long nanos) {
   }
 

@@ -29,15 +29,14 @@ public final class PendingFetchUpdates {
   private @Nullable CompletableFuture<Boolean> waiting;
   private volatile long lastRequestMs;
 
-  /** @param loop builds the response if the wait ends during one of its iterations */
+  /**
+   * @param loop the event loop that builds the fetch response if the wait ends while the loop is running tasks
+   */
   public PendingFetchUpdates(EventLoop loop) {
     this.loop = loop;
   }
 
-  /**
-   * Records the time of the follower's latest request, at which the follower was still waiting for all of its delayed
-   * partitions.
-   */
+  /** Records the time of the follower's latest request, when it was still waiting on all of its delayed partitions. */
   public void onRequest(long nowMs) {
     lastRequestMs = nowMs;
   }

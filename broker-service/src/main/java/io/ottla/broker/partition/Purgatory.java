@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public class Purgatory implements AutoCloseable {
   private static final int MAX_WAITS = 50_000;
   /**
-   * The delay of a placeholder task that is never cancelled. The timer thread wakes whenever a new task becomes the
-   * earliest one, and the placeholder prevents that for longer timeouts.
+   * The delay of a no-op task that is never cancelled. The timer thread wakes whenever a new task becomes the earliest
+   * one; keeping this task at the head of the queue avoids those wake-ups for longer timeouts.
    */
   private static final long QUIET_MS = 500;
 
@@ -42,7 +42,6 @@ public class Purgatory implements AutoCloseable {
     return admitted;
   }
 
-  /** Releases a slot acquired with {@link #admit}. */
   void release() {
     waits.decrementAndGet();
   }

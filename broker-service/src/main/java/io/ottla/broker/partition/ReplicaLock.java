@@ -57,8 +57,8 @@ public final class ReplicaLock {
   }
 
   /**
-   * Runs the action under the lock for a thread that also serves other log directories. Returns false if a stall
-   * prevented that.
+   * Runs the action under the lock, or returns false if the log directory is stalled. Intended for threads that also
+   * serve other log directories and must not block on this one.
    */
   public boolean tryRun(Runnable action) {
     return unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {

@@ -19,9 +19,7 @@ import java.util.Queue;
 final class Waiters {
   private final PartitionReplica replica;
   private final Queue<DelayedProduce> leaderAcks = new ArrayDeque<>();
-  /**
-   * Ordered by end offset and not by arrival, because a duplicate batch waits for the earlier offset of its original.
-   */
+  /** Appends with acks=all, ordered by end offset, not arrival: a duplicate waits for its original's earlier offset. */
   private final Queue<DelayedProduce> allAcks = new PriorityQueue<>(
       Comparator.comparingLong(DelayedProduce::endOffset));
   private final List<DelayedFetch> fetches = new ArrayList<>();
@@ -57,9 +55,7 @@ final class Waiters {
     fetches.remove(fetch);
   }
 
-  /**
-   * Records that the waiting followers were caught up as of their last request. Must be called before the log grows.
-   */
+  /** Records that the waiting followers were caught up at their last request. Must be called before the log grows. */
   void beforeAppend() {
     for (DelayedFetch fetch : fetches) {
       fetch.recordWait(replica.leader());

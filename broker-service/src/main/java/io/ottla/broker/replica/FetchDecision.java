@@ -11,6 +11,5 @@ public sealed interface FetchDecision {
   /** The follower's log diverges from the leader's, so the follower must truncate. */
   record Diverged(EpochEnd end) implements FetchDecision {}
 
-  /** The leader rejects the fetch with an error. */
   record Rejected(ErrorCode code, String message) implements FetchDecision {}
 }

@@ -7,7 +7,7 @@ import java.util.UUID;
  *
  * @param requestSeq increases with each request from the follower's process; the leader ignores the progress in older
  *     requests
- * @param incarnation the id of the log incarnation to which the offsets refer
+ * @param incarnation the random id of the follower's log, which changes when the log is re-created
  * @param leaderEpoch the leader epoch that the follower knows
  * @param fetchOffset the follower's log end offset
  * @param lastFetchedEpoch the epoch of the follower's last record, or -1 for a new log

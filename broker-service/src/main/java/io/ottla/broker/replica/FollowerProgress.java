@@ -32,10 +32,7 @@ final class FollowerProgress {
         || (brokerEpoch == fetch.brokerEpoch() && fetch.requestSeq() <= requestSeq);
   }
 
-  /**
-   * Updates the progress from a newer fetch. Returns false if an offset has decreased, which is impossible for an
-   * intact log.
-   */
+  /** Applies a newer fetch. Returns false if an offset has decreased, which is impossible for an intact log. */
   boolean update(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     boolean wentBack = fetch.fetchOffset() < fetchOffset || fetch.durableOffset() < durableOffset;
     requestSeq = fetch.requestSeq();

@@ -56,7 +56,6 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     view = newer;
   }
 
-  /** Returns the position for the next fetch. */
   public Position position() {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),

@@ -107,16 +107,13 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return new AppendDecision.Appended(appended.baseOffset(), appended.nextOffset(), leaderEpoch());
   }
 
-  /** Returns the original of a duplicate batch, or null. Mutation tests override this method. */
+  /** Returns the log's earlier copy of a retried batch, or null. Tests override this method to inject a bug. */
   @Nullable
   ProducerBatch duplicateOf(ByteBuffer batch) {
     return context.log().duplicateOf(batch);
   }
 
-  /**
-   * Returns the acknowledgement state of an append. The caller must have checked that the append belongs to this leader
-   * epoch.
-   */
+  /** Returns the acknowledgement state of an append, which the caller has checked belongs to this leader epoch. */
   AckState ackState(long endOffset, int acks) {
     if (acks == 0 || (acks == 1 ? ownOffset() : context.highWatermark().value()) >= endOffset) {
       return AckState.DONE;
@@ -219,10 +216,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     }
   }
 
-  /**
-   * Returns whether all replicas are in the ISR and have the whole log. In that state, the passage of time alone cannot
-   * change the ISR.
-   */
+  /** Returns whether all replicas are in the ISR and have the whole log, so that time alone cannot change the ISR. */
   public boolean isIdle() {
     List<Integer> replicas = view.state().replicas();
     return isr instanceof IsrState.Committed && !view.recovering() && isr.committed().size() == replicas.size()
@@ -230,19 +224,13 @@ public non-sealed class LeaderReplica implements ReplicaRole {
         && followerLag() == 0;
   }
 
-  /**
-   * Restarts the followers' lag time after this broker was paused, because the followers could not fetch during the
-   * pause.
-   */
+  /** Resets the followers' lag timers after this broker was paused, because they could not fetch meanwhile. */
   public void onOwnStall(long nowMs) {
     lastStallEndMs = nowMs;
     followers.values().forEach(progress -> progress.markCaughtUpAt(nowMs));
   }
 
-  /**
-   * Returns the ISR change to propose now, if any. The caller must send it and pass the result to
-   * {@link #onProposalResult}.
-   */
+  /** Returns the ISR change to propose, if any. The caller must send it and then call {@link #onProposalResult}. */
   public Optional<IsrProposal> propose(BrokerStates brokers, long nowMs) {
     return switch (isr) {
       case IsrState.Committed committed -> proposeNew(committed, brokers, nowMs);
@@ -285,8 +273,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Returns the broker epoch to propose for a member: the epoch of its fetches, if it has fetched. A broker that has
-   * registered again since must first catch up under its new epoch.
+   * Returns the broker epoch to propose for an ISR member: the epoch in its fetches, if it has fetched. A broker that
+   * has re-registered since its last fetch must therefore catch up again under its new epoch.
    */
   long memberEpoch(int member, @Nullable FollowerProgress progress, BrokerStates brokers) {
     return progress == null ? brokers.brokerEpoch(member) : progress.brokerEpoch();
@@ -343,10 +331,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     advanceHighWatermark();
   }
 
-  /**
-   * Returns whether the given proposal is the one in flight. A late response to another proposal refers to a different
-   * state of the partition.
-   */
+  /** Returns whether this proposal is in flight. A late response to any other refers to an outdated partition state. */
   boolean isAwaited(IsrState.Pending pending, IsrProposal proposal) {
     return pending.sending() && pending.proposal().equals(proposal);
   }
@@ -359,10 +344,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return pending.wasAccepted();
   }
 
-  /**
-   * Returns the state after the controller has found the proposal equal to the current ISR, so that no metadata change
-   * will follow.
-   */
+  /** Returns the state after the controller found that the proposal changes nothing, so no metadata will follow. */
   private static IsrState afterNoChange(IsrState.Pending pending) {
     return pending.uncertain() ? pending.wentUnknown() : new IsrState.Committed(pending.committed());
   }
@@ -429,10 +411,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return isr.maximal();
   }
 
-  /**
-   * Returns false, because the high watermark must not advance below the minimum ISR size. Mutation tests override this
-   * method.
-   */
+  /** Always false: the high watermark must not advance below min ISR. Tests override this method to inject a bug. */
   boolean ignoresMinIsr() {
     return false;
   }

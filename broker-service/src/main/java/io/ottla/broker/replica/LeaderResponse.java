@@ -10,9 +10,8 @@ import io.ottla.broker.log.EpochEnd;
  * The leader's fetch response for one partition, together with the position that the follower had requested.
  *
  * @param leaderEpoch the leader epoch in which the fetch was sent
- * @param fetchOffset the requested offset
- * @param lastFetchedEpoch the epoch of the follower's last record when the fetch was sent; together with the offset, it
- *     identifies the state of the follower's log
+ * @param lastFetchedEpoch the epoch of the follower's last record when the fetch was sent; together with the requested
+ *     {@code fetchOffset}, it identifies the state of the follower's log
  * @param highWatermark the leader's high watermark
  * @param logStartOffset the leader's log start offset
  * @param diverged non-null if the follower must truncate, in which case there are no records

@@ -65,12 +65,10 @@ public final class PartitionReplica {
     return role;
   }
 
-  /** Returns the leader role, or null if this replica is not the leader. */
   public @Nullable LeaderReplica leader() {
     return role instanceof LeaderReplica leader ? leader : null;
   }
 
-  /** Returns the follower role, or null if this replica is not a follower. */
   public @Nullable FollowerReplica follower() {
     return role instanceof FollowerReplica follower ? follower : null;
   }
@@ -84,10 +82,7 @@ public final class PartitionReplica {
     return context.highWatermark().value();
   }
 
-  /**
-   * Applies committed metadata. If the role changes, the caller must complete the operations that waited on the old
-   * role.
-   */
+  /** Applies committed metadata. On a role change, the caller must complete the old role's delayed operations. */
   public Transition apply(PartitionView view, long nowMs) {
     ReplicaRole current = role;
     if (current == null || view.leaderEpoch() > current.leaderEpoch()) {

@@ -5,12 +5,7 @@ import java.util.List;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 
-/**
- * The state of a partition according to the committed metadata.
- *
- * @param state the replicas, the ISR, the leader and the epochs
- * @param minIsr the effective minimum number of in-sync replicas
- */
+/** A partition's state in the committed metadata, with its effective minimum number of in-sync replicas. */
 public record PartitionView(PartitionState state, int minIsr) {
   int leader() {
     return state.leader();

@@ -7,7 +7,6 @@ package io.ottla.broker.replica;
 public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica, ReplicaRole.IdleReplica {
   int leaderEpoch();
 
-  /** Returns the partition metadata that this role currently uses. */
   PartitionView view();
 
   /** The role of a replica whose partition has no leader. The replica neither fetches nor serves requests. */

@@ -26,7 +26,9 @@ class Checkpoints implements CheckpointDirectory {
     this(directory, null);
   }
 
-  /** Creates checkpoints that fall back on the space in {@code reserve} when the disk is full. */
+  /**
+   * @param reserve the reserved disk space to release if a required checkpoint finds the disk full
+   */
   Checkpoints(Path directory, @Nullable Reserve reserve) {
     this.directory = directory;
     this.reserve = reserve;
@@ -118,8 +120,8 @@ class Checkpoints implements CheckpointDirectory {
   }
 
   /**
-   * Runs an operation that opens a file. For a replica or log directory in use, the operation cannot be deferred, so it
-   * waits for a file descriptor if necessary.
+   * Runs an operation that opens a file. With a {@link Reserve}, as in a directory that is in use, waits for a free
+   * file descriptor if necessary, because the operation cannot be deferred.
    */
   private <T> T opened(Reserve.Attempt<T> attempt) throws IOException {
     return reserve == null ? attempt.run() : reserve.runWithRetry(attempt);

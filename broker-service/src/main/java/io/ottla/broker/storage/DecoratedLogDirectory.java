@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #call}, and every opened file through {@code decorate}.
  */
 abstract class DecoratedLogDirectory implements LogDirectory {
-  /** The kind of disk access that an operation performs. */
   enum Access {
     READ,
     WRITE,

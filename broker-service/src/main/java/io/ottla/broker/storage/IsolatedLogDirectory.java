@@ -37,10 +37,7 @@ public final class IsolatedLogDirectory extends DecoratedLogDirectory {
     return new IsolatedJournalFile(file, io);
   }
 
-  /**
-   * Runs file operations through the directory's I/O threads. The name and the size are held in memory, so they are
-   * read directly.
-   */
+  /** Runs file operations on the directory's I/O threads, except for the name and size, which are held in memory. */
   private record IsolatedSegmentFile(SegmentFile disk, DirectoryIo io) implements SegmentFile {
     @Override
     public String name() {

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class NewDirectories {
   private static final int MAX_THREADS = 32;
-  /** Platform threads, because file I/O would block the carriers of virtual threads. */
+  /** Uses platform threads, because file I/O would block the carrier threads of virtual threads. */
   private static final Executor THREADS = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-io-create"));
 
   private final Map<Path, NewPartition> wanted;

@@ -54,9 +54,9 @@ public final class NioLogDirectory implements LogDirectory {
   private static final String DIRECTORY_METADATA = "directory.metadata";
   private static final String BROKER_ID = "broker.id";
   /**
-   * Appended to the broker id in {@value #DIRECTORY_METADATA} while the journal is required. Older versions ignore the
-   * file's version but compare the id, so they reject the directory and print this text. It is part of the on-disk
-   * format.
+   * Appended to the broker id in {@value #DIRECTORY_METADATA} while the directory has a journal that must be replayed.
+   * Older versions ignore the file's version but compare the id, so they reject the directory and print this text. The
+   * text is part of the on-disk format.
    */
   private static final String JOURNAL_MARK = " (with a journal that only a newer version can replay:"
       + " start that version and stop it cleanly)";
@@ -95,9 +95,7 @@ public final class NioLogDirectory implements LogDirectory {
     return open(root, clusterId, brokerId, newDirectoryId, Integer.MAX_VALUE);
   }
 
-  /**
-   * Like {@link #open(Path, String, int, UUID)}, but keeps at most {@code maxOpenFiles} segment and index files open.
-   */
+  /** Like {@link #open(Path, String, int, UUID)}, but with a limit on the number of open segment and index files. */
   public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId, int maxOpenFiles)
       throws IOException {
     Files.createDirectories(root);
@@ -122,10 +120,7 @@ public final class NioLogDirectory implements LogDirectory {
     }
   }
 
-  /**
-   * Returns the cluster id of a log directory, or null if the directory is not formatted or its metadata is corrupt.
-   * Does not lock the directory.
-   */
+  /** Reads the cluster id without locking the directory. Returns null if it is unformatted or has corrupt metadata. */
   public static @Nullable String clusterIdOf(Path root) throws IOException {
     Map<String, String> stored = ChecksummedText.decodeValues(new Checkpoints(root).readCheckpoint(DIRECTORY_METADATA));
     return stored == null ? null : stored.get("cluster.id");
@@ -384,10 +379,7 @@ public final class NioLogDirectory implements LogDirectory {
     return !Files.notExists(root.resolve(name)); // if existence is unknown, opening the file reports the error
   }
 
-  /**
-   * Opens a journal file. Acknowledgments depend on this call, so it fails rather than waits when no file descriptor is
-   * available.
-   */
+  /** Fails rather than waits if no file descriptor is available, because acknowledgments depend on this call. */
   @Override
   public JournalFile openJournal(String name) throws IOException {
     NioSegmentFile file = null;

@@ -40,7 +40,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   private volatile Path path;
   /** Guards changes of the path, the channel, {@link #users} and {@link #closed}. */
   private final Object stateLock = new Object();
-  /** The open channel, or null while the file is evicted. */
+  /** The open channel, or null while {@link OpenFiles} has closed it to save a file descriptor. */
   private @Nullable FileChannel channel;
   private volatile int users;
   private volatile boolean recentlyUsed = true;
@@ -56,7 +56,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   private final ReentrantLock flushLock = new ReentrantLock();
   private @Nullable IOException flushFailure;
 
-  /** Opens or creates a file that is never evicted. */
+  /** Opens or creates a file that keeps its file descriptor until it is closed. */
   NioSegmentFile(Path path, Reserve reserve) throws IOException {
     this(path, reserve, new OpenFiles(Integer.MAX_VALUE));
   }
@@ -160,8 +160,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   private void flushLocked() throws IOException {
-    // After appends only, flushing the data and the length is enough. After a truncation, all metadata must be flushed
-    // too.
+    // After appends, flushing the data and the length is enough. A truncation also requires flushing all metadata.
     boolean metadata = truncatedSinceFlush;
     truncatedSinceFlush = false;
     dirty = false;
@@ -330,9 +329,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     }
   }
 
-  /**
-   * Reopens and acquires the channel. If the process is out of file descriptors, evicts another idle file and retries.
-   */
+  /** Reopens and acquires the channel. If the process is out of file descriptors, closes an idle file and retries. */
   private FileChannel acquire() throws IOException {
     while (true) {
       try {
@@ -345,10 +342,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     }
   }
 
-  /**
-   * Reopens the channel without creating the file. If the file has disappeared, an empty replacement would hide the
-   * data loss.
-   */
+  /** Reopens the channel but never creates the file, because an empty replacement would hide the loss of a file. */
   private FileChannel reopen() throws IOException {
     synchronized (stateLock) {
       FileChannel current = acquireIfOpen();

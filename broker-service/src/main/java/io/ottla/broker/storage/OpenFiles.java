@@ -12,14 +12,11 @@ import org.jspecify.annotations.Nullable;
  * the limit briefly. Thread-safe.
  */
 class OpenFiles {
-  /**
-   * The maximum number of eviction attempts. An attempt fails if its victim comes into use between selection and
-   * eviction.
-   */
+  /** The maximum number of eviction attempts. An attempt fails if the selected file comes into use meanwhile. */
   private static final int ATTEMPTS = 8;
 
   private final int limit;
-  /** The open files, in the order in which the clock hand visits them. Guarded by {@code this}. */
+  /** The open files, in the order in which they are considered for eviction. Guarded by {@code this}. */
   private final LinkedHashSet<NioSegmentFile> open = new LinkedHashSet<>();
 
   OpenFiles(int limit) {

@@ -104,8 +104,8 @@ final class Reserve {
   }
 
   /**
-   * Deletes the file to free its space, so that the caller can retry the write that failed. Throws if there is no
-   * reserve to release.
+   * Deletes the reserve file to free disk space, so that the caller can retry the write that failed. Throws if the
+   * reserve is already used up.
    */
   synchronized void release(IOException cause) throws StorageFullException {
     try {
@@ -119,7 +119,6 @@ final class Reserve {
     throw new StorageFullException("the disk is full, and the reserved space is already used up", cause);
   }
 
-  /** Closes the reserved file descriptor. */
   void close() throws IOException {
     releaseDescriptor();
   }

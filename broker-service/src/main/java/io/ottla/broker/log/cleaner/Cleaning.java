@@ -86,8 +86,8 @@ public final class Cleaning {
   }
 
   /**
-   * Rolls the active segment if it contains a record that has exceeded the maximum compaction lag, because only sealed
-   * segments can be compacted. The caller must serialize this call with the other changes to the log.
+   * Rolls the active segment, which cannot be compacted, if it contains a record that has exceeded the maximum
+   * compaction lag. The caller must serialize this call with the other changes to the log.
    */
   public static void rollIfOverdue(PartitionLog log, long highWatermark, long nowMs) {
     log.segments().checkUsable();
@@ -101,8 +101,8 @@ public final class Cleaning {
   /**
    * Starts a compaction pass and builds its offset map.
    *
-   * @param now the bounds of the current time; the earliest time decides which tombstones are removed, and the latest
-   *     time sets new delete horizons
+   * @param now the lower and upper bound of the current time; the lower bound decides which tombstones have expired,
+   *     and the upper bound sets the expiry time (delete horizon) of new tombstones
    * @return the pass, or empty if there is nothing to compact or the throttler aborted the pass
    */
   public static Optional<Cleaning> begin(PartitionLog log, long highWatermark, TimeInterval now,
@@ -118,10 +118,7 @@ public final class Cleaning {
     return cleaning.work(cleaning::readKeys).filter(done -> done).map(done -> cleaning);
   }
 
-  /**
-   * Returns the offset at which the next pass starts. Once all groups are swapped in, the log is compacted below this
-   * offset.
-   */
+  /** Returns the offset below which the log is compacted once this pass completes. The next pass starts there. */
   public long endOffset() {
     return endOffset;
   }
@@ -130,10 +127,7 @@ public final class Cleaning {
     return next < end;
   }
 
-  /**
-   * Rewrites the next group of segments. Returns empty if the throttler aborted the pass or the log was truncated
-   * concurrently.
-   */
+  /** Compacts the next group of segments. Returns empty if the throttler aborted the pass or the log was truncated. */
   public Optional<CleanedGroup> next() {
     return work(this::cleanNext);
   }
@@ -293,10 +287,7 @@ public final class Cleaning {
     return true;
   }
 
-  /**
-   * Returns the next run of segments whose total size fits into one segment, so that the compacted output is certain to
-   * fit.
-   */
+  /** Returns the next consecutive segments that together fit into one segment, so that their output is sure to fit. */
   private List<Segment> group() {
     List<Segment> group = new ArrayList<>();
     long bytes = 0;
@@ -321,7 +312,6 @@ public final class Cleaning {
    * @param throttler the throttler to which the pass reports its I/O
    */
   public record CleaningLimits(long keyMemoryBytes, Throttler throttler) {
-    /** Throttles or aborts a compaction pass. */
     @FunctionalInterface
     public interface Throttler {
       /**
@@ -333,7 +323,7 @@ public final class Cleaning {
     }
   }
 
-  /** Iterates over the batches of a sealed segment and verifies every checksum. This class is not thread-safe. */
+  /** Iterates over the batches of an inactive segment and verifies every checksum. Not thread-safe. */
   static final class SegmentBatches {
     private final Segment segment;
     private final BatchWalk walk;

@@ -49,7 +49,7 @@ final class GroupWriter {
     }
   }
 
-  /** Writes the pending placeholder batch, if any, and flushes the segment under its current name. */
+  /** Writes the empty placeholder for any trailing removed batches, and flushes the segment without renaming it. */
   void finish() throws IOException {
     writeVacancy();
     target.completeTimes();

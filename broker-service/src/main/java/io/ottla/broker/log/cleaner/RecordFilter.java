@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which records of a batch compaction retains. This class is not thread-safe. */
+/** Decides which records in a batch to retain during log compaction. Not thread-safe. */
 final class RecordFilter {
   private final LatestOffsets latest;
   private final Map<Long, Long> lastBatchOfProducer;
@@ -22,10 +22,7 @@ final class RecordFilter {
   private final long endOffset;
   private final TimeInterval now;
 
-  /**
-   * Creates a filter that retains all records at or above {@code endOffset}, because the offset map does not cover
-   * them.
-   */
+  /** Creates a filter that retains all records from {@code endOffset} on, which the offset map does not cover. */
   RecordFilter(LatestOffsets latest, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
       ProducerStates producers, long logStartOffset, long endOffset, TimeInterval now) {
     this.latest = latest;
@@ -56,9 +53,7 @@ final class RecordFilter {
     return unchanged ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon);
   }
 
-  /**
-   * Sets the bits of the records to retain in {@code kept}, and returns whether one of those records is a tombstone.
-   */
+  /** Sets a bit in {@code kept} for each record to retain, and returns whether any retained record is a tombstone. */
   private boolean select(RecordBatch batch, BitSet kept) {
     boolean tombstonesExpired = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= now.earliestMs();
     boolean tombstones = false;

@@ -39,7 +39,7 @@ public record RetentionPlan(long startOffset, boolean rolled) {
     if (!still || startOffset <= log.logStartOffset()) {
       return log.logStartOffset();
     }
-    // Write the checkpoint first. On a full disk, that write releases the reserved space, which the roll also needs.
+    // Write the log start checkpoint first. On a full disk, that releases the reserved space, which the roll needs.
     long start = log.raiseLogStart(startOffset, highWatermark);
     if (rolled) {
       log.dropDeletedRecords();

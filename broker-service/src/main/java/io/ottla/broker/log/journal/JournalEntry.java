@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A redo record of the {@link Journal}: a copy of one or more batches, and their position in a segment.
  *
- * @param round the round number, which orders the entries of the two journal files
- * @param incarnation the incarnation id of the replica
+ * @param round a counter that increases at each switch between the two journal files, and so orders their entries
+ * @param incarnation the random id of the replica's log
  * @param segment the base offset of the segment
  * @param position the byte position of the first batch in the segment
  * @param nextOffset the offset after the last batch
- * @param salt the random number of this round, which distinguishes the entry from bytes that earlier rounds left in the
- *     file; 0 in format 1
+ * @param salt a random number that distinguishes the entry from stale entries written before the file was last reused;
+ *     0 in the legacy format 1
  * @param flushedBytes the number of bytes of the file that were flushed before this entry was written; 0 in format 1
  */
 public record JournalEntry(long round, UUID incarnation, long segment, int position, long nextOffset, long salt,
     int flushedBytes, ByteBuffer batches) {
   public static final int HEADER_BYTES = 64;
-  /** The header size in format 1, which lacks the salt and the flushed size. */
+  /** The header size in the legacy format 1, which lacks {@code salt} and {@code flushedBytes}. */
   static final int FORMAT_1_HEADER_BYTES = 52;
   static final int SALT_POSITION = FORMAT_1_HEADER_BYTES;
   /**
@@ -33,12 +33,10 @@ public record JournalEntry(long round, UUID incarnation, long segment, int posit
   public static final int MAX_BATCH_BYTES = 64 * 1024;
   private static final int CRC_BYTES = Integer.BYTES;
 
-  /** Returns the size of this entry in the current format. */
   public int sizeInBytes() {
     return HEADER_BYTES + batches.remaining();
   }
 
-  /** Serializes this entry at the buffer's position. */
   public void writeTo(ByteBuffer out) {
     int start = out.position();
     out.putInt(0).putInt(batches.remaining()).putLong(round).putLong(incarnation.getMostSignificantBits())

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two files of a {@link Journal}, created before the first entry is written. Each round overwrites the file
- * from the beginning, because an fsync that does not change the file's length costs about half as much. One thread at a
- * time may modify the file; any thread may flush it.
+ * One of the two files of a {@link Journal}, created before the first entry is written. After a checkpoint, the file is
+ * reused by overwriting it from the beginning, because an fsync that does not change the file's length costs about half
+ * as much. One thread at a time may modify the file; any thread may flush it.
  */
 public final class JournalHalf {
   private final LogDirectory directory;
@@ -55,17 +55,20 @@ public final class JournalHalf {
     return Objects.requireNonNull(file, name);
   }
 
-  /** Returns the total size of the current round's entries. */
+  /** Returns the total size of the entries appended since the file was last cleared. */
   public int entryBytes() {
     return size - JournalHeader.BYTES;
   }
 
-  /** Returns the random number that identifies the current round's entries. */
+  /**
+   * Returns the random number stored in the file header and in each new entry. It changes when the file is cleared for
+   * reuse, so that recovery can tell current entries from stale ones.
+   */
   public long salt() {
     return salt;
   }
 
-  /** Returns the length of the file's prefix that is known to be durable in the current round. */
+  /** Returns how many bytes at the start of the file are known to be durable, excluding stale entries. */
   public int flushedBytes() {
     return flushedBytes;
   }
@@ -84,10 +87,7 @@ public final class JournalHalf {
     writes++;
   }
 
-  /**
-   * Blocks until the first {@code wanted} writes are durable. Threads that arrive during a flush share the next flush
-   * (group commit).
-   */
+  /** Blocks until the first {@code wanted} writes are durable. Waiting threads share one flush (group commit). */
   public void flush(long wanted) throws IOException {
     flushLock.lock();
     try {
@@ -118,7 +118,9 @@ public final class JournalHalf {
     flushedBytes = coveredBytes;
   }
 
-  /** Ends the round by writing a new salt, which invalidates all entries. The change is durable on return. */
+  /**
+   * Durably invalidates all entries by writing a new salt (the random number that entries must match) to the header.
+   */
   public void clear(long nextSalt) throws IOException {
     try {
       writeHeader(nextSalt);

@@ -37,7 +37,6 @@ public record JournalScan(List<Found> entries, @Nullable String corruption) {
     }
   }
 
-  /** Scans a file in the current format. */
   public static JournalScan of(JournalFile file) throws IOException {
     OptionalLong salt = JournalHeader.readSalt(file);
     if (salt.isEmpty()) {
@@ -92,7 +91,7 @@ public record JournalScan(List<Found> entries, @Nullable String corruption) {
     return new JournalScan(kept, corruption);
   }
 
-  /** Scans a file in format 1. That format has no header, and corruption cannot be distinguished from a torn write. */
+  /** Scans a file in the legacy format, which has no header and cannot distinguish corruption from a torn write. */
   public static JournalScan ofFormat1(JournalFile file) throws IOException {
     List<Found> valid = new ArrayList<>();
     long at = 0;

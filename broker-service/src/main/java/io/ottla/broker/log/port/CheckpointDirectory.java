@@ -11,15 +11,12 @@ public interface CheckpointDirectory {
   /** Returns the content of the file, or null if the file does not exist. */
   byte @Nullable [] readCheckpoint(String name) throws IOException;
 
-  /**
-   * Replaces the file atomically and durably: writes a temporary file, flushes it, renames it, and flushes the
-   * directory.
-   */
+  /** Replaces the file atomically and durably, by renaming a flushed temporary file and flushing the directory. */
   void writeCheckpoint(String name, byte[] content) throws IOException;
 
   /**
-   * Like {@link #writeCheckpoint}, for a file whose old content stays correct. On a full disk this write fails and does
-   * not use the space that is reserved for required checkpoints.
+   * Like {@link #writeCheckpoint}, for an update that can safely be skipped. On a full disk, this write fails rather
+   * than use the space that is reserved for required checkpoints.
    */
   default void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
     writeCheckpoint(name, content);

@@ -18,10 +18,10 @@ public interface JournalFile extends AutoCloseable {
    */
   void write(ByteBuffer source, long position) throws IOException;
 
-  /** Truncates the file; see {@link SegmentFile#truncate}. */
+  /** See {@link SegmentFile#truncate}. */
   void truncate(long size) throws IOException;
 
-  /** Flushes the file to disk; see {@link SegmentFile#flush}. */
+  /** See {@link SegmentFile#flush}. */
   void flush() throws IOException;
 
   @Override

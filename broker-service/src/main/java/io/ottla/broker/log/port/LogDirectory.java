@@ -14,7 +14,6 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   /** Returns the random id that was assigned to this directory when it was formatted. */
   UUID directoryId();
 
-  /** Queries the file system for its current size and free space. */
   DiskSpace space() throws IOException;
 
   /**
@@ -25,10 +24,7 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
    */
   record Scan(List<PartitionDirectory> partitions, List<String> setAside) {}
 
-  /**
-   * Lists the replica directories, and completes deletions that a crash interrupted. Called once, before the other
-   * methods.
-   */
+  /** Lists the replica directories and completes interrupted deletions. Called once, before the other methods. */
   Scan scan() throws IOException;
 
   /**
@@ -44,18 +40,15 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
    */
   void delete(Collection<TopicIdPartition> ids) throws IOException;
 
-  /**
-   * Renames a replica's directory so that it is no longer used, and keeps its content. The caller must have closed its
-   * files.
-   */
+  /** Renames a replica's directory so that it is kept but no longer used. The caller must have closed its files. */
   void setAside(TopicIdPartition id) throws IOException;
 
-  /** Returns whether the directory has the journal mark, which means that the journal must be replayed at startup. */
+  /** Returns whether the directory is marked as having a journal that must be replayed at startup. */
   boolean isJournalRequired() throws IOException;
 
   /**
-   * Sets or removes the journal mark, durably on return. Versions that cannot read the current journal format reject a
-   * marked directory.
+   * Durably sets or removes the mark that the directory has a journal to replay at startup. Versions that cannot read
+   * the current journal format reject a marked directory.
    *
    * @throws StorageFullException if the disk is full; the mark is unchanged
    */

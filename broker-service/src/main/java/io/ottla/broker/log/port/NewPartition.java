@@ -6,7 +6,6 @@ import java.util.Map;
 /**
  * The initial content of a new replica's directory.
  *
- * @param metadata the metadata that identifies the replica
  * @param files the names of the empty files to create
  * @param checkpoints the checkpoint files to create, as a map from name to content
  */

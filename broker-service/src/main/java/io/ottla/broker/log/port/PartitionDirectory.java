@@ -5,16 +5,12 @@ import java.util.List;
 
 /** The directory of one replica's log. As with {@link SegmentFile}, only one thread at a time may modify it. */
 public interface PartitionDirectory extends CheckpointDirectory {
-  /** Returns the metadata that was written when the directory was created. */
   PartitionMetadata metadata();
 
   /** Returns the names of the directory's files, in no particular order. */
   List<String> list() throws IOException;
 
-  /**
-   * Opens a file, creating it if necessary. A new file is guaranteed to survive a power failure only after
-   * {@link #flush}.
-   */
+  /** Opens or creates a file. A new file is guaranteed to survive a power failure only after {@link #flush}. */
   SegmentFile open(String name) throws IOException;
 
   /** Deletes a file if it exists. The deletion is guaranteed to survive a power failure only after {@link #flush}. */

@@ -25,10 +25,7 @@ public interface SegmentFile extends AutoCloseable {
   /** Reads from {@code position} until the buffer is full or the file ends, and returns the number of bytes read. */
   int read(ByteBuffer target, long position) throws IOException;
 
-  /**
-   * Truncates the file to {@code size}, which must not exceed its current size. The truncation is durable only after
-   * the next {@link #flush}.
-   */
+  /** Truncates the file to {@code size}, at most its current size. The change is durable after {@link #flush}. */
   void truncate(long size) throws IOException;
 
   /**

@@ -24,9 +24,7 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
     return batches.getLast();
   }
 
-  /**
-   * Returns the retained batch that has the same epoch and sequence range as {@code header}, or null if there is none.
-   */
+  /** Returns the retained batch with the same epoch and sequence range as {@code header}, or null if there is none. */
   @Nullable
   ProducerBatch duplicate(ProducerHeader header) {
     if (header.epoch() != epoch) {
@@ -40,10 +38,7 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
     return null;
   }
 
-  /**
-   * Validates the producer epoch and the sequence number of a batch that is not a retained duplicate. Throws if the
-   * batch must not be appended.
-   */
+  /** Throws if the producer epoch or sequence number of a batch is invalid. The caller has ruled out a known retry. */
   void check(long producerId, ProducerHeader header) {
     if (header.epoch() < epoch) {
       throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "producer " + producerId + " sent epoch "
@@ -68,10 +63,7 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
     return new ProducerEntry(epoch, batches.stream().map(batch -> batch.later(ms)).toList());
   }
 
-  /**
-   * Returns this entry with another batch added. Does not validate the sequence number, because the batch is already in
-   * the log.
-   */
+  /** Returns this entry with a batch added. The batch is already in the log, so its sequence is not validated. */
   ProducerEntry with(short newEpoch, ProducerBatch batch) {
     if (newEpoch != epoch) {
       return new ProducerEntry(newEpoch, List.of(batch));

@@ -8,9 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The producer fields of a batch header. The offsets are meaningful only after the leader has assigned them. */
 public record ProducerHeader(long producerId, short epoch, int firstSequence, int lastSequence, long firstOffset,
     long lastOffset, long maxTimestamp) {
-  /**
-   * Reads the header of the batch at position {@code at}. Returns null if the batch is not from an idempotent producer.
-   */
+  /** Reads the header of the batch at position {@code at}, or returns null if its producer is not idempotent. */
   public static @Nullable ProducerHeader of(ByteBuffer buffer, int at) {
     long producerId = BatchFormat.producerId(buffer, at);
     if (producerId < 0) {

@@ -57,7 +57,7 @@ public final class ProducerSnapshots {
 
   private static List<String> lines(Snapshot snapshot) {
     List<String> lines = new ArrayList<>();
-    // Versions without eviction ignore a snapshot with the fourth field, and rebuild the full state from the log.
+    // Older versions, which never evict producers, ignore a snapshot with a fourth field and rebuild from the log.
     long evicted = snapshot.states().highestEvictedId();
     lines.add(snapshot.offset() + " " + snapshot.epochBefore() + " " + snapshot.states().clock()
         + (evicted == ProducerStates.NONE_EVICTED ? "" : " " + evicted));
@@ -72,10 +72,7 @@ public final class ProducerSnapshots {
     return lines;
   }
 
-  /**
-   * Returns the snapshot at the given offset, or null if the file is incomplete, corrupt or larger than
-   * {@code maxBytes}.
-   */
+  /** Returns the snapshot at the offset, or null if its file is incomplete, corrupt or larger than {@code maxBytes}. */
   static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxBytes) throws IOException {
     byte[] content;
     try (SegmentFile file = directory.open(SegmentNames.producers(offset))) {

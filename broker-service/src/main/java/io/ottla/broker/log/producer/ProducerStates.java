@@ -36,19 +36,18 @@ public final class ProducerStates {
   public static final long EXPIRY_MS = TimeUnit.HOURS.toMillis(24);
   /** The value of {@link #highestEvictedId} before the first eviction. */
   static final long NONE_EVICTED = -1;
-  /** The state of a log without idempotent producers. */
   public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE,
       NONE_EVICTED);
   private static final long SWEEP_MS = EXPIRY_MS / 24;
   /**
-   * The most that one batch can add to the idle time of producers. Expiry after a day therefore takes at least 1,440
-   * batches.
+   * The most that one batch's timestamp can add to the idle time of producers, so that one timestamp far in the future
+   * cannot expire them all. Expiry after a day therefore takes at least 1,440 batches.
    */
   public static final long MAX_CLOCK_JUMP_MS = 60_000;
 
   private final HashPMap<Long, ProducerEntry> producers;
   private final long clock;
-  /** The producer clock at the time when expired producers were last removed. */
+  /** The value of {@link #clock()} when expired producers were last removed. */
   private final long sweptAt;
   private final long highestEvictedId;
 
@@ -59,7 +58,14 @@ public final class ProducerStates {
     this.sweptAt = sweptAt;
   }
 
-  /** Returns a state with the given entries and producer clock. */
+  /**
+   * Restores the producer state from the values in a snapshot.
+   *
+   * @param clock the largest timestamp that any idempotent producer has written to the log
+   * @param highestEvictedId the highest id of any producer whose state was dropped to save memory, or
+   *     {@link #NONE_EVICTED}. Unknown producers with an id up to this one are rejected, because their retries cannot
+   *     be detected.
+   */
   static ProducerStates of(Map<Long, ProducerEntry> entries, long clock, long highestEvictedId) {
     return new ProducerStates(HashTreePMap.from(entries), clock, clock, highestEvictedId);
   }
@@ -89,10 +95,7 @@ public final class ProducerStates {
     return producers.size();
   }
 
-  /**
-   * Returns the producer clock: the largest timestamp written by an idempotent producer, or {@code Long.MIN_VALUE} if
-   * there is none.
-   */
+  /** Returns the largest timestamp that any idempotent producer has written, or {@code Long.MIN_VALUE} if none. */
   public long clock() {
     return clock;
   }
@@ -176,10 +179,7 @@ public final class ProducerStates {
     }
   }
 
-  /**
-   * Returns the state after the batches between the buffer's position and limit, whose offsets must already be
-   * assigned.
-   */
+  /** Returns the state after the buffer's remaining batches, whose offsets must already be assigned. */
   public ProducerStates after(ByteBuffer batches) {
     ProducerStates states = this;
     for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
@@ -188,10 +188,7 @@ public final class ProducerStates {
     return states;
   }
 
-  /**
-   * Returns the state after a batch with the given header. A null header, for a non-idempotent batch, leaves the state
-   * unchanged.
-   */
+  /** Returns the state after a batch with this header. A null header (a non-idempotent batch) changes nothing. */
   ProducerStates after(@Nullable ProducerHeader header) {
     if (header == null) {
       return this;
@@ -209,17 +206,14 @@ public final class ProducerStates {
     return new ProducerStates(producers.plus(header.producerId(), next), now, sweptAt, highestEvictedId).swept();
   }
 
-  /**
-   * Returns this state with the clock and all batch timestamps shifted forward by {@code ms}, so that idle times do not
-   * change.
-   */
+  /** Returns a copy with {@link #clock()} and all batch timestamps advanced by {@code ms}, preserving idle times. */
   private ProducerStates later(long ms) {
     Map<Long, ProducerEntry> moved = new HashMap<>();
     producers.forEach((id, entry) -> moved.put(id, entry.later(ms)));
     return new ProducerStates(HashTreePMap.from(moved), clock + ms, sweptAt + ms, highestEvictedId);
   }
 
-  /** Returns this state without the expired producers if a sweep is due, and otherwise unchanged. */
+  /** Returns this state without expired producers, or unchanged if they were removed within {@link #SWEEP_MS}. */
   private ProducerStates swept() {
     if (sweptAt != Long.MIN_VALUE && clock - sweptAt < SWEEP_MS) {
       return this;

@@ -30,10 +30,7 @@ public final class ProducerTracker {
   private static final int CHECKPOINTS = 64;
   /** An upper bound for one producer's line in a snapshot file. */
   private static final int MAX_LINE_BYTES = 512;
-  /**
-   * The number of log bytes between snapshots, which bounds the range whose headers are read after any shutdown or
-   * crash.
-   */
+  /** The number of log bytes between snapshots, which limits how many batch headers a startup must read. */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
 
   private final PartitionDirectory directory;
@@ -87,15 +84,15 @@ public final class ProducerTracker {
     states = next.limitedTo(budget.producersPerLog());
   }
 
-  /** Shrinks the state of an idle log to its share of the budget, which decreases as the broker hosts more logs. */
+  /** Evicts producers beyond this log's share of the {@link LogBudget}, which shrinks as the broker gains logs. */
   public synchronized void trim() {
     publish(states);
     trimCheckpoints();
   }
 
   /**
-   * Drops the oldest in-memory checkpoints that exceed the limits. Each checkpoint is counted at its full size:
-   * checkpoints usually share most entries, but a jump of the producer clock copies all of them.
+   * Drops the oldest in-memory checkpoints that exceed the limits. Each is counted at its full size: checkpoints
+   * usually share most entries, but a large forward jump in record timestamps copies all entries.
    */
   private void trimCheckpoints() {
     long max = 2L * budget.producersPerLog();
@@ -134,19 +131,14 @@ public final class ProducerTracker {
     sinceSnapshot = 0;
   }
 
-  /**
-   * Writes a final snapshot if one is needed. Called when the log closes, after all batches have been written to its
-   * files.
-   */
+  /** Writes a final snapshot if needed. Called when the log closes, after all batches have been written. */
   public void close(long logEndOffset) throws IOException {
     if (sinceSnapshot > 0) {
       snapshot(logEndOffset);
     }
   }
 
-  /**
-   * Writes a snapshot at the log end offset without flushing it, so that the next startup need not read batch headers.
-   */
+  /** Writes a snapshot at the log end offset, without a flush, so that the next startup need not read batch headers. */
   private void snapshot(long logEndOffset) throws IOException {
     try {
       ProducerSnapshots.write(directory, new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states));
@@ -193,8 +185,7 @@ public final class ProducerTracker {
 
   private @Nullable Snapshot read(long offset) {
     try {
-      // A snapshot written before the limit existed, or with a larger heap, may be too large. The batch headers are
-      // then read instead.
+      // A snapshot from an older version or a larger heap may be too large to load. Batch headers are read instead.
       long producers = Math.clamp(budget.maxProducers(), LogBudget.MIN_PRODUCERS_PER_LOG, Integer.MAX_VALUE);
       return ProducerSnapshots.read(directory, offset, producers * MAX_LINE_BYTES);
     } catch (IOException e) {

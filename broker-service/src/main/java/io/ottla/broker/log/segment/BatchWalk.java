@@ -24,10 +24,7 @@ public final class BatchWalk {
   private int header;
   private @Nullable String problem;
 
-  /**
-   * Creates a cursor that is positioned before the batch at byte {@code from}. Batches must end at or before byte
-   * {@code end}.
-   */
+  /** Creates a cursor before the batch at byte {@code from}. Batches must end at or before byte {@code end}. */
   public BatchWalk(SegmentFile file, long from, long end) {
     this.file = file;
     this.end = end;
@@ -87,7 +84,6 @@ public final class BatchWalk {
     return position;
   }
 
-  /** Returns the size of the current batch in bytes. */
   public int size() {
     return size;
   }

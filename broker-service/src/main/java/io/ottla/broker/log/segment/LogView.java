@@ -60,10 +60,7 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return new LogView(Arrays.copyOf(segments, i + 1), logStartOffset, newLogEndOffset, position, generation + 1);
   }
 
-  /**
-   * Returns this view with a higher log start offset, without the segments that end at or before that offset. The
-   * active segment is always kept.
-   */
+  /** Returns this view with a higher log start offset, without the inactive segments that end at or before it. */
   public LogView startingAt(long newStartOffset) {
     int first = 0;
     while (first < segments.length - 1 && segments[first + 1].baseOffset() <= newStartOffset) {
@@ -83,10 +80,7 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return -1;
   }
 
-  /**
-   * Returns this view with {@code count} segments, starting at index {@code from}, replaced by one segment that covers
-   * the same offsets.
-   */
+  /** Returns this view with {@code count} segments from index {@code from} replaced by one with the same offsets. */
   public LogView replaced(int from, int count, Segment by) {
     Segment[] next = new Segment[segments.length - count + 1];
     System.arraycopy(segments, 0, next, 0, from);

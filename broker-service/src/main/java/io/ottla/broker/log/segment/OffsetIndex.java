@@ -47,8 +47,7 @@ public final class OffsetIndex {
     }
 
     /**
-     * Stores the index's next entry and returns the tail that holds it, which may be a new one. A full tail drops its
-     * older half.
+     * Stores the next entry and returns the cache that holds it, which may be new. A full cache drops its older half.
      */
     Tail with(int number, long entry) {
       Tail next;
@@ -127,10 +126,7 @@ public final class OffsetIndex {
     return relativeOffset(entry) > relativeOffset(previous) && position(entry) > position(previous);
   }
 
-  /**
-   * Uses a sealed segment's index file without reading it. Returns false if the file size is not a multiple of the
-   * entry size.
-   */
+  /** Adopts an inactive segment's index file without reading it. Returns false if it ends with a partial entry. */
   public boolean attach() throws IOException {
     long size = file.size();
     count = (int) (size / ENTRY_BYTES);
@@ -138,7 +134,6 @@ public final class OffsetIndex {
     return size % ENTRY_BYTES == 0;
   }
 
-  /** Removes all entries from the cache and the file. */
   public void clear() throws IOException {
     file.truncate(0);
     tail = Tail.EMPTY;
@@ -153,7 +148,6 @@ public final class OffsetIndex {
     count = used + 1;
   }
 
-  /** Truncates the index to its first {@code keep} entries. */
   public void truncate(int keep) throws IOException {
     if (file.size() > (long) keep * ENTRY_BYTES) {
       file.truncate((long) keep * ENTRY_BYTES);

@@ -23,13 +23,14 @@ public final class RetiredSegments {
     }
   }
 
-  /** The retired segments by base offset, in order of retirement. */
+  /** The segments that await deletion, by base offset, in the order in which they were removed from the log. */
   private final Map<Long, Retired> waiting = new LinkedHashMap<>();
   private volatile int count;
 
   /**
-   * Deletes the retired segment, if any, whose file names the given segment is about to take. Files are reopened by
-   * name, so a reader of the older segment would otherwise get the bytes of the newer one.
+   * Deletes the segment awaiting deletion, if any, that has the same base offset and therefore the same file names as
+   * the given one. Files are reopened by name, so a reader of the older segment would otherwise get the newer one's
+   * bytes.
    */
   public synchronized void deleteConflicting(Segment segment, PartitionDirectory directory) throws IOException {
     Retired older = waiting.remove(segment.baseOffset());
@@ -39,22 +40,20 @@ public final class RetiredSegments {
     }
   }
 
-  /**
-   * Takes ownership of a segment whose files have been renamed. Call {@link #deleteConflicting} before renaming them.
-   */
+  /** Takes ownership of a segment already renamed for deletion. Call {@link #deleteConflicting} before the rename. */
   public synchronized void add(Segment segment) {
     waiting.put(segment.baseOffset(), new Retired(segment));
     count = waiting.size();
   }
 
-  /** Returns the number of retired segments whose files still exist, without locking. */
+  /** Returns the number of segments that await deletion. Takes no lock. */
   public int count() {
     return count;
   }
 
   /**
-   * Deletes the segments that have been retired for at least {@code delayMs}. A segment's delay starts at the first
-   * call of this method after its retirement.
+   * Deletes the segments that have awaited deletion for at least {@code delayMs}. A segment's delay starts at the first
+   * call of this method after the segment was added.
    */
   public synchronized void removeOld(PartitionDirectory directory, long delayMs, long nowMs) throws IOException {
     for (Iterator<Retired> all = waiting.values().iterator(); all.hasNext();) {
@@ -70,7 +69,7 @@ public final class RetiredSegments {
     }
   }
 
-  /** Removes the files of all retired segments now. */
+  /** Deletes the files of all segments immediately, regardless of the delay. */
   public synchronized void removeAll(PartitionDirectory directory) throws IOException {
     for (Retired one : waiting.values()) {
       one.segment.delete(directory);

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * modifies it; readers read only up to the size that the log has published.
  */
 public final class Segment {
-  /** The timestamp value that indicates that no record has a timestamp. */
   public static final long NO_TIMESTAMP = -1;
 
   private final long baseOffset;
@@ -27,7 +26,6 @@ public final class Segment {
   /** The largest timestamp of the first batch. Loaded on first use. */
   private @Nullable Long firstTimestamp;
 
-  /** Creates a segment with known content: {@code size} bytes of batches that end at {@code nextOffset}. */
   private Segment(long baseOffset, SegmentFile file, OffsetIndex index, TimeIndex times, int size, long nextOffset) {
     this.baseOffset = baseOffset;
     this.file = file;
@@ -62,10 +60,7 @@ public final class Segment {
     }
   }
 
-  /**
-   * Opens the first segment of a new log, whose empty data file already exists. Each index file is created with its
-   * first entry.
-   */
+  /** Opens a new log's first segment, whose empty data file exists. Index files are created with their first entry. */
   public static Segment first(PartitionDirectory directory) throws IOException {
     Segment segment = new Segment(0, directory.open(SegmentNames.log(0)),
         new OffsetIndex(new LazyFile(directory, SegmentNames.index(0))),
@@ -109,7 +104,6 @@ public final class Segment {
     return nextOffset;
   }
 
-  /** Returns the total size of the batches in bytes. */
   public int size() {
     return size;
   }
@@ -133,10 +127,7 @@ public final class Segment {
         || times.count() >= Math.max(1, maxBytes / TimeIndex.ENTRY_BYTES);
   }
 
-  /**
-   * Returns the largest timestamp of the first batch. The segment must not be empty. Only the appending thread may call
-   * this method.
-   */
+  /** Returns the largest timestamp of the first batch, which must exist. Only the appending thread may call this. */
   public long firstTimestamp() throws IOException {
     Long known = firstTimestamp;
     if (known == null) {
@@ -233,10 +224,7 @@ public final class Segment {
     times.file().flush();
   }
 
-  /**
-   * Truncates the segment to {@code newSize} bytes, which end at offset {@code newNextOffset}. The truncation is
-   * durable on return.
-   */
+  /** Durably truncates the segment to {@code newSize} bytes, which end at offset {@code newNextOffset}. */
   public void truncate(int newSize, long newNextOffset, int indexIntervalBytes) throws IOException {
     index.load(newSize);
     nextOffset = newNextOffset;
@@ -252,8 +240,8 @@ public final class Segment {
   // ---- lookup
 
   /**
-   * Returns a cursor at the batch that contains {@code offset}. If there is no such batch, the cursor stops at the last
-   * valid batch. {@code end} is the published size of the segment.
+   * Returns a cursor at the batch that contains {@code offset}, or at the last valid batch if there is no such batch.
+   * {@code end} is the size of the segment that is visible to readers.
    */
   public BatchWalk walkTo(long offset, int end) throws IOException {
     int entries = index.countUpToOffset(offset - baseOffset);
@@ -319,19 +307,13 @@ public final class Segment {
 
   // ---- recovery
 
-  /**
-   * Sets the size and the next offset that recovery has determined. The offset index must already be consistent with
-   * them.
-   */
+  /** Sets the size and next offset found by recovery. The offset index must already be consistent with them. */
   public void recovered(int newSize, long newNextOffset) {
     size = newSize;
     nextOffset = newNextOffset;
   }
 
-  /**
-   * Rebuilds the offset index of a sealed segment from the batch headers, up to the first invalid header. The index is
-   * durable on return.
-   */
+  /** Durably rebuilds an inactive segment's offset index from the batch headers, up to the first invalid header. */
   public void rebuildOffsetIndex(int indexIntervalBytes) throws IOException {
     index.clear();
     BatchWalk walk = new BatchWalk(file, 0, size);
@@ -389,9 +371,9 @@ public final class Segment {
   }
 
   /**
-   * Uses the existing time index of a sealed segment if its last entry is correct and no subsequent batch has a later
-   * timestamp, and otherwise rebuilds it. A missing entry would hide records from timestamp lookups and let retention
-   * delete them too early.
+   * Uses the existing time index of an inactive segment if its last entry is correct and no subsequent batch has a
+   * later timestamp, and otherwise rebuilds it. A missing entry would hide records from timestamp lookups and let
+   * retention delete them too early.
    *
    * @return whether the existing time index was valid
    */

@@ -12,7 +12,7 @@ public final class SegmentNames {
   static final String TIME_INDEX_SUFFIX = ".timeindex";
   /** The suffix of a producer snapshot, which is named after its offset. */
   public static final String PRODUCERS_SUFFIX = ".producers";
-  /** Appended to the names of a retired segment's files while they await deletion. */
+  /** Appended to the file names of a segment that was removed from the log and awaits deletion. */
   public static final String DELETED_SUFFIX = ".deleted";
   /** Appended to the names of files that compaction is still writing. */
   public static final String CLEANED_SUFFIX = ".cleaned";
@@ -43,7 +43,7 @@ public final class SegmentNames {
     return isSegment(name, LOG_SUFFIX) || isSegment(name, INDEX_SUFFIX) || isSegment(name, TIME_INDEX_SUFFIX);
   }
 
-  /** Base offsets of the names with this suffix, ascending; other names are ignored. */
+  /** Returns the base offsets of the file names with this suffix, in ascending order. Ignores other names. */
   public static long[] baseOffsets(List<String> names, String suffix) {
     return names.stream().filter(name -> isSegment(name, suffix))
         .mapToLong(name -> Long.parseLong(name, 0, DIGITS, 10)).sorted().toArray();

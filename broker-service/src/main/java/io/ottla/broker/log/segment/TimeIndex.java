@@ -38,10 +38,7 @@ public final class TimeIndex {
     return count;
   }
 
-  /**
-   * Loads the file's entries for as long as they are increasing and lie below {@code endRelativeOffset}, and truncates
-   * the rest.
-   */
+  /** Loads the leading entries that are increasing and below {@code endRelativeOffset}, and truncates the rest. */
   void load(long endRelativeOffset) throws IOException {
     int size = (int) file.size();
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(size, LOAD_BYTES)).limit(0);
@@ -76,10 +73,7 @@ public final class TimeIndex {
     lastTimestamp = timestampOfLast;
   }
 
-  /**
-   * Uses a sealed segment's index file without reading it. Returns false if the file size is not a multiple of the
-   * entry size.
-   */
+  /** Adopts an inactive segment's index file without reading it. Returns false if it ends with a partial entry. */
   boolean attach() throws IOException {
     long size = file.size();
     count = (int) (size / ENTRY_BYTES);

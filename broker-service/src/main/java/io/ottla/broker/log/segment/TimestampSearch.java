@@ -20,10 +20,7 @@ public final class TimestampSearch {
   private TimestampSearch() {
   }
 
-  /**
-   * Implements {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} if the stored data is
-   * not a valid batch.
-   */
+  /** Implements {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} on an invalid batch. */
   public static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo) throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());
     Segment[] segments = view.segments();

@@ -6,7 +6,7 @@ public interface ReplicaAlarms {
   enum Kind {
     /** A follower had to truncate below its high watermark, which indicates an unclean election or a bug. */
     TRUNCATED_BELOW_HIGH_WATERMARK,
-    /** A follower's offsets decreased within one log incarnation, so the follower has silently lost data. */
+    /** A follower's offsets decreased although its log was not re-created, so the follower has silently lost data. */
     FOLLOWER_WENT_BACK,
     /** The leader reported a divergence, but truncating did not change the follower's log. */
     DIVERGENCE_WITHOUT_PROGRESS
