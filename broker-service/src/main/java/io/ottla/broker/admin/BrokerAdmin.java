@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Operations on brokers and on the cluster's feature level. Any authenticated caller may list brokers. */
+/** Admin operations on brokers and on the metadata version. Any authenticated caller may list brokers. */
 public final class BrokerAdmin {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
 
@@ -67,7 +67,7 @@ public final class BrokerAdmin {
     return BrokerLoad.decommission(cluster.image(), decommissioning(id));
   }
 
-  /** Starts to reassign all replicas of a broker. The broker is unregistered when it is empty and has stopped. */
+  /** Starts to reassign all replicas of a broker, which is unregistered once it has no replicas and has stopped. */
   public BrokerLoad.Decommission decommission(int id) {
     cluster.requireOnCluster(AclOperation.ALTER);
     BrokerRegistration broker = describe(id);
@@ -75,9 +75,7 @@ public final class BrokerAdmin {
     return BrokerLoad.decommission(cluster.image(), broker);
   }
 
-  /**
-   * Cancels a broker's decommissioning, so that the broker stays in the cluster. Reassignments in progress continue.
-   */
+  /** Cancels a broker's decommissioning. Reassignments in progress continue. */
   public void cancelDecommission(int id) {
     cluster.requireOnCluster(AclOperation.ALTER);
     cluster.administer(new DecommissionBrokerRequest(decommissioning(id).brokerId(), true));
@@ -91,16 +89,12 @@ public final class BrokerAdmin {
     return broker;
   }
 
-  /** Returns the current metadata level and the levels that each node supports. */
+  /** Returns the cluster's metadata version (level) and the versions that each node supports. */
   public UpdateFeaturesResponse features() {
     return cluster.administer(new UpdateFeaturesRequest(null, true, null));
   }
 
-  /**
-   * Raises the cluster's metadata level.
-   *
-   * @param level the new level, or null for the highest level that this broker supports
-   */
+  /** Raises the metadata version to {@code level}, or if that is null, to the highest that this broker supports. */
   public UpdateFeaturesResponse upgradeFeatures(@Nullable Integer level, boolean validateOnly) {
     return cluster.administer(
         new UpdateFeaturesRequest(level == null ? MetadataLevel.SUPPORTED.max() : level, validateOnly, null));

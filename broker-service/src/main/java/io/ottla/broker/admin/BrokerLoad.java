@@ -10,20 +10,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The load of a broker, and the effects of restarting or removing the broker. All values are pure functions of a
- * metadata image.
+ * A broker's replica counts and the effects of restarting or removing it, computed only from a metadata image.
  *
  * @param replicas the number of replicas that the broker holds or is about to hold
  */
 public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int replicas, int leaders, int inSync) {
-  /** The maximum number of partitions that a report lists. */
+  /** The maximum number of partitions listed in a decommissioning report or a restart check. */
   public static final int MAX_LISTED = 50;
 
-  /**
-   * The progress of a broker's decommissioning.
-   *
-   * @param blocked the first {@link #MAX_LISTED} partitions that need an operator's action
-   */
+  /** The progress of a decommissioning, with the first {@link #MAX_LISTED} partitions that need an operator. */
   public record Decommission(BrokerRegistration broker, int replicasLeft, int replicasMoving, List<Blocked> blocked) {}
 
   /** A partition whose replica cannot be reassigned away from the broker. */
@@ -71,7 +66,7 @@ public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int
     return new Decommission(broker, left, moving, List.copyOf(blocked));
   }
 
-  /** Returns the partitions that would fall below their min ISR if the broker stopped, avoidable cases first. */
+  /** Lists the partitions that fall below min ISR if the broker stops, {@link RestartCost#avoidable} ones first. */
   static List<RestartCost> restartCosts(MetadataImage image, int brokerId) {
     List<RestartCost> costs = new ArrayList<>();
     for (TopicImage topic : image.topics()) {

@@ -96,13 +96,13 @@ public final class ConfigAdmin {
     return ErrorCode.NOT_FOUND.exception("Config " + name + " cannot be found.");
   }
 
-  /** Sets one setting of a topic, or resets it if {@code value} is null. Returns the {@link #warnings}. */
+  /** Sets a topic setting, or resets it if {@code value} is null. Returns a warning if the setting has no effect. */
   public List<String> alterTopic(String topic, String name, @Nullable String value) {
     cluster.topic(topic);
     return alterTopic(topic, List.of(new Change(name, value)), false);
   }
 
-  /** Applies the changes to a topic's settings atomically. Returns the {@link #warnings}. */
+  /** Changes a topic's settings atomically. Returns a warning for each setting that is stored but has no effect. */
   public List<String> alterTopic(String topic, List<Change> changes, boolean validateOnly) {
     for (Change change : changes) {
       if (TopicConfigs.key(change.name()).isEmpty()) {

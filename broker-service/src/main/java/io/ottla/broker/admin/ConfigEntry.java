@@ -16,11 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An effective setting, as in Kafka's DescribeConfigs. Entries are derived from the metadata only, so every broker
- * returns the same entries.
+ * An effective setting, as in Kafka's DescribeConfigs. It depends only on the metadata, so all brokers agree on it.
  *
- * @param synonyms the values at each level, in order of precedence
- * @param warning the reason why the topic's own value has no effect, or null
+ * @param synonyms the setting's values at each level (topic, broker, cluster, default), in order of precedence
+ * @param warning the reason why the value that is set on the topic has no effect, or null
  */
 public record ConfigEntry(String name, String value, Source source, boolean isDefault, boolean isReadOnly,
     List<Synonym> synonyms, @Nullable String warning) {
@@ -36,7 +35,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     DEFAULT_CONFIG
   }
 
-  /** The value of a setting at one level. */
+  /** The value of a setting at one level: topic, broker, cluster or default. */
   public record Synonym(String name, String value, Source source) {}
 
   static ConfigEntry ofTopic(MetadataImage image, TopicImage topic, ConfigValue value) {

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admin operations on consumer groups. The gateways authorize each call. Results are charged to the request's share of
- * the memory budget, because they stay in memory until the client, which may be slow, has read the response.
+ * Admin operations on consumer groups, authorized by {@link ClientGateways}. Results count against the broker's memory
+ * budget, because they stay in memory until the client, which may be slow, has read the response.
  */
 public final class GroupAdmin {
   private static final long ENTRY_BYTES = 150;
@@ -74,7 +74,7 @@ public final class GroupAdmin {
     groups.call(new GroupCall.DeleteGroup(group));
   }
 
-  /** Returns a group's committed offsets and start positions. Throws if the group does not exist. */
+  /** Returns the committed offsets, or starting offsets where there is no commit. Throws if the group is unknown. */
   public List<OffsetCommit> offsets(String group) {
     List<OffsetCommit> offsets = charged(groups.call(new GroupCall.Committed(group, true)), memory);
     if (offsets.isEmpty()) {
@@ -83,7 +83,7 @@ public final class GroupAdmin {
     return offsets;
   }
 
-  /** Charges offsets to a request's memory and returns them. */
+  /** Counts the heap size of the offsets against the request's memory budget, and returns the same list. */
   public static List<OffsetCommit> charged(List<OffsetCommit> offsets, HeldMemory memory) {
     memory.addUpToAll(offsets.stream()
         .mapToLong(one -> 2 * ENTRY_BYTES + one.partition().topic().length() + 2L * one.metadata().length()).sum());
@@ -99,7 +99,7 @@ public final class GroupAdmin {
     groups.call(new GroupCall.DeleteOffsets(group, topic));
   }
 
-  /** Returns the lag in each selected partition that has a consumer or a position, sorted by partition. */
+  /** Returns the group's lag in each selected partition that has a consumer or a stored offset, sorted by partition. */
   public List<Lag> lags(String group, Predicate<TopicPartition> selected) {
     Map<TopicPartition, String> consumers = new HashMap<>();
     groups.call(new GroupCall.DescribeGroup(group)).members().stream()
@@ -125,14 +125,14 @@ public final class GroupAdmin {
   /**
    * The progress of a group in one partition.
    *
-   * @param position the committed offset, or else the start position; null if the group has neither
+   * @param position the committed offset, or else the offset at which the group started; null if there is neither
    * @param range the partition's readable offsets, or null if its leader does not respond
    * @param consumer the id of the member that consumes the partition, or an empty string
    */
   public record Lag(TopicPartition partition, @Nullable Long position, @Nullable PartitionOffsets range,
       String consumer) {
 
-    /** Returns null if the position or the range is unknown. */
+    /** Returns the lag, or null if the group's offset or the partition's offset range is unknown. */
     public @Nullable Long lag() {
       return position == null || range == null ? null : range.lag(position);
     }

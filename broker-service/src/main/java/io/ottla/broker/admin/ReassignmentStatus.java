@@ -15,7 +15,6 @@ import java.util.List;
  */
 record ReassignmentStatus(boolean blocked, String text) {
 
-  /** Returns the status of a reassignment in progress. */
   static ReassignmentStatus of(MetadataImage image, TopicImage topic, PartitionState state) {
     if (!state.hasLeader()) {
       List<Integer> holders = state.isr().isEmpty() ? state.elr() : state.isr();
@@ -42,7 +41,7 @@ record ReassignmentStatus(boolean blocked, String text) {
         : new ReassignmentStatus(false, "About to complete.");
   }
 
-  /** Returns the status of a replica on a decommissioned broker, whose reassignment may not have started. */
+  /** Returns the status of a replica on a broker being decommissioned. Its reassignment may not have started yet. */
   static ReassignmentStatus ofLeaving(MetadataImage image, TopicImage topic, PartitionState state, int brokerId) {
     if (!state.target().contains(brokerId)) {
       return of(image, topic, state);

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Admin operations that change users, API keys, ACLs and quotas.
  *
- * <p>The constructor requires ALTER on the cluster. An adapter can therefore reject unauthorized callers before it
- * reads their input, so they can neither probe for names nor make the broker hash a password. Passwords and secrets
- * stay on this broker: the controllers receive only their hashes.
+ * <p>The constructor requires ALTER on the cluster, so an HTTP handler rejects unauthorized callers before it reads
+ * their input. They can neither probe for names nor make the broker hash a password. Passwords and secrets stay on this
+ * broker: the controllers receive only their hashes.
  */
 public final class SecurityAdmin {
   private static final int KEY_ID_BYTES = 8;
@@ -52,10 +52,7 @@ public final class SecurityAdmin {
     cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.DELETE, null, null)));
   }
 
-  /**
-   * Changes the password of one user. The constructor requires the caller to be that user or to have ALTER on the
-   * cluster.
-   */
+  /** Changes a user's password. The constructor requires the caller to be that user or to have ALTER on the cluster. */
   public static final class PasswordChange {
     private final AuthorizedAdmin cluster;
     private final String user;
@@ -81,11 +78,7 @@ public final class SecurityAdmin {
     return PasswordVerifier.of(password, RANDOM);
   }
 
-  /**
-   * Creates an API key for a user, and returns the key with its secret.
-   *
-   * @param lifetimeMs the key's lifetime, or null if the key never expires
-   */
+  /** Creates an API key for a user. If {@code lifetimeMs} is null, the key never expires. */
   public NewKey createKey(String user, String description, @Nullable Long lifetimeMs) {
     // The URL-safe alphabet needs no escaping in a header.
     String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random(SECRET_BYTES));
@@ -96,7 +89,7 @@ public final class SecurityAdmin {
     return new NewKey(key, secret);
   }
 
-  /** An API key with its secret, which is not stored. */
+  /** A newly created API key with its plaintext secret, which the cluster does not store. */
   public record NewKey(ApiKey key, String secret) {
     /** Omits the secret, because this text may be logged. */
     @Override

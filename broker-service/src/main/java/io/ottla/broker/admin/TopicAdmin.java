@@ -35,7 +35,6 @@ public final class TopicAdmin {
     return cluster.visibleImage().topics();
   }
 
-  /** Returns a topic, or an empty result if the topic does not exist. */
   public Optional<TopicImage> find(String topic) {
     cluster.requireOnTopic(AclOperation.DESCRIBE, topic);
     return cluster.image().topic(topic);
@@ -99,11 +98,7 @@ public final class TopicAdmin {
         state.reassigning() ? ReassignmentStatus.of(cluster.image(), topic, state).text() : "Complete.");
   }
 
-  /**
-   * The progress of one partition's reassignment.
-   *
-   * @param status a description of what the reassignment is waiting for
-   */
+  /** The progress of a partition's reassignment. {@code status} describes what the reassignment is waiting for. */
   public record Reassignment(String topic, int partition, PartitionState state, String status) {}
 
   /** Starts or cancels reassignments. Each one succeeds or fails independently. */

@@ -14,32 +14,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Content negotiation for the {@code Accept} header. Unlike in Spring's negotiation, {@code application/json} and the
- * v2 media type count as wildcards, and an invalid header entry is ignored. A wildcard selects the endpoint's default
- * media type.
+ * Content negotiation for the {@code Accept} header. Unlike Spring, this class treats {@code application/json} and
+ * {@link MediaTypes#V2} as wildcards, which select the endpoint's default type, and it ignores invalid entries.
  */
 public final class Accept {
   private static final List<String> GENERIC = List.of("*/*", "application/*", MediaTypes.JSON, MediaTypes.V2);
 
-  /** The order of preference if a client excludes the default format. */
+  /** The record formats in order of preference, used if the {@code Accept} header excludes the endpoint's default. */
   private static final List<EmbeddedFormat> ALL = List.of(EmbeddedFormat.AUTO, EmbeddedFormat.JSON,
       EmbeddedFormat.TEXT, EmbeddedFormat.BINARY);
 
   private Accept() {
   }
 
-  /**
-   * One media range of the {@code Accept} header.
-   *
-   * @param quality the weight, from 0 (not acceptable) to 1
-   */
+  /** One media range of the {@code Accept} header, with its weight from 0 (not acceptable) to 1. */
   private record Range(String type, float quality) {
     boolean isGeneric() {
       return GENERIC.contains(type);
     }
   }
 
-  /** Rejects a request that does not accept the endpoint's only media type. */
+  /** Rejects a request whose {@code Accept} header excludes the JSON media type that the endpoint returns. */
   public static void requireJson(HttpServletRequest request) {
     String header = header(request);
     if (header == null || GENERIC.contains(header)) {
@@ -53,7 +48,7 @@ public final class Accept {
   }
 
   /**
-   * Returns the record format that the client prefers, or {@code defaultType} if the client has no preference.
+   * Returns the record format that the client prefers, or {@code natural} if the client has no preference.
    *
    * @throws OttlaException NOT_ACCEPTABLE if the client accepts no format
    */
@@ -84,8 +79,8 @@ public final class Accept {
   }
 
   /**
-   * Returns whether the client explicitly accepts record batches and gives no JSON format a higher weight. A wildcard
-   * selects JSON.
+   * Returns whether the {@code Accept} header names binary record batches and gives no JSON format a higher weight. A
+   * wildcard counts as JSON.
    */
   public static boolean prefersBatches(HttpServletRequest request) {
     String header = header(request);
@@ -107,7 +102,7 @@ public final class Accept {
     return header == null || quality(format.mediaType(), ranges(header)) > 0;
   }
 
-  /** Returns the weight of a type. A range that names the type overrides the wildcards. */
+  /** Returns the {@code q} weight of a media type. An exact match takes precedence over wildcards. */
   private static float quality(String type, List<Range> ranges) {
     float generic = 0;
     for (Range range : ranges) {

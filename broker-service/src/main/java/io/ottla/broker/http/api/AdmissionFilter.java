@@ -15,8 +15,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP adapter of {@link io.ottla.broker.admission}. Before the body is read, this filter rejects a request that is
- * too large (413), was queued for too long (429) or does not fit into the memory budget (503).
+ * A servlet filter for admission control ({@link io.ottla.broker.admission}). Before the body is read, it rejects a
+ * request that is too large (413), was queued for too long (429) or does not fit into the memory budget (503).
  */
 public final class AdmissionFilter extends HttpFilter {
   /** Request attribute with the request's share of the memory budget. */
@@ -52,7 +52,7 @@ public final class AdmissionFilter extends HttpFilter {
     }
   }
 
-  /** Returns the rejection, or null if the request is admitted. */
+  /** Applies admission control. Returns the error to send, or null if the request is admitted. */
   private @Nullable OttlaException admit(HttpServletRequest request, Permit permit, HeldMemory memory)
       throws IOException {
     permit.allowExpiry();

@@ -33,11 +33,9 @@ public final class AllowedHostsFilter extends HttpFilter {
   private final IntFunction<List<String>> corsOrigins;
 
   /**
-   * @param configured the value of {@code http.allowed.hosts}; if it is empty, only connections to a loopback address
-   *     are checked
+   * @param configured {@code http.allowed.hosts}; if empty, only connections to a loopback address are checked
    * @param ownNames the host names that this broker advertises
-   * @param corsOrigins returns the CORS origins of the listener on a port; pages from these origins may use any host
-   *     name
+   * @param corsOrigins returns the CORS origins of the listener on a port; their pages may use any host name
    */
   public AllowedHostsFilter(List<String> configured, List<String> ownNames, IntFunction<List<String>> corsOrigins) {
     this.loopbackOnly = configured.isEmpty();

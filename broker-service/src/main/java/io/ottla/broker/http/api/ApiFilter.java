@@ -22,12 +22,10 @@ import java.util.regex.Pattern;
  * control, normalizes the path, and invokes authentication.
  */
 public final class ApiFilter implements Filter {
-  /**
-   * The header with a client-chosen request id. The response echoes the id if it is short and has only safe characters.
-   */
+  /** The header with a client-chosen request id. The response echoes a short id that has only safe characters. */
   public static final String REQUEST_ID = "X-Request-Id";
 
-  /** Request attribute with the path prefix before {@code /v3}: empty or {@code /kafka}. */
+  /** Request attribute with the prefix that preceded {@code /v3} in the original path: empty or {@code /kafka}. */
   static final String MOUNT = "io.ottla.v3.mount";
 
   /** Request attribute with the callback that counts the error codes returned to the client. */
@@ -82,7 +80,7 @@ public final class ApiFilter implements Filter {
     return request.getAttribute(AdmissionFilter.MEMORY) instanceof HeldMemory memory ? memory : HeldMemory.unlimited();
   }
 
-  /** Counts an error code that is returned to the client. */
+  /** Records in the error metrics that this code was returned to a client. */
   public static void countError(HttpServletRequest request, int errorCode) {
     if (request.getAttribute(ERRORS) instanceof IntConsumer errors) {
       errors.accept(errorCode);
@@ -153,7 +151,6 @@ public final class ApiFilter implements Filter {
     }
   }
 
-  /** A request wrapper that reports the normalized path instead of the original path. */
   private static final class NormalizedRequest extends HttpServletRequestWrapper {
     private final String path;
 

@@ -3,7 +3,7 @@ package io.ottla.broker.http.api;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Normalizes request paths: removes trailing slashes and the prefix of {@code /kafka/v3}, and resolves aliases. */
+/** Normalizes request paths: removes trailing slashes, maps {@code /kafka/v3} to {@code /v3}, and resolves aliases. */
 final class ApiPath {
   private static final String V3 = "/v3";
   private static final String MOUNT = "/kafka";
@@ -12,14 +12,13 @@ final class ApiPath {
       Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
   private static final Pattern ENCODED_SLASH = Pattern.compile("%2f|%5c", Pattern.CASE_INSENSITIVE);
 
-  /** The paths that clients of other REST proxies use. */
+  /** Maps the paths that clients of other Kafka REST proxies use to the equivalent paths of this API. */
   private static final Map<String, String> ALIASES = Map.of("/healthy", "/livez", "/_health", "/livez", "/ready",
       "/readyz", "/status/ready", "/readyz", "/openapi/v3", "/openapi");
 
   private ApiPath() {
   }
 
-  /** Returns whether a path belongs to the v3 API. */
   static boolean isV3(String path) {
     return startsWithSegment(path, V3) || isMounted(path);
   }
@@ -28,7 +27,7 @@ final class ApiPath {
     return path.startsWith(MOUNT) && startsWithSegment(path.substring(MOUNT.length()), V3);
   }
 
-  /** Returns the normalized path, which is the same object if nothing changes. */
+  /** Returns the normalized path, or the same string instance if the path is already normalized. */
   static String normalise(String path) {
     int end = path.length();
     while (end > 1 && path.charAt(end - 1) == '/') {

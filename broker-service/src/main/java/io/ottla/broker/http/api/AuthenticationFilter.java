@@ -23,14 +23,10 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The HTTP adapter of {@link Authenticator} and {@link Admission}. It authenticates and admits a request before its
- * body is read.
- */
+/** Runs the {@link Authenticator} and the {@link Admission} checks on an HTTP request before its body is read. */
 public final class AuthenticationFilter implements RequestFilter {
-  /** Request attribute with this object, for responses that need its authentication challenges. */
+  /** Request attribute with this filter, so that an error response can add the {@code WWW-Authenticate} challenges. */
   private static final String FILTER = "io.ottla.authentication";
-  /** Request attribute with the {@link RequestContext}. */
   private static final String CONTEXT = "io.ottla.context";
 
   private final Set<Mechanism> mechanisms;
@@ -39,7 +35,6 @@ public final class AuthenticationFilter implements RequestFilter {
   private final IntFunction<String> listeners;
 
   /**
-   * @param mechanisms the enabled authentication mechanisms
    * @param listeners returns the name of the listener on a port
    */
   public AuthenticationFilter(Set<Mechanism> mechanisms, Authenticator authenticator, Admission admission,
@@ -72,7 +67,6 @@ public final class AuthenticationFilter implements RequestFilter {
     }
   }
 
-  /** Returns the context of an authenticated request. */
   public static RequestContext context(HttpServletRequest request) {
     if (request.getAttribute(CONTEXT) instanceof RequestContext context) {
       return context;

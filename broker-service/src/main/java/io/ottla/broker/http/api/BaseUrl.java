@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URL under which a client reaches this broker; every link in a response starts with this URL. A proxy can forward
- * the scheme, the host, the port and a path prefix independently. The forwarded values are accepted from any sender,
- * because they only affect the response to the request that carries them.
+ * The URL under which a client reaches this broker, and the prefix of every link in a response. A proxy can override
+ * the scheme, host, port and path prefix independently with forwarding headers. These headers are trusted from any
+ * sender, because they affect only the response to the request that carries them.
  *
  * @param root the absolute URL of the API's root, without a trailing slash
  */
@@ -52,7 +52,7 @@ public record BaseUrl(String root) {
     return of(request).root + mount(request) + "/v3";
   }
 
-  /** Returns the part of the path that a proxy has removed, without a trailing slash, or an empty string. */
+  /** Returns the path prefix that a reverse proxy has stripped, without a trailing slash, or an empty string. */
   public static String prefix(HttpServletRequest request) {
     String prefix = first(request, "X-Forwarded-Prefix");
     if (prefix == null) {

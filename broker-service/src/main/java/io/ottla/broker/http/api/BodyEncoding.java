@@ -25,7 +25,6 @@ final class BodyEncoding {
   private BodyEncoding() {
   }
 
-  /** Copies a stream into memory. */
   @FunctionalInterface
   interface Copying {
     byte[] readAll(InputStream text) throws IOException;
@@ -54,10 +53,7 @@ final class BodyEncoding {
     }
   }
 
-  /**
-   * Returns the declared charset, or null if there is none or it is a Unicode encoding, which is detected from the
-   * bytes.
-   */
+  /** Returns the charset in Content-Type. Returns null if it is absent or Unicode, which is detected from the bytes. */
   private static @Nullable Charset declared(@Nullable String contentType) {
     String name = MediaTypes.charset(contentType);
     if (name == null) {

@@ -20,10 +20,7 @@ public final class BodyReader {
   /** Request attribute that is set when a handler has started to read the body. */
   static final String STARTED = "io.ottla.body.started";
   private static final int FIRST_CHUNK = 8 * 1024;
-  /**
-   * The worst-case heap size of parsed JSON, as a multiple of its length. Many short names, strings and numbers are the
-   * worst case.
-   */
+  /** The heap size of parsed JSON as a multiple of its length, in the worst case of many short names and values. */
   private static final int JSON_HEAP_FACTOR = 16;
 
   /**
@@ -34,7 +31,6 @@ public final class BodyReader {
 
   private final int maxBytes;
 
-  /** @param maxBytes {@code http.max.body.bytes} */
   public BodyReader(int maxBytes) {
     this.maxBytes = maxBytes;
   }
@@ -55,15 +51,15 @@ public final class BodyReader {
   }
 
   /**
-   * Reads the body like {@link #read}, for a caller that acquires the memory for the parsed records itself. Memory
-   * equal to the body's size stays reserved for the records until the caller changes the reservation.
+   * Reads the body like {@link #read}, but leaves it to the caller to charge the parsed records to the memory budget.
+   * As many bytes as the body has stay reserved for them until the caller calls {@link HeldMemory#reserve}.
    */
   public byte[] readBytes(HttpServletRequest request) throws IOException {
     return read(request, ApiFilter.memory(request), 1);
   }
 
   /**
-   * @param heapFactor the expected heap size of the parsed body, as a multiple of the body's length
+   * @param heapFactor the expected heap size of the parsed body, as a multiple of its length
    */
   private byte[] read(HttpServletRequest request, HeldMemory memory, int heapFactor) throws IOException {
     int limit = (int) Math.min(maxBytes, (memory.largest() - memory.bytes()) / (1 + heapFactor));
@@ -99,10 +95,7 @@ public final class BodyReader {
     }
   }
 
-  /**
-   * Opens the body as a stream, and decompresses it if it is gzip. The caller reads the body in parts and must limit
-   * their size.
-   */
+  /** Opens the body as a stream, decompressing gzip. The caller must limit how much it buffers. */
   public static InputStream open(HttpServletRequest request) throws IOException {
     boolean gzip = isGzip(request.getHeader("Content-Encoding"));
     request.setAttribute(STARTED, true);

@@ -25,7 +25,6 @@ public final class ClientAddressFilter extends HttpFilter {
 
   private final List<AddressRange> trusted;
 
-  /** @param trusted the addresses of the proxies */
   public ClientAddressFilter(List<AddressRange> trusted) {
     this.trusted = trusted;
   }
@@ -48,7 +47,7 @@ public final class ClientAddressFilter extends HttpFilter {
     }, response);
   }
 
-  /** If a proxy reports something other than an address, such as {@code unknown}, that proxy counts as the client. */
+  /** Returns the client's address. A proxy that reports a non-address such as "unknown" counts as the client. */
   private InetAddress client(InetAddress peer, List<String> hops) {
     InetAddress client = peer;
     for (String hop : hops.reversed()) {

@@ -11,50 +11,48 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener for clients, with the dialect of the REST proxy that it imitates. Together with {@link HttpError}, this
- * class holds all differences between the dialects.
+ * A client listener and its dialect: the Kafka REST proxy (Confluent, Strimzi or Redpanda) that it imitates. This class
+ * and {@link HttpError} hold all differences between the dialects.
  *
  * @param published the advertised address, or null if links use the address to which the client connected
  * @param named whether the operator chose the dialect explicitly
  */
 public record ClientListener(Dialect dialect, @Nullable Listener published, boolean named) {
-  /** Request attribute with the listener. */
   static final String ATTRIBUTE = "io.ottla.listener";
 
   private static final ClientListener STANDARD = new ClientListener(Dialect.CONFLUENT, null);
 
-  /** Strimzi's messages about consumers, by {@code error_code}. Some clients compare them. */
+  /** The consumer error messages of Strimzi's Kafka Bridge, by {@code error_code}. Some clients compare the text. */
   private static final Map<Integer, String> STRIMZI_MESSAGES = Map.of(40403,
       "The specified consumer instance was not found.", 40902,
       "A consumer instance with the specified name already exists in the Kafka Bridge.", 40601,
       "Consumer format does not match the embedded format requested by the Accept header.");
 
-  /** Creates a listener whose dialect is the default and was not chosen by the operator. */
+  /** Creates a listener for which the operator has not configured a {@link Dialect} explicitly. */
   public ClientListener(Dialect dialect, @Nullable Listener published) {
     this(dialect, published, false);
   }
 
   /**
-   * Returns whether the request, on any path, arrived at a listener that is explicitly configured with the
-   * {@code confluent} dialect. Only such a listener copies Confluent's responses where they differ from the default
-   * responses.
+   * Returns whether the request's listener is explicitly configured to imitate Confluent's REST Proxy, whatever the
+   * path. Only such a listener copies Confluent's responses where they differ from the default responses.
    */
   public static boolean namesConfluent(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener && listener.namesConfluent();
   }
 
-  /** Returns whether the operator explicitly chose the {@code confluent} dialect for this listener. */
+  /** Returns whether the operator explicitly configured this listener to imitate Confluent's REST Proxy. */
   public boolean namesConfluent() {
     return named && dialect == Dialect.CONFLUENT;
   }
 
-  /** Returns the listener of a request. Only Confluent's proxy has the v3 API, so v3 always uses its dialect. */
+  /** Returns the request's listener, or a default Confluent-style listener for the v3 API, which only Confluent has. */
   public static ClientListener of(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener
         && !ApiPath.isV3(request.getRequestURI()) ? listener : STANDARD;
   }
 
-  /** Returns the {@code error_code} for a response body. */
+  /** Returns the {@code error_code} for a response body, which is the HTTP status when imitating Strimzi's bridge. */
   public int errorCode(HttpError error) {
     return dialect == Dialect.STRIMZI ? error.status() : error.errorCode();
   }
@@ -72,7 +70,7 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
         : failure.details();
   }
 
-  /** Returns whether a read of one partition outside its log fails as an invalid query parameter. */
+  /** Returns whether an out-of-range offset in a single-partition read is reported as an invalid query parameter. */
   public boolean treatsOutOfRangeAsBadQuery() {
     return dialect == Dialect.REDPANDA;
   }
@@ -108,8 +106,8 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
   }
 
   /**
-   * Returns whether polls ignore {@code fetch.min.bytes} and {@code consumer.request.timeout.ms}, and use a short
-   * default wait. In the imitated proxy, these settings apply only to the proxy's own connections.
+   * Returns whether polls ignore {@code fetch.min.bytes} and {@code consumer.request.timeout.ms} and wait only briefly
+   * by default. Strimzi's bridge does so, because it applies these settings only to its own connections to Kafka.
    */
   public boolean usesShortPolls() {
     return dialect == Dialect.STRIMZI;
@@ -120,7 +118,7 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Returns the host and port for a URL. Strimzi's URLs always have a port; the other dialects omit a default port. */
+  /** Returns the host and port for a URL. The default port is omitted, except when imitating Strimzi's bridge. */
   String authority(String scheme, String given) {
     String standard = scheme.equals("https") ? ":443" : ":80";
     boolean hasPort = given.matches(".*:\\d+");

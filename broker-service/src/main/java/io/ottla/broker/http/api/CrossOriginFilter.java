@@ -22,7 +22,9 @@ public final class CrossOriginFilter extends CorsFilter {
 
   private final IntFunction<List<String>> origins;
 
-  /** @param origins the allowed origins, by the listener's port */
+  /**
+   * @param origins returns the allowed origins of the listener on a port
+   */
   public CrossOriginFilter(IntFunction<List<String>> origins) {
     super(request -> configuration(origins.apply(request.getLocalPort())));
     this.origins = origins;

@@ -12,7 +12,7 @@ public enum EmbeddedFormat {
   BINARY("application/vnd.kafka.binary.v2+json"),
   /** Plain strings; stored as their UTF-8 bytes. */
   TEXT("application/vnd.kafka.text.v2+json"),
-  /** A read-only format that can represent every record: JSON if possible, otherwise text or base64 with a marker. */
+  /** For reads only. JSON data is returned as JSON, other data as text or base64 with the encoding's name. */
   AUTO("application/vnd.ottla.auto.v2+json");
 
   private final String mediaType;
@@ -35,7 +35,6 @@ public enum EmbeddedFormat {
     return null;
   }
 
-  /** Returns {@code json}, {@code binary}, {@code text} or {@code auto}. */
   public String shortName() {
     return name().toLowerCase(Locale.ROOT);
   }

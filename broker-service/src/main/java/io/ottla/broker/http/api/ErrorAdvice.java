@@ -26,8 +26,8 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
 
 /**
- * Converts every failure of a controller to an error response. An unexpected failure becomes a 500 that reveals only
- * the ID under which it is logged.
+ * Converts exceptions from REST controllers to error responses. An unexpected exception becomes a 500 that reveals only
+ * the request id under which it is logged.
  */
 @RestControllerAdvice
 public final class ErrorAdvice {
@@ -48,7 +48,7 @@ public final class ErrorAdvice {
     AuthenticationFilter.reject(request, response, unhosted ? PathParameters.unhosted() : failure);
   }
 
-  /** Reports the violation of the alphabetically first field, so that a body always gets the same response. */
+  /** Reports the validation error of the alphabetically first field, so that the response is deterministic. */
   @ExceptionHandler
   void invalid(MethodArgumentNotValidException failure, HttpServletRequest request, HttpServletResponse response)
       throws IOException {

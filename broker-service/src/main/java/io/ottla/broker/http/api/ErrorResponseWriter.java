@@ -26,13 +26,13 @@ public final class ErrorResponseWriter {
   private static final byte[] MESSAGE = JsonBytes.ascii(",\"message\":");
   private static final byte[] REFUSED = JsonBytes.ascii(",\"outcome\":\"refused\"");
   private static final byte[] UNKNOWN = JsonBytes.ascii(",\"outcome\":\"unknown\"");
-  /** These methods never change anything, so their outcome is never unknown. */
+  /** The read-only HTTP methods. A failed request with such a method has certainly changed nothing. */
   private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
   private ErrorResponseWriter() {
   }
 
-  /** Returns the field {@code outcome} with a leading comma. */
+  /** Returns the JSON field {@code outcome}, which reports whether a request may have taken effect, after a comma. */
   public static byte[] outcome(Outcome outcome) {
     return outcome == Outcome.REFUSED ? REFUSED : UNKNOWN;
   }
@@ -42,7 +42,6 @@ public final class ErrorResponseWriter {
     return new JsonBytes(256).raw(CODE).number(errorCode).raw(MESSAGE).string(message).raw(outcome(outcome));
   }
 
-  /** Returns the complete body of an error. */
   public static JsonBytes body(int errorCode, String message, Outcome outcome, Map<String, Object> details) {
     JsonBytes body = begin(errorCode, message, outcome);
     details.forEach(
@@ -50,12 +49,12 @@ public final class ErrorResponseWriter {
     return body.raw('}');
   }
 
-  /** Returns the body of an error for which only the status is known. */
+  /** Returns a generic JSON error body for an HTTP status. */
   public static String bodyOfStatus(int status) {
     return body(status, message(status), status < 500 ? Outcome.REFUSED : Outcome.UNKNOWN, Map.of()).toString();
   }
 
-  /** Replaces the response with an error in the listener's dialect, unless the response is already committed. */
+  /** Replaces the response with an error in the listener's format, unless the response is already committed. */
   public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
       throws IOException {
     write(request, response, HttpError.of(failure.code(), ClientListener.of(request).dialect()), failure);

@@ -21,7 +21,7 @@ final class ForwardedHeaders {
   private ForwardedHeaders() {
   }
 
-  /** Returns whether the request shows any sign of having passed through a proxy. */
+  /** Returns whether the request came from a trusted proxy or has a header that proxies add. */
   static boolean isProxied(HttpServletRequest request) {
     return request.getAttribute(FROM_TRUSTED_PROXY) != null
         || PROXY_HEADERS.stream().anyMatch(name -> request.getHeader(name) != null);

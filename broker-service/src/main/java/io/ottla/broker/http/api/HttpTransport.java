@@ -11,18 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPInputStream;
 
-/** Reports the connection and the body sizes of one HTTP request for quotas and limits. */
+/** Exposes an HTTP request's connection and body sizes for the enforcement of quotas and limits. */
 final class HttpTransport implements ClientTransport {
   private static final String ATTRIBUTE = "io.ottla.transport";
 
   private final HttpServletRequest request;
   private final AtomicLong inflatedBytes = new AtomicLong();
 
-  /**
-   * Identifies an HTTP connection.
-   *
-   * @param open reports whether the socket is open; the supplier is equal for all requests on the same connection
-   */
+  /** Identifies an HTTP connection by its {@code open} check, which is equal for all requests on the same socket. */
   private record HttpConnection(BooleanSupplier open) implements Connection {
     @Override
     public boolean isOpen() {

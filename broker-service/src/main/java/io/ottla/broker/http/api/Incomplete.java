@@ -2,8 +2,5 @@ package io.ottla.broker.http.api;
 
 import jakarta.validation.Payload;
 
-/**
- * Marks a validation constraint whose violation returns 422 instead of 400, because the body is well-formed but does
- * not request anything.
- */
+/** Marks a constraint whose violation returns 422 instead of 400: the body is well-formed but requests nothing. */
 public interface Incomplete extends Payload {}

@@ -29,9 +29,9 @@ import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
- * An argument resolver that binds {@code @RequestBody} records instead of Spring's message converters. It charges the
- * body to the request's memory and accepts all encodings of the API. It is strict: a quoted number or a misspelled
- * field is rejected with a message that suggests the correction.
+ * Binds {@code @RequestBody} records in place of Spring's message converters. It counts the body against the memory
+ * budget and accepts all of the API's encodings. Binding is strict: a quoted number or a misspelled field is rejected
+ * with a message that suggests the correction.
  */
 public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
   private static final Set<String> SHORT_PATH_TYPES = new TreeSet<>(

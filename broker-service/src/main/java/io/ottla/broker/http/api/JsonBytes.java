@@ -43,10 +43,8 @@ public final class JsonBytes {
   }
 
   /**
-   * Creates an empty buffer.
-   *
-   * @param stream receives each full chunk, so that {@link #writeTo} writes only the last chunk; if the stream fails,
-   *     the append methods throw {@link UncheckedIOException}
+   * Creates a buffer that writes each full chunk to {@code stream}, if given, so that {@link #writeTo} writes only the
+   * last chunk. If the stream fails, the append methods throw {@link UncheckedIOException}.
    */
   public JsonBytes(int expected, @Nullable OutputStream stream) {
     this.stream = stream;
@@ -57,7 +55,6 @@ public final class JsonBytes {
     return new byte[Math.clamp(wanted, MIN_CHUNK, MAX_CHUNK)];
   }
 
-  /** Returns the ASCII bytes of a string constant. */
   public static byte[] ascii(String constant) {
     return constant.getBytes(StandardCharsets.US_ASCII);
   }
@@ -67,7 +64,6 @@ public final class JsonBytes {
     return raw(json, 0, json.length);
   }
 
-  /** Appends a range of bytes that are already JSON, without escaping them. */
   public JsonBytes raw(byte[] json, int from, int to) {
     if (to - from > bytes.length - length) {
       return rawInChunks(json, from, to);
@@ -88,14 +84,13 @@ public final class JsonBytes {
     return this;
   }
 
-  /** Appends one ASCII character. */
+  /** Appends one ASCII character without escaping it. */
   public JsonBytes raw(char character) {
     ensureSpace();
     bytes[length++] = (byte) character;
     return this;
   }
 
-  /** Appends {@code null}. */
   public JsonBytes nullValue() {
     return raw(NULL);
   }
@@ -153,7 +148,6 @@ public final class JsonBytes {
     return string(utf8, 0, utf8.length);
   }
 
-  /** Appends a range of valid UTF-8 bytes as a quoted and escaped string. */
   public JsonBytes string(byte[] utf8, int from, int to) {
     raw('"');
     int plainFrom = from;
@@ -170,7 +164,6 @@ public final class JsonBytes {
     return base64(content, 0, content.length);
   }
 
-  /** Appends a range of bytes as a quoted Base64 string. */
   public JsonBytes base64(byte[] content, int from, int to) {
     raw('"');
     for (int at = from; at < to;) {
@@ -198,10 +191,7 @@ public final class JsonBytes {
     }
   }
 
-  /**
-   * Returns the free space in the current chunk, which is at least one byte. Starts a new chunk if the current one is
-   * full.
-   */
+  /** Starts a new chunk if the current chunk is full, and returns the number of free bytes, which is at least 1. */
   private int ensureSpace() {
     if (length == bytes.length) {
       nextChunk();

@@ -28,16 +28,14 @@ public final class JsonErrors {
               + "'(?<word>.*?)').*");
 
   private static final SnakeCaseStrategy NAMES = new SnakeCaseStrategy();
-  /** The expected form of each field that holds an array or an object, by field name. */
+  /** For error messages: the expected form of each array or object field, by field name. */
   private static final Map<String, String> COMPOSED = Map.of("configs", "an array of objects with 'name' and 'value'",
       "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "offsets", "an array",
       "replicas_assignments",
       "an object of broker ids by partition");
-  /** The message for an invalid list of brokers. */
   public static final String NO_BROKERS =
       "The brokers of a partition must be an array of their ids, such as [101, 102].";
 
-  /** The message for an invalid element in a list of brokers. */
   public static final String NO_BROKER_ID = "A broker id must be a whole number, without quotation marks.";
 
   private JsonErrors() {

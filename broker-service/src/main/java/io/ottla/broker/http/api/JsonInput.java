@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses JSON from clients strictly, in UTF-8 and within {@link JsonLimits}. */
 public final class JsonInput {
-  /** The nesting depth around a record's value, which is in an object in an array in an object. */
+  /** The number of JSON levels that enclose a record's value in a produce request: object, array, object. */
   private static final int ENVELOPE = 3;
   private static final JsonFactory STRICT = JsonLimits.parsers(ENVELOPE);
-  /** The parser factory for stored values. It relaxes the limits, so that any valid JSON can be returned as JSON. */
+  /** Parses stored record values, with relaxed limits so that any valid JSON can be returned as JSON. */
   private static final JsonFactory LENIENT = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(10_000)
           .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 public final class MediaTypes {
   /** The media type of v2 responses that contain no records. */
   public static final String V2 = "application/vnd.kafka.v2+json";
-  /** The media type of v3 responses. */
   public static final String JSON = "application/json";
 
   /** The media type of record batches in their stored format. */

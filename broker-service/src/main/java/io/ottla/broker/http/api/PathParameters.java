@@ -25,7 +25,6 @@ public final class PathParameters {
     }
   }
 
-  /** Returns the error for an unknown partition in a path. */
   public static OttlaException unknownPartition(String partition) {
     ErrorCode code = partition.startsWith("-") ? ErrorCode.NEGATIVE_PARTITION : ErrorCode.UNKNOWN_PARTITION;
     return code.exception("Partition " + partition + " not found.");

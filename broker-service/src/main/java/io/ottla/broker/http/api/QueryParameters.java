@@ -17,14 +17,13 @@ public final class QueryParameters {
   }
 
   /**
-   * Returns a parameter's value, or null if it is absent. If there is no query string, this method does not call
-   * Tomcat, which would look for a form in the body.
+   * Returns a query parameter, or null if it is absent. Without a query string, this method skips {@code getParameter},
+   * because Tomcat would try to read the body as a form.
    */
   public static @Nullable String text(HttpServletRequest request, String name) {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }
 
-  /** Parses {@code true} or {@code false}. */
   public static boolean flag(HttpServletRequest request, String name, boolean absent) {
     String text = text(request, name);
     if (text == null) {
@@ -38,7 +37,7 @@ public final class QueryParameters {
     };
   }
 
-  /** Parses the parameter {@code timestamp} to milliseconds since 1970. */
+  /** Parses the {@code timestamp} query parameter to epoch milliseconds. */
   public static long timestamp(String text) {
     try {
       return Timestamps.parse(text);
@@ -47,7 +46,6 @@ public final class QueryParameters {
     }
   }
 
-  /** Parses an ID, or returns null if it is absent. */
   public static @Nullable UUID uuid(HttpServletRequest request, String name) {
     String text = request.getParameter(name);
     try {
@@ -74,9 +72,7 @@ public final class QueryParameters {
     throw invalid(name, "a whole number of at least " + min + ".");
   }
 
-  /**
-   * Rejects parameters that Tomcat would silently drop because it cannot decode them, or because there are too many.
-   */
+  /** Rejects a query string with undecodable or too many parameters, which Tomcat would silently drop. */
   public static void requireDecodable(HttpServletRequest request) {
     String query = request.getQueryString();
     if (query == null) {

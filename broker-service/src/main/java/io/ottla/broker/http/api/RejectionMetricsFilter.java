@@ -9,10 +9,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/**
- * Adds the requests that a filter rejects to {@code http.server.requests}. Requests that reach a handler are timed
- * there.
- */
+/** Records requests that a filter rejects in {@code http.server.requests}. Handlers time all other requests. */
 public final class RejectionMetricsFilter extends HttpFilter {
   private final Supplier<RequestTimers> timers;
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 /** Passes a request on or rejects it, like a servlet filter. */
 @FunctionalInterface
 public interface RequestFilter {
-  /** The rest of a request's processing. */
   @FunctionalInterface
   interface Chain {
 

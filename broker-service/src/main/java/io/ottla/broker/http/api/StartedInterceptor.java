@@ -14,9 +14,9 @@ import org.springframework.web.servlet.HandlerMapping;
 
 /**
  * Delays a request until this broker's metadata is recent enough to serve it. Until the metadata includes the broker's
- * own registration, it may lack topics that exist. After a pause, or if a path names an unknown topic or partition, the
- * broker first catches up with the controllers, because another broker may just have acknowledged the creation of that
- * topic or partition.
+ * own registration, it may lack topics that exist. If the process was paused, or a path names an unknown topic or
+ * partition, the broker first catches up with the controllers, because another broker may just have acknowledged the
+ * creation of that topic or partition.
  */
 public final class StartedInterceptor implements HandlerInterceptor {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
@@ -26,7 +26,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
   private volatile boolean started;
 
   /**
-   * @param known a check that throws if the client may not describe the topic
+   * @param known throws if the client is not authorized to describe the topic
    */
   public StartedInterceptor(BrokerView view, BiConsumer<HttpServletRequest, String> known) {
     this.view = view;
@@ -44,7 +44,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
     return true;
   }
 
-  /** Waits until the broker can serve a request for this topic and partition, and fails if that takes too long. */
+  /** Waits until the metadata is recent enough for a request on this topic and partition, or fails after a timeout. */
   public void admit(HttpServletRequest request, @Nullable String topic, @Nullable String partition)
       throws InterruptedException {
     boolean first = !started;

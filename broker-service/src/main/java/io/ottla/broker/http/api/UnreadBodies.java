@@ -9,20 +9,19 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
 /**
- * Implements a lingering close: discards the rest of a request body after the response has been sent. Closing a
+ * Implements a lingering close: drains the rest of a request body after the response has been sent. Closing a
  * connection with unread data would reset it, and the client could lose the response.
  *
- * <p>The memory budget does not count the server's buffers during a drain, so concurrent drains are limited. A fixed
- * number of them may take 30 seconds, the same number may take one second, and the server disconnects all further
- * clients. This class is thread-safe.
+ * <p>Drains use server buffers that the memory budget does not count, so they are limited: a fixed number may run for
+ * 30 seconds, as many again for one second, and further clients are disconnected. This class is thread-safe.
  */
 final class UnreadBodies {
-  /** The long drains and the short drains may each use memory equal to one eighth of the memory budget. */
+  /** The buffers of the 30-second drains, and those of the 1-second drains, may each total 1/8 of the memory budget. */
   private static final int SHARE = 8;
   private static final int LONG_MS = 30_000;
   private static final int SHORT_MS = 1_000;
   private static final int SMALL_BODY_BYTES = 256 * 1024;
-  /** All requests share this buffer, which is never read. */
+  /** The buffer for discarded bytes. All threads share it, because its content is never read. */
   private static final byte[] DISCARDED = new byte[64 * 1024];
 
   private final Semaphore longDrains;
@@ -43,10 +42,7 @@ final class UnreadBodies {
     return hasBody && !waits && !request.getInputStream().isFinished();
   }
 
-  /**
-   * Discards a small body before the response is sent, because Tomcat closes the connection after a response to a
-   * request whose body is unread.
-   */
+  /** Discards a small body before the response is sent, because Tomcat closes the connection if the body is unread. */
   void drainBeforeResponse(HttpServletRequest request) throws IOException {
     long length = request.getContentLengthLong();
     if (length > 0 && length <= SMALL_BODY_BYTES && isPending(request)) {

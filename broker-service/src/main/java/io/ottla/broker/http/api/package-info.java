@@ -1,6 +1,4 @@
-/**
- * The parts of the REST API that all endpoints share: filters, content negotiation, body parsing and error responses.
- */
+/** Code that all REST endpoints share: filters, content negotiation, body parsing and error responses. */
 @NullMarked
 package io.ottla.broker.http.api;
 

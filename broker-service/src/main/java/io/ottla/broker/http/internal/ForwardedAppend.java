@@ -84,8 +84,7 @@ final class ForwardedAppend {
       append(partitions, held);
       return;
     }
-    // The authorizer queries the controllers before it denies access. That must not block this thread, which other
-    // requests share.
+    // The authorizer queries the controllers before it denies access, which must not block this shared thread.
     NodeThreads.startVirtual("internal-stream", () -> call.serve(() -> {
       header.items().forEach(item -> authorizer.require(header.clients(), AclOperation.WRITE, item.topicId()));
       append(partitions, held);
@@ -106,7 +105,7 @@ final class ForwardedAppend {
 
   /**
    * Records the outcome of one append. The thread that completes the last append sends the response, which saves a
-   * wake-up. Background threads, such as the flush loop, hand the response off to a new virtual thread instead.
+   * thread wake-up. Background threads, such as the log flusher, hand the response off to a new virtual thread instead.
    */
   private void appended(int index, AppendOutcome outcome) {
     results[index] = wire(outcome);

@@ -63,11 +63,9 @@ public final class ReplicaEndpoints {
   private final StreamLoop streams;
 
   /**
-   * @param groups the group coordinators on this broker
    * @param maxBodyBytes the maximum size of a forwarded append request
-   * @param memory the memory budget that requests are charged to
    * @param authorizer authorizes the clients on whose behalf other brokers forward requests
-   * @param streams the loop that reads requests from other brokers
+   * @param streams the event loop that reads requests from other brokers
    */
   public ReplicaEndpoints(ReplicaManager replicas, GroupCalls groups, BrokerSession session, int maxBodyBytes,
       MemoryBudget memory, ForwardedAuthorizer authorizer, StreamLoop streams) {
@@ -80,9 +78,7 @@ public final class ReplicaEndpoints {
     this.memory = memory;
   }
 
-  /**
-   * Registers the routes. Until this method is called, requests fail with an error that this node is still starting.
-   */
+  /** Registers the routes. Until then, requests to them fail with an error that this node is still starting. */
   public void addTo(InternalServer server) {
     server.route("GET", "/replica/v1/status", this::status);
     new StreamServer(memory, streams)

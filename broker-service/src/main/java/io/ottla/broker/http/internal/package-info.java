@@ -1,7 +1,4 @@
-/**
- * The endpoints that this broker serves to other nodes: follower fetches, forwarded produce and read requests, and the
- * status of its replicas.
- */
+/** The endpoints that this broker serves to other nodes: follower fetches, forwarded requests and replica status. */
 @NullMarked
 package io.ottla.broker.http.internal;
 

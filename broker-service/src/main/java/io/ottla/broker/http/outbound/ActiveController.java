@@ -38,17 +38,14 @@ public final class ActiveController {
     return changes;
   }
 
-  /**
-   * Returns a future that completes the next time an active controller is discovered. This includes the rediscovery of
-   * the same controller after a failure.
-   */
+  /** Returns a future for the next discovery of an active controller, including a rediscovery after a failure. */
   synchronized CompletableFuture<Void> nextChange() {
     return nextChange;
   }
 
   /**
-   * Records the leader that a response named. The hint is ignored if its term is outdated, or if it names the
-   * controller that has just failed in the current term.
+   * Records the Raft leader that a controller's response named. The hint is ignored if its term is outdated, or if it
+   * names the controller that has just failed in the current term.
    */
   public void onLeaderHint(@Nullable LeaderAddress hint) {
     if (hint == null) {
@@ -108,15 +105,12 @@ public final class ActiveController {
     }
   }
 
-  /**
-   * Tries to become the only caller that polls the controllers at short intervals to find the active controller.
-   * Returns whether it succeeded.
-   */
+  /** Tries to become the only thread that polls the controllers to find the active one. Returns true on success. */
   boolean trySearch() {
     return search.compareAndSet(false, true);
   }
 
-  /** Ends the search. Must be called exactly once after {@link #trySearch} returned true. */
+  /** Lets another thread search for the active controller. Call exactly once after {@link #trySearch} returned true. */
   void endSearch() {
     search.set(false);
   }

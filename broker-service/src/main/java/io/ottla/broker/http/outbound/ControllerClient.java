@@ -79,12 +79,11 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(5);
   /**
-   * How often a request that is waiting for the new controller to be discovered checks whether it should take over the
-   * search, because the searching request may have given up.
+   * Only one request at a time polls for a new active controller. The other requests check at this interval whether
+   * that request has given up, so that one of them can take over.
    */
   private static final long MAY_SEARCH_CHECK_MS = 100;
 
-  /** A controller's address, HTTP client and circuit breaker. */
   private record Controller(Address address, PeerClient client, CircuitBreaker breaker) {}
 
   private final List<Address> bootstrap;
@@ -99,14 +98,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param bootstrap the INTERNAL addresses of the controllers
+   * @param bootstrap the addresses of the controllers' INTERNAL listeners
    * @param sessionMs the broker session timeout; the base timeout of an attempt is a third of it, clamped to 100 to
    *     1,000 ms, so that one dead controller cannot consume the whole session
-   * @param clock the clock for the overall timeouts of requests
    * @param active the cached address of the active controller, shared with other components that learn the address
-   * @param faults the faults that tests inject into requests
-   * @param credentials this node's credentials
-   * @param resilience the circuit breakers and the retry policy
    */
   public ControllerClient(List<Listener> bootstrap, int sessionMs, MonotonicClock clock, ActiveController active,
       NodeFaults faults, NodeCredentials credentials, ControllerResilience resilience) {
@@ -249,10 +244,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         : new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "no active controller could be reached");
   }
 
-  /**
-   * Tries each controller at most once, preferring a controller that is named as the leader. Returns the response, or
-   * null if no controller returned a successful response.
-   */
+  /** Tries each controller at most once, following leader hints. Returns the first successful response, or null. */
   private <T> @Nullable T round(Call<T> call, Progress progress, int round) {
     Deque<Address> next = candidates(round);
     Set<Address> tried = new HashSet<>();
@@ -277,10 +269,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     return null;
   }
 
-  /**
-   * Returns the controllers to try: the active controller if it is known, followed by all configured controllers. Each
-   * round starts at a different configured controller.
-   */
+  /** Returns the active controller, if known, then all configured controllers, rotated by one per retry round. */
   private Deque<Address> candidates(int round) {
     Deque<Address> all = new ArrayDeque<>();
     Address known = active.address();
@@ -330,8 +319,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       return interpret(call, controller, response, progress);
     } catch (PeerException e) {
       if (e.wasRefused()) {
-        // A refused connection fails fast and the controller may be back at any moment, so the circuit breaker does not
-        // count it.
+        // The circuit breaker ignores a refused connection: it fails fast, and the controller may be back at any
+        // moment.
         controller.breaker().releasePermission();
       } else {
         controller.breaker().onError(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS, e);

@@ -11,10 +11,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 
-/**
- * The circuit breakers and the retry policy for requests to the controllers, taken from Resilience4j's registries. This
- * class is thread-safe.
- */
+/** The Resilience4j circuit breakers and retry policy for requests to the controllers. This class is thread-safe. */
 public final class ControllerResilience {
   private static final String NAME = "controller";
 
@@ -30,8 +27,7 @@ public final class ControllerResilience {
   }
 
   /**
-   * @param clock the clock for the circuit breakers; with the wall clock, setting the time back by an hour would keep a
-   *     breaker open for an hour
+   * @param clock times the circuit breakers; a wall clock that is set back would keep a breaker open for that long
    */
   public ControllerResilience(CircuitBreakerRegistry breakers, RetryRegistry retries, MonotonicClock clock) {
     InstantSource time = () -> Instant.ofEpochMilli(clock.millis());
@@ -43,7 +39,6 @@ public final class ControllerResilience {
     retries.replace(NAME, retry);
   }
 
-  /** Returns the circuit breaker of the controller at this address. */
   CircuitBreaker breaker(String host, int port) {
     return breakers.circuitBreaker(NAME + "-" + host + "-" + port, breakerConfig);
   }

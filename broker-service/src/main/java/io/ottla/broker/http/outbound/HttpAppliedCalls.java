@@ -26,10 +26,6 @@ public final class HttpAppliedCalls implements AppliedEverywhere.Peers, AutoClos
   private final NodeFaults faults;
   private final NodeCredentials credentials;
 
-  /**
-   * @param faults the faults that tests inject into requests
-   * @param credentials this node's credentials
-   */
   public HttpAppliedCalls(NodeFaults faults, NodeCredentials credentials) {
     this.credentials = credentials;
     this.faults = faults;

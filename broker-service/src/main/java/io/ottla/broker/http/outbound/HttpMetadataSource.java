@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Fetches committed metadata over HTTP, from one controller at a time. A new leader's first entry also arrives through
- * these fetches, so each response names the leader. This class is not thread-safe.
+ * Fetches committed metadata over HTTP, from one controller at a time. Each response also names the Raft leader,
+ * because a new leader's first log entry arrives through these fetches. This class is not thread-safe.
  */
 public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpMetadataSource.class);
@@ -39,8 +39,8 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   /**
    * The timeouts of metadata requests.
    *
-   * @param graceMs the time allowed for a page in addition to the requested long-poll wait
-   * @param snapshotMs the time until a controller must start to send a snapshot
+   * @param graceMs the time allowed for a metadata fetch in addition to its long-poll wait
+   * @param snapshotMs the time within which a controller must start to send a snapshot
    * @param stallMs the maximum pause between two chunks of a snapshot
    * @param totalMs the time allowed for reading a whole snapshot
    */
@@ -49,11 +49,9 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   }
 
   /**
-   * @param bootstrap the INTERNAL addresses of the controllers
+   * @param bootstrap the addresses of the controllers' INTERNAL listeners
    * @param first the index of the controller to try first, so that brokers spread over the controllers
    * @param active the cache that is updated with the leader that each response names
-   * @param faults the faults that tests inject into requests
-   * @param credentials this node's credentials
    */
   public HttpMetadataSource(List<Listener> bootstrap, int first, ActiveController active, NodeFaults faults,
       NodeCredentials credentials) {

@@ -26,22 +26,14 @@ final class MetadataPageReader {
     this.json = json;
   }
 
-  /**
-   * Parses a response body.
-   *
-   * @throws IOException if the body is not a valid metadata response
-   */
+  /** Parses a response body, and throws {@link IOException} if it is not a valid metadata response. */
   static Result read(byte[] body) throws IOException {
     try (JsonParser json = WireJson.mapper().getFactory().createParser(body)) {
       return new MetadataPageReader(body, json).page();
     }
   }
 
-  /**
-   * A parsed response: a page of the metadata log, and the current leader.
-   *
-   * @param leader the leader, or null if the controller knows no leader
-   */
+  /** A page of the metadata log, and the current Raft leader, which is null if the responding controller knows none. */
   record Result(MetadataPage page, @Nullable LeaderAddress leader) {}
 
   private Result page() throws IOException {

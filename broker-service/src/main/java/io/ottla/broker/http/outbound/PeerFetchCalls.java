@@ -16,16 +16,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/**
- * Sends follower fetch requests over the streams to the partition leaders, without a circuit breaker or retries. This
- * class is thread-safe.
- */
+/** Sends follower fetches to the partition leaders, without a circuit breaker or retries. This class is thread-safe. */
 public final class PeerFetchCalls implements LeaderFetchCalls {
   private final StreamLoop peers;
 
-  /**
-   * @param peers provides the streams to the leaders
-   */
   public PeerFetchCalls(StreamLoop peers) {
     this.peers = peers;
   }

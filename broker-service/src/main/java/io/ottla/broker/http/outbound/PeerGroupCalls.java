@@ -32,11 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGroupCalls implements GroupCalls {
   private static final UUID NO_TOPIC = new UUID(0, 0);
-  /** The size of a parsed response, as a multiple of its JSON. */
+  /** The heap size of a parsed response, as a multiple of its JSON length. */
   private static final int PARSED = 4;
-  /**
-   * The start of the error message with which released brokers reject a type of group request that they do not know.
-   */
+  /** The prefix of the error message with which older brokers reject an unknown type of group request. */
   private static final String UNKNOWN_CALL = "not a call for a group's coordinator";
 
   private final StreamClient peer;
@@ -45,7 +43,7 @@ public final class PeerGroupCalls implements GroupCalls {
   private final MemoryBudget memory;
 
   /**
-   * @param clients the callers that the peer must authorize, or null if there are none
+   * @param clients the clients on whose behalf the request is forwarded, for the peer to authorize; null if none
    * @param memory the budget that is charged for large responses while they are received and parsed
    */
   public PeerGroupCalls(StreamClient peer, String clusterId, @Nullable List<Caller> clients,

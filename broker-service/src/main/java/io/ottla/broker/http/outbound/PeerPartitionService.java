@@ -39,7 +39,7 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A remote proxy for the partitions that another broker leads. It sends requests over the stream to that broker.
+ * A remote proxy for the partitions that another broker leads.
  *
  * <p>A request that certainly did not reach the broker fails with LEADER_NOT_AVAILABLE, so that it can be retried. An
  * append that may have reached the broker fails with INDETERMINATE. This class is thread-safe.
@@ -56,7 +56,7 @@ public final class PeerPartitionService implements PartitionService {
 
   /**
    * @param fromBroker the id of this broker
-   * @param clients the callers that the peer must authorize, or null if there are none
+   * @param clients the clients on whose behalf requests are forwarded, for the peer to authorize; null if none
    */
   public PeerPartitionService(StreamClient peer, int fromBroker, String clusterId,
       @Nullable List<Caller> clients) {
@@ -205,7 +205,7 @@ public final class PeerPartitionService implements PartitionService {
         .map(one -> new ForwardReadRequest.Position(one.partition(), one.from().wire())).toList();
     ForwardReadRequest request = new ForwardReadRequest(clusterId, topicId, wire.getFirst().partition(),
         wire.getFirst().offset(), 1, 1, 0, new ForwardReadRequest.Many(wire, maxBytes, newsWithinMs), null,
-        newsWithinMs > 0 ? null : clients); // a wait is shared by several clients, so it names none
+        newsWithinMs > 0 ? null : clients); // a long poll is shared by several clients, so it carries no identity
     return peer.call(ReplicaCalls.READ, Duration.ofMillis(newsWithinMs + READ_GRACE_MS), memory,
         ByteBuffer.wrap(WireJson.write(request)));
   }

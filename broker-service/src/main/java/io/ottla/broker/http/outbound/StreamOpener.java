@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Opens the streams between two brokers eagerly, when either broker enters service. Opening the first streams of a
- * process takes tens of milliseconds. A broker that leads no partitions would otherwise incur this delay during a
+ * Opens the connections (streams) between two brokers eagerly, when either becomes active. A process takes tens of
+ * milliseconds to open its first streams. A broker that leads no partitions would otherwise incur this delay during a
  * failover, while clients are waiting.
  */
 public final class StreamOpener implements MetadataListener {
@@ -19,9 +19,8 @@ public final class StreamOpener implements MetadataListener {
   private final Consumer<Endpoint> open;
 
   /**
-   * @param brokerEpoch returns this process's broker epoch; metadata from before this epoch may contain obsolete
-   *     addresses
-   * @param open opens the stream to a peer without blocking
+   * @param brokerEpoch returns this process's broker epoch; older metadata may contain obsolete addresses
+   * @param open opens the connection to a peer without blocking
    */
   public StreamOpener(int brokerId, LongSupplier brokerEpoch, Consumer<Endpoint> open) {
     this.brokerId = brokerId;

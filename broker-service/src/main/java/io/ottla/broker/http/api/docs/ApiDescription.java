@@ -84,7 +84,9 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
   private final Supplier<Examples> examples;
   private final Map<String, ApiDoc> docs = new ConcurrentHashMap<>();
 
-  /** @param brokers the IDs of the brokers in service, for the examples */
+  /**
+   * @param brokers returns the ids of the active brokers, for use in the examples
+   */
   public ApiDescription(Supplier<String> clusterId, Supplier<List<Integer>> brokers) {
     examples = () -> new Examples(clusterId.get(), brokers.get());
   }

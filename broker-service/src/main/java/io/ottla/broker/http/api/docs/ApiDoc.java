@@ -21,7 +21,6 @@ public @interface ApiDoc {
   /** On a method, an example of the request body. On a record, the example for all responses of that type. */
   String example() default "";
 
-  /** Named examples of the request body. */
   ExampleObject[] examples() default {};
 
   /** The headers of a successful response. */
@@ -30,6 +29,6 @@ public @interface ApiDoc {
   /** The formats in which a successful response contains records. Swagger UI requests the first. */
   EmbeddedFormat[] records() default {};
 
-  /** The errors in addition to those that every operation of this kind can return. */
+  /** The errors that are specific to this operation. {@link ErrorResponse#addAll} adds the common errors. */
   ErrorResponse[] errors() default {};
 }

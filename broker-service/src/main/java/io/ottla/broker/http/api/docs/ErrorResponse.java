@@ -104,10 +104,7 @@ public enum ErrorResponse {
         + "application/vnd.ottla.auto.v2+json in the Accept header; to skip this record, " + next + ".";
   }
 
-  /**
-   * Adds error responses to an operation, after its success responses: the errors that every operation of its kind can
-   * return, and the {@code specific} errors.
-   */
+  /** Appends the common error responses and the {@code specific} ones to an OpenAPI operation's responses. */
   static void addAll(String path, HttpMethod method, Operation operation, List<ErrorResponse> specific,
       Components components) {
     boolean v3 = path.startsWith("/v3");

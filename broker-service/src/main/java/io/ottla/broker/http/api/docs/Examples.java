@@ -17,18 +17,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adapts the examples to the cluster that serves them. They are written for brokers 101 to 103 of a local cluster.
- *
- * @param brokers the IDs of the brokers in service
- */
+/** Rewrites the OpenAPI examples, which use broker ids 101 to 103, with this cluster's id and active brokers. */
 record Examples(String clusterId, List<Integer> brokers) {
   private static final ObjectMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_SINGLE_QUOTES).build();
   private static final Pattern BROKER = Pattern.compile("\\b10([1-3])\\b");
   private static final Pattern BROKERS = Pattern.compile("\\[(\\d+(?:,\\d+)+)]");
   private static final String COLLECTION = "Collection";
 
-  /** Parses an example. Links and resource names that start with a slash are resolved against the example cluster. */
+  /** Parses a JSON example, and expands links and resource names that start with a slash for a sample cluster. */
   static JsonNode parse(String json) {
     try {
       return JSON.readTree(json.replaceAll("'(self|related)':'/", "'$1':'http://localhost:8081/v3/clusters/c1/")
@@ -38,7 +34,7 @@ record Examples(String clusterId, List<Integer> brokers) {
     }
   }
 
-  /** Describes the path parameters, copies each response's example from its schema, and adapts all examples. */
+  /** Documents the path parameters, copies response examples from their schemas, and inserts real broker ids. */
   void addTo(Operation operation, Components components) {
     if (operation.getParameters() != null) {
       operation.getParameters().stream().filter(one -> one.getIn().equals("path")).forEach(this::describe);
@@ -55,7 +51,7 @@ record Examples(String clusterId, List<Integer> brokers) {
         });
   }
 
-  /** Removes a schema's own example after the responses have copied it, because only the copies are adapted. */
+  /** Removes a schema's example once the responses have copied it, because only the copies get the real broker ids. */
   static void removeFrom(Schema<?> schema) {
     schema.setExample(null);
     schema.setExampleSetFlag(false);
@@ -106,7 +102,7 @@ record Examples(String clusterId, List<Integer> brokers) {
     }
   }
 
-  /** Parses and adapts an example. Swagger leaves an annotation's example as a string if it has single quotes. */
+  /** Parses an example and inserts the real broker ids. Swagger leaves an example with single quotes unparsed. */
   private JsonNode adaptJson(Object example) {
     return parse(adapt(example instanceof String text ? text : JSON.valueToTree(example).toString()));
   }

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * types are never instantiated. The tests validate real responses against them.
  */
 public final class RecordSchemas {
-  /** The description of a timestamp in a request. */
   public static final String TIME = "Milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
   private static final String CODE = "The HTTP status, or a five-digit number that starts with it.";
   private static final String MESSAGE = "What failed, and what to do.";
@@ -115,7 +114,7 @@ public final class RecordSchemas {
     return schema;
   }
 
-  /** Returns the schema and an example of a list of records. */
+  /** Returns the OpenAPI schema and an example for a list of records in this format. */
   static MediaType records(EmbeddedFormat format) {
     String fields = switch (format) {
       case JSON -> "'key':'user-7','value':{'amount':12},'headers':[{'key':'trace','value':'YWJj'}]";

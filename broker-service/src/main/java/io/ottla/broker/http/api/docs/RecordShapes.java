@@ -30,7 +30,7 @@ public final class RecordShapes extends ModelResolver {
       new PropertyNamingStrategies.SnakeCaseStrategy();
   private static final String REFERENCE = "#/components/schemas/";
 
-  /** Lists the required fields of a record, in place of the default rule. */
+  /** Lists the fields that a record's OpenAPI schema marks as required, instead of deriving them from annotations. */
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Required {
     String[] value();

@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The short path for creating a topic, which some clients of the v2 API expect. */
+/** Serves {@code POST /admin/topics}, which some clients of the v2 API use to create a topic. */
 @RestController
 public final class AdminController {
   @Operation(operationId = "createTopicShort", tags = "Metadata", summary = "Create a topic through the short path")

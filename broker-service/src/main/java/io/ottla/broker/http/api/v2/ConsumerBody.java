@@ -33,13 +33,10 @@ public final class ConsumerBody {
   private static final String PARTITIONS = "partitions";
   private static final String OFFSETS = "offsets";
   static final String COMMIT_EXAMPLE = "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":7}]}";
-  /** The optional fields of an entry of a commit. */
+  /** The optional fields of each partition's entry in an offset commit request. */
   private static final List<String> COMMIT_FIELDS = List.of("next_offset", "expected_offset");
 
-  /**
-   * The accepted content types. Some clients send the media type of their record format, although these bodies contain
-   * no records.
-   */
+  /** The accepted content types. Some clients send a record format's type, although the body has no records. */
   private static final Pattern TYPES = Pattern.compile("application/(vnd\\.kafka\\.(\\w+\\.)?v2\\+)?json");
 
   private final JsonNode json;
@@ -62,7 +59,6 @@ public final class ConsumerBody {
     return new ConsumerBody(json == null ? MAPPER.createObjectNode() : json);
   }
 
-  /** Returns a parser that interprets the body as the settings of a new consumer. */
   ConsumerCreation creation(ClientListener listener) {
     return new ConsumerCreation(json, listener);
   }
@@ -143,9 +139,8 @@ public final class ConsumerBody {
   }
 
   /**
-   * Returns whether the body has no list of offsets, which means that all delivered records are to be committed. An
-   * unknown field is rejected: ignoring it would turn a misspelled commit of one offset into a commit of all delivered
-   * records.
+   * Returns whether a commit request lists no offsets, which means "commit all delivered records". Throws on an unknown
+   * field, because ignoring a misspelled field would commit all delivered records instead of the listed offsets.
    */
   boolean hasNoOffsets() {
     return commitList().isEmpty() && !json.path(OFFSETS).isArray() && !json.path(PARTITIONS).isArray();
@@ -177,11 +172,7 @@ public final class ConsumerBody {
     });
   }
 
-  /**
-   * Returns the offsets to commit.
-   *
-   * @param ofLastRecord whether {@code offset} is that of the last processed record instead of the next record
-   */
+  /** Returns the offsets to commit. If {@code ofLastRecord}, the client sent last processed offsets, so 1 is added. */
   List<OffsetCommit> commits(boolean ofLastRecord) {
     List<OffsetCommit> commits = new ArrayList<>();
     for (JsonNode entry : commitList()) {

@@ -19,9 +19,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the body of a request that creates a consumer. Clients pass many settings of Kafka's consumer through, so an
- * unknown name with dots causes only a warning. A misspelling of a supported setting is rejected, because the consumer
- * would run with a default that the client meant to change.
+ * Parses the body of a request that creates a consumer. Clients pass along many Kafka consumer settings, so an unknown
+ * dotted name causes only a warning. A misspelled supported setting is rejected, because the consumer would run with a
+ * default that the client meant to change.
  */
 final class ConsumerCreation {
   private static final String OFFSET_RESET = "auto.offset.reset";
@@ -39,7 +39,7 @@ final class ConsumerCreation {
   /** The alternative names that Confluent's proxy accepts, by setting. */
   private static final Map<String, String> ALIASES = Map.of(OFFSET_RESET, "autoOffsetReset", AUTO_COMMIT,
       "autoCommitEnable", MIN_BYTES, "responseMinBytes", TIMEOUT, "requestWaitMs");
-  /** Settings of Kafka's consumers that look like misspellings of supported ones. */
+  /** Real Kafka consumer settings that resemble a supported setting and must not be rejected as misspellings. */
   private static final Set<String> LOOKALIKES = Set.of("fetch.max.bytes");
   private static final Set<String> RESETS = Set.of("latest", OffsetReset.EARLIEST, OffsetReset.NONE);
   private static final int MAX_MIN_BYTES = 10_000_000;
@@ -65,11 +65,7 @@ final class ConsumerCreation {
     return List.copyOf(warnings);
   }
 
-  /**
-   * Validates and returns the consumer's settings.
-   *
-   * @param defaultReset the offset reset policy to use if the body specifies none
-   */
+  /** Validates and returns the settings, with {@code defaultReset} as the offset reset policy if the body has none. */
   ConsumerSettings settings(String defaultReset, GroupDefaults cluster) {
     checkNames();
     String isolation = text(ISOLATION);

@@ -181,9 +181,7 @@ public final class ConsumerOffsetsController {
         one -> records.offsets(one.topic(), one.partition()).end());
   }
 
-  /**
-   * Seeks the consumer. The assignment is checked before any offset is looked up, because the partitions may not exist.
-   */
+  /** Seeks the consumer. Checks the assignment before looking up offsets, because the partitions may not exist. */
   private static void seek(GroupGateway groups, String group, String instance, SortedSet<TopicPartition> partitions,
       ToLongFunction<TopicPartition> offset) {
     Set<TopicPartition> assigned = groups.call(new GroupCall.AwaitAssignment(group, instance, 0)).parts().stream()

@@ -164,10 +164,7 @@ public final class ConsumerRecordsController {
     return isGiven(request, name) ? QueryParameters.number(request, name, absent, min, cap) : absent;
   }
 
-  /**
-   * Returns whether a query parameter is set. Confluent's clients send -1 for a parameter that the application has not
-   * set.
-   */
+  /** Returns whether a query parameter is present and not -1, which Confluent's clients send for "not set". */
   private static boolean isGiven(HttpServletRequest request, String name) {
     String text = QueryParameters.text(request, name);
     return text != null && !text.equals("-1");
@@ -184,9 +181,7 @@ public final class ConsumerRecordsController {
     }
   }
 
-  /**
-   * Returns the format of the response: the consumer's own format, unless the client prefers the {@code auto} format.
-   */
+  /** Returns the format that the consumer was created with, unless the client prefers {@link EmbeddedFormat#AUTO}. */
   private static EmbeddedFormat format(HttpServletRequest request, EmbeddedFormat own) {
     EmbeddedFormat preferred = Accept.embedded(request, own);
     if (preferred == EmbeddedFormat.AUTO || Accept.allows(request, own)) {

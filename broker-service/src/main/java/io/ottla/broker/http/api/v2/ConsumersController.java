@@ -54,7 +54,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/consumers/{group}", produces = MediaTypes.V2)
 @Tag(name = "Consumers")
 public final class ConsumersController {
-  /** How long a subscribe request waits for partitions that other consumers own and release in their next poll. */
+  /** How long a subscribe request waits for other consumers to release partitions, which they do in their next poll. */
   private static final long JOIN_MS = 500;
 
   private final ClientGateways gateways;
@@ -92,7 +92,7 @@ public final class ConsumersController {
         .body(new ConsumerView(name, base.root() + "/consumers/" + encoded(group) + "/instances/" + encoded(name)));
   }
 
-  /** Returns whether this request created the existing consumer, and only the coordinator's response was lost. */
+  /** Returns whether an earlier attempt of this request, whose response was lost, created the existing consumer. */
   private static boolean isOwn(GroupGateway groups, String group, String name, ConsumerSettings settings) {
     try {
       MemberDescription existing = groups.call(new GroupCall.DescribeMember(group, name));

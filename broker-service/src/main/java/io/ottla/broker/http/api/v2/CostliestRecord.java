@@ -8,16 +8,13 @@ final class CostliestRecord {
   private static final int PER_BYTE = 4;
   private static final int PER_QUOTE = 32;
   private static final int PER_ELEMENT = 16;
-  /** The nesting depth of a record, which is an object in an array in an object. */
+  /** The JSON nesting depth of a record in a produce request: an object in an array in an object. */
   private static final int DEPTH = 3;
 
   private CostliestRecord() {
   }
 
-  /**
-   * Returns the estimated bytes needed to parse the most expensive record. Truncated or invalid JSON counts as one
-   * record.
-   */
+  /** Estimates the heap bytes to parse the most expensive record. Invalid or truncated JSON counts as one record. */
   static long in(byte[] body) {
     long costliest = 0;
     long cost = 0;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * longer than the handlers do. Requests with unusual paths go through Spring MVC to the same controllers.
  */
 public final class DirectRecords implements DirectHandler {
-  /** Matches only names that need no decoding. */
+  /** Matches the produce and read paths, but only if the topic and partition need no percent-decoding. */
   private static final Pattern PATH = Pattern.compile("/topics/([\\w.-]+)(?:/partitions/([\\w.-]+))?(/records)?");
 
   private final ClientGateways gateways;
@@ -62,7 +62,7 @@ public final class DirectRecords implements DirectHandler {
         : read ? RequestTimers.Call.READ : RequestTimers.Call.PRODUCE_TO_PARTITION);
     try {
       handle(topic, partition, read, request, response);
-    } catch (Exception e) { // as Spring MVC does for its handlers
+    } catch (Exception e) { // convert the exception to an error response, as Spring MVC does
       errors.handle(e, request, response);
     } catch (Error e) {
       errors.handle(new ServletException("a handler failed", e), request, response);

@@ -21,13 +21,11 @@ public final class HeaderFields {
   private final JsonParser json;
   private final Function<String, OttlaException> error;
 
-  /** @param error creates the exception for a message */
   public HeaderFields(JsonParser json, Function<String, OttlaException> error) {
     this.json = json;
     this.error = error;
   }
 
-  /** Reads the headers that start at this token. */
   public List<Header> read(JsonToken token) throws IOException {
     return switch (token) {
       case VALUE_NULL -> List.of();

@@ -25,13 +25,13 @@ final class PaginationHeaders {
   private PaginationHeaders() {
   }
 
-  /** Sets the headers for a client that continues at {@code nextOffset}. */
+  /** Sets the response headers that tell the client to continue reading at {@code nextOffset}. */
   static void at(long nextOffset, ReadResult result, HttpServletRequest request, HttpServletResponse response) {
     at(nextOffset, new PartitionOffsets(result.logStartOffset(), result.highWatermark()), result.topicId(), request,
         response);
   }
 
-  /** Sets the headers for a client that reads batches and skips the records before {@code Start-Offset}. */
+  /** Sets the pagination headers for raw record batches. The client must skip records before {@code Start-Offset}. */
   static void at(BatchPage page, HttpServletRequest request, HttpServletResponse response) {
     response.setHeader("Start-Offset", Long.toString(page.startOffset()));
     at(page.nextOffset(), new PartitionOffsets(page.logStartOffset(), page.highWatermark()), page.topicId(), request,
@@ -47,7 +47,7 @@ final class PaginationHeaders {
     response.setHeader("Link", link(request, "offset=" + nextOffset) + "&topic_id=" + topicId + NEXT);
   }
 
-  /** Sets the headers for a client that reads a whole topic. */
+  /** Sets the response headers with the cursor for the next read of all partitions of a topic. */
   static void at(TopicCursor cursor, long startMs, HttpServletRequest request, HttpServletResponse response) {
     String text = cursor.text(startMs);
     response.setHeader("Next-Cursor", text);

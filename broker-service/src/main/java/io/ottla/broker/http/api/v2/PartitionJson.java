@@ -30,12 +30,10 @@ final class PartitionJson {
 
   private final PackedRecords records;
   private final EmbeddedFormat format;
-  /**
-   * The constant JSON text before each key. The next field holds the constant text between the value and the offset.
-   */
+  /** The JSON text that precedes each record's key. {@code beforeOffset} is the text between its value and offset. */
   private final byte[] opening;
   private final byte[] beforeOffset;
-  /** The encoding of each key and value in the {@code auto} format. */
+  /** The encoding (JSON, text or base64) chosen for each key and value. Used only with {@link EmbeddedFormat#AUTO}. */
   private final StoredAs[] forms;
   private int shown;
   private long length;
@@ -52,17 +50,17 @@ final class PartitionJson {
     }
   }
 
-  /** Returns the number of records that the format can represent. */
+  /** Returns the number of leading records that can be encoded in the requested format. */
   int shown() {
     return shown;
   }
 
-  /** Returns the JSON length of the representable records in bytes, without the commas between them. */
+  /** Returns the JSON length in bytes of the records that will be written, without the commas between them. */
   long length() {
     return length;
   }
 
-  /** Returns why the next record cannot be represented, or null if there is no next record. */
+  /** Returns why the first omitted record cannot be encoded in the requested format, or null if none is omitted. */
   @Nullable
   String problem() {
     return problem;
@@ -87,7 +85,7 @@ final class PartitionJson {
     return true;
   }
 
-  /** Returns the length of a key or value, or -1 if the format cannot represent it. */
+  /** Returns the JSON length in bytes of a key or value, or -1 if it cannot be encoded in the requested format. */
   private long measure(int field, byte[] bytes, int at, int size, byte[] encodingName) {
     if (size < 0) {
       return NULL_LENGTH;
@@ -107,11 +105,7 @@ final class PartitionJson {
     };
   }
 
-  /**
-   * Writes the representable records.
-   *
-   * @param first whether these are the first elements of the array
-   */
+  /** Writes the encodable records as JSON array elements, with a leading comma unless {@code first} is true. */
   void writeTo(JsonBytes out, boolean first) {
     for (int i = 0; i < shown; i++) {
       write(first && i == 0 ? out : out.raw(','), i);

@@ -120,7 +120,7 @@ public final class ProduceController {
     }
   }
 
-  /** Returns the records, which point into the body. The request holds memory for both. */
+  /** Reads and parses the body. The records point into the body, and both count against the memory budget. */
   private List<ProducerRecord> parse(HttpServletRequest request, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer partition, HeldMemory memory) throws IOException {
     byte[] body = bodies.readBytes(request);

@@ -49,7 +49,7 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
     return new ProduceJson(failure, out.raw(END));
   }
 
-  /** If all records failed, returns the first failure with an unknown outcome, or else the first failure. */
+  /** If all records failed, returns the first failure that may still have been written, or else the first failure. */
   private static RecordResult.@Nullable Failed failure(RecordResults results, ClientListener listener) {
     RecordResult.Failed failure = null;
     for (int i = 0; i < results.size(); i++) {

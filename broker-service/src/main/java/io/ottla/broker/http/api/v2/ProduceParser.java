@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceParser {
   private static final int USUAL_RECORD_BYTES = 128;
-  /** The maximum initial capacity of the record list, which is too small to be charged to the memory budget. */
+  /** Caps the initial capacity of the record list, so that it is small enough to leave out of the memory budget. */
   private static final int FIRST_RECORDS = 128;
 
   private final byte[] body;
@@ -233,14 +233,12 @@ final class ProduceParser {
     bytes.set(body, from, end);
   }
 
-  /**
-   * Returns the index of the current value in the body. Avoids the parser's location API, which allocates an object.
-   */
+  /** Returns the index of the current value in the body. Avoids the parser's location API, which allocates. */
   private static int start(JsonParser json) {
     return (int) ((ParserBase) json).getTokenCharacterOffset() - 1;
   }
 
-  /** Returns the end of the current string. The parser has then validated it, and does not read those bytes again. */
+  /** Validates the current string and returns its end index. The parser does not read the string's bytes again. */
   private int end(JsonParser json) throws IOException {
     json.finishToken();
     return CompactJson.endOfString(body, start(json)) + 1;
@@ -298,7 +296,7 @@ final class ProduceParser {
       }
       long timestamp = number(json, token).longValueExact();
       if (timestamp >= 0) {
-        // Copied records arrive in the binary format, so their timestamps are accepted without a plausibility check.
+        // Records copied from another topic use the binary format, so its timestamps skip the plausibility check.
         return format == EmbeddedFormat.BINARY ? timestamp : Timestamps.requireMillis(timestamp);
       }
     } catch (ArithmeticException | NumberFormatException e) {
@@ -309,10 +307,7 @@ final class ProduceParser {
     throw malformed("'timestamp' must be milliseconds since 1970");
   }
 
-  /**
-   * Parses a number, which may be quoted or have a zero fraction, because data frames and spreadsheets write integers
-   * that way.
-   */
+  /** Parses a number. It may be quoted or end in ".0", because data frames and spreadsheets write integers that way. */
   private static BigDecimal number(JsonParser json, JsonToken token) throws IOException {
     if (token.isNumeric() || token == JsonToken.VALUE_STRING) {
       return new BigDecimal(json.getText().strip());

@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The query parameters that both read endpoints share.
+ * The query parameters that partition reads and whole-topic reads share.
  *
  * @param offset the unparsed {@code offset} parameter, or null
  * @param time the parsed {@code timestamp} parameter, or null
@@ -25,7 +25,7 @@ record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time, int ti
   static final String MAX_BYTES = "The limit for the bytes of keys and values. A response has at least one record if "
       + "one is available.";
 
-  /** The OpenAPI description of the parameters that mean the same on both endpoints. */
+  /** The OpenAPI description of the query parameters that mean the same for partition reads and whole-topic reads. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameters({@Parameter(name = "timeout", in = ParameterIn.QUERY, description = "The milliseconds to wait if no "
       + "record is available.",

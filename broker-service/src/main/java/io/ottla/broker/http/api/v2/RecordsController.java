@@ -44,9 +44,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * The REST controller that reads one partition from any offset, without state on the server. A read can be a long poll.
- */
+/** The REST controller for stateless reads of one partition from any offset. A read can be a long poll. */
 @RestController
 @Tag(name = "Records")
 public final class RecordsController {
@@ -127,10 +125,7 @@ public final class RecordsController {
         query.maxBytes(), query.minBytes(), query.maxRecords(), query.timeoutMs(), query.topicId());
   }
 
-  /**
-   * Parses the {@code offset} parameter: a number, {@code earliest}, {@code latest} (the default), or {@code -N} for N
-   * records before the end.
-   */
+  /** Parses a number, {@code earliest}, {@code latest} (the default), or {@code -N} for N records before the end. */
   private static OffsetSpec offset(@Nullable String text) {
     if (text == null || text.equals("latest")) {
       return OffsetSpec.latest();
@@ -168,11 +163,7 @@ public final class RecordsController {
     }
   }
 
-  /**
-   * Creates the error for a record that the requested format cannot represent.
-   *
-   * @param skipHint the instruction that tells the client how to skip this record
-   */
+  /** Creates the error for a record that the requested format cannot represent, with a hint on how to skip it. */
   static OttlaException undecodable(String problem, String topic, int partition, long offset, String skipHint) {
     Map<String, Object> where = new LinkedHashMap<>();
     where.put("topic", topic);

@@ -64,7 +64,7 @@ final class RecordsJson {
     return shown;
   }
 
-  /** Returns why the next record cannot be represented, or null if there is no next record. */
+  /** Returns why the first omitted record cannot be encoded in the requested format, or null if none is omitted. */
   @Nullable
   String problem() {
     return problem;

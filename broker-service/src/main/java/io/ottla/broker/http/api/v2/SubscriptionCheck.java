@@ -17,7 +17,6 @@ final class SubscriptionCheck {
   private SubscriptionCheck() {
   }
 
-  /** Rejects a subscription that contains an illegal topic name. */
   static void requireLegalNames(Subscription subscription) {
     switch (subscription) {
       case Subscription.Names(SortedSet<String> names) -> names.forEach(name -> requireLegal(name,
@@ -38,7 +37,7 @@ final class SubscriptionCheck {
   }
 
   /**
-   * Returns a warning if an accepted subscription, or a part of it, matches nothing yet.
+   * Returns a warning if any part of a subscription matches no existing topic or partition.
    *
    * @param image the metadata image, filtered to the topics that the client may describe
    */

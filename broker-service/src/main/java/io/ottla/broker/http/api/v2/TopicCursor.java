@@ -12,20 +12,15 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A pagination cursor with a client's position in each partition of a topic. Its text form for URLs is
- * {@code 0:57,1:12@<topic id>}.
+ * A pagination cursor with a client's position in each partition of a topic, such as {@code 0:57,1:12@<topic id>}.
  *
- * <p>A partition number is omitted if it is one higher than the previous number, so that a thousand partitions fit. The
- * partition that is listed first is read first. If an offset is not known yet, the position is {@code t} followed by a
- * timestamp, and means the first record at or after that time. A partition that is not listed starts at its first
- * record.
+ * <p>A partition number is omitted if it is one higher than the previous number, so that a thousand partitions fit in a
+ * header. The partition listed first is read first. If an offset is not known yet, the position is {@code t} followed
+ * by a timestamp, and means the first record at or after that time. An unlisted partition starts at its first record.
  */
 record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   static final String PARAMETER = "cursor";
-  /**
-   * The maximum length of a cursor. It must fit twice into the response headers, for which every request reserves
-   * memory.
-   */
+  /** The maximum length of a cursor, which must fit twice into the header buffer that every response reserves. */
   private static final int MAX_LENGTH = 7_500;
 
   static TopicCursor parse(String text) {
@@ -64,10 +59,8 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   }
 
   /**
-   * Returns the cursor's text form.
-   *
-   * @param startMs the start time of the read; it is used as the position in a partition whose end offset is unknown
-   *     because the leader was unavailable
+   * Returns the cursor's text form. A partition whose end offset is unknown, because its leader was unavailable, gets
+   * the time at which the read started ({@code startMs}) as its position.
    */
   String text(long startMs) {
     StringBuilder text = new StringBuilder();

@@ -38,10 +38,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * The REST controller that reads all partitions of a topic, without state on the server. Each response has the cursor
- * for the next request.
- */
+/** The REST controller for stateless reads of a whole topic. Each response has the cursor for the next request. */
 @RestController
 @Tag(name = "Records")
 public final class TopicRecordsController {
@@ -131,10 +128,7 @@ public final class TopicRecordsController {
     };
   }
 
-  /**
-   * Returns the positions for the next request, given that the response contains only the first {@code shown} records
-   * of the result.
-   */
+  /** Returns the positions for the next request, given that only the first {@code shown} records are sent. */
   private static List<ReadPosition> next(TopicReadResult result, int shown, boolean problemFirst) {
     List<ReadPosition> next = new ArrayList<>(result.next());
     int before = 0;

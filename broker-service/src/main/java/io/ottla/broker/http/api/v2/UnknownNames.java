@@ -29,9 +29,7 @@ final class UnknownNames {
     return name.toLowerCase(Locale.ROOT).replaceAll("[._\\-\\s]", "");
   }
 
-  /**
-   * Returns the 400 error for an unknown field. The message suggests the intended name if the field looks misspelled.
-   */
+  /** Returns the 400 error for an unknown field, and suggests the intended name if the field looks misspelled. */
   static OttlaException rejected(String name, List<String> known, String advice) {
     return ErrorCode.MALFORMED_BODY.exception("Unknown field " + quoted(List.of(name)) + ". "
         + misspellingOf(name, known).map(meant -> "Did you mean '" + meant + "'?").orElse(advice));

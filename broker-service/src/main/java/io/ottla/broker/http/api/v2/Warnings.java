@@ -8,10 +8,7 @@ final class Warnings {
   private Warnings() {
   }
 
-  /**
-   * Returns the value of a header. The text may contain a client's input: characters that a quoted string cannot hold
-   * unescaped become {@code ?}.
-   */
+  /** Formats a {@code Warning} header value. The text may hold client input, so unsafe characters become {@code ?}. */
   static String value(String text) {
     return "299 - \"" + text.replaceAll("[^ -~]|[\"\\\\]", "?") + '"';
   }

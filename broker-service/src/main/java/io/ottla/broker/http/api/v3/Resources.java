@@ -6,22 +6,17 @@ import java.util.function.Function;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Builds the URLs and the resource names in the response to one request. Paths are relative to the cluster's URL.
+ * Builds the URLs and resource names in one v3 response. Paths are relative to the cluster's URL.
  *
- * @param root the absolute URL of the collection of clusters
- * @param confluent whether the listener is explicitly configured with the {@code confluent} dialect
+ * @param root the absolute URL of {@code /v3/clusters}
+ * @param confluent whether the listener is explicitly configured to imitate Confluent's REST Proxy
  */
 public record Resources(String root, String clusterId, boolean confluent) {
 
   /** @param related the absolute URL of a related resource */
   public record Link(String related) {}
 
-  /**
-   * The identity of a resource.
-   *
-   * @param self the resource's absolute URL
-   * @param resourceName the resource's name, which is the same on every broker
-   */
+  /** Identifies a REST resource by its absolute URL and by a name that is the same on every broker. */
   public record Metadata(String self, String resourceName) {}
 
   public String url(String path) {

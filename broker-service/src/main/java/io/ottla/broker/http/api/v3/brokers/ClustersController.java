@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Describes the cluster, and describes and raises its metadata level. */
+/** The REST controller that describes the cluster, and reports and upgrades its metadata version. */
 @Tag(name = "Brokers")
 @RestController
 @RequestMapping(path = "/v3/clusters", produces = MediaTypes.JSON)

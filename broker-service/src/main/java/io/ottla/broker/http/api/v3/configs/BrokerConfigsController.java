@@ -108,9 +108,7 @@ public final class BrokerConfigsController {
     return Collection.of("KafkaBrokerConfigList", at.url("/brokers/-/configs"), all);
   }
 
-  /**
-   * Always fails. This route and the next exist only to explain that changing one broker's settings requires a restart.
-   */
+  /** Always fails, to explain that a single broker's settings can be changed only with a restart. */
   @Hidden
   @RequestMapping(path = "/brokers/{broker}/configs/{name}", method = {RequestMethod.PUT, RequestMethod.DELETE})
   void setOfBroker(ConfigAdmin configs, @PathVariable String broker, @PathVariable String name) {

@@ -5,7 +5,7 @@ import io.ottla.broker.http.api.v3.Resources;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 
-/** The value of a setting at one level. */
+/** The value of a setting at one level: topic, broker, cluster or default. */
 record ConfigSynonym(String name, String value, ConfigSource source) {
 
   /** The constants of {@link ConfigEntry.Source}, as a named schema of the API. */

@@ -88,10 +88,7 @@ public final class TopicConfigsController {
     return ResponseEntity.noContent().headers(Resources.warnings(warnings)).build();
   }
 
-  /**
-   * Lists the settings of all topics. The wildcard {@code -} is also a legal topic name; if such a topic exists, only
-   * its settings are listed.
-   */
+  /** Lists the settings of all topics. If a topic is named "-", like the path's wildcard, lists only that topic. */
   @Operation(operationId = "listAllTopicConfigs", summary = "List the settings of all topics")
   @ApiResponse(responseCode = "200",
       description = "The settings of each topic on which the caller has DESCRIBE_CONFIGS.")

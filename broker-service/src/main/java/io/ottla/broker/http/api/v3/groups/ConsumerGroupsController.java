@@ -127,10 +127,7 @@ public final class ConsumerGroupsController {
     groups.deleteOffsets(group, topic);
   }
 
-  /**
-   * Returns the path of a group. The name is percent-encoded, because group and consumer names may contain any
-   * character.
-   */
+  /** Returns the URL path of a group, percent-encoded because a group name may contain any character. */
   static String path(String group) {
     return "/consumer-groups/" + UriUtils.encode(group, StandardCharsets.UTF_8);
   }

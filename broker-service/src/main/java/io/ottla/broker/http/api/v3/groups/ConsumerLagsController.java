@@ -85,8 +85,8 @@ public final class ConsumerLagsController {
   }
 
   /**
-   * Returns the lag summary. Confluent's schema allows no nulls, so in that dialect a link that has no target points to
-   * the corresponding collection.
+   * Returns the lag summary. Confluent's schema allows no nulls, so a listener that imitates Confluent's REST Proxy
+   * replaces a null link with a link to the list of consumers or topics.
    */
   @Operation(operationId = "describeLagSummary", summary = "Get the total lag of a group",
       description = "Returns 503 while a partition has no leader, because the sum is unknown then.")
@@ -128,8 +128,8 @@ public final class ConsumerLagsController {
       @Nullable Link maxLagConsumer, @Nullable Link maxLagPartition) {}
 
   /**
-   * Adapts the lags to the listener's dialect. Confluent's schema cannot express an unknown lag, so in that dialect a
-   * partition without a position is omitted, and a missing leader fails the request.
+   * If the listener imitates Confluent's REST Proxy, whose schema cannot express an unknown lag, omits partitions
+   * without a group offset and fails if a partition has no leader. Otherwise returns the lags unchanged.
    */
   private static List<Lag> inDialect(Resources at, List<Lag> lags) {
     return at.confluent() ? requireLeaders(lags.stream().filter(lag -> lag.position() != null).toList()) : lags;

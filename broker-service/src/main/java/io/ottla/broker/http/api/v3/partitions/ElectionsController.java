@@ -69,11 +69,7 @@ public final class ElectionsController {
       {'elected':[{'topic_name':'orders','partition_id':0,'leader_id':101,'is_unclean':false}],'failures':[]}""")
   record ElectionResults(List<Elected> elected, List<PartitionFailure> failures) {}
 
-  /**
-   * A partition whose leader was elected.
-   *
-   * @param isUnclean whether the election may have lost committed records
-   */
+  /** A partition's newly elected leader. If {@code isUnclean}, committed records may have been lost. */
   record Elected(String topicName, int partitionId, int leaderId, boolean isUnclean) {}
 
   private static ElectionResults results(ElectLeadersResponse response) {

@@ -76,7 +76,6 @@ public final class ReassignmentsController {
   /** A reassignment that was started, completed immediately, or cancelled. */
   record Success(String topicName, int partitionId) {}
 
-  /** The error for one partition in a multi-partition request. */
   record PartitionFailure(String topicName, int partitionId, int errorCode, String message) {}
 
   @Operation(operationId = "listTopicReassignments", summary = "List the reassignments in progress in a topic")

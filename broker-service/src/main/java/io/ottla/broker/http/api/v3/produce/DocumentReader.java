@@ -20,7 +20,7 @@ final class DocumentReader {
   private int to;
 
   /**
-   * @param memory the request's memory, which is charged when the buffer grows for a large object
+   * @param memory is charged when the buffer grows for a large object
    */
   DocumentReader(InputStream in, int maxBytes, HeldMemory memory) {
     this.in = in;
@@ -56,7 +56,7 @@ final class DocumentReader {
     return b == ' ' || b == '\n' || b == '\r' || b == '\t';
   }
 
-  /** Returns the length of the object at the current position. */
+  /** Returns the length in bytes of the JSON object at the current position, reading more input as needed. */
   private int length() throws IOException {
     int depth = 0;
     boolean inString = false;

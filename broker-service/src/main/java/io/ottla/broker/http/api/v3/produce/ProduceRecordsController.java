@@ -58,7 +58,7 @@ public final class ProduceRecordsController {
   private final RecordStream.Services services;
 
   /**
-   * @param memory the memory budget that is charged for the batches that streams produce
+   * @param memory the budget that is charged for the record batches of streaming produce requests
    */
   ProduceRecordsController(BrokerView view, NodeConfig config, ObjectMapper json, MemoryBudget memory) {
     this.view = view;

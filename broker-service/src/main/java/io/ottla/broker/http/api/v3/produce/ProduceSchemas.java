@@ -7,10 +7,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The OpenAPI schemas of the bodies that the v3 produce routes parse and write without data binding. These types are
- * never instantiated.
- */
+/** OpenAPI schemas for the v3 produce bodies. They are never instantiated, because those routes use no data binding. */
 final class ProduceSchemas {
   private static final String PARTITION = "By default, the key selects the partition, or a random one is used.";
   private static final String TIME = RecordSchemas.TIME + " The default is the time of arrival.";

@@ -34,11 +34,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
 
   private record Part(@Nullable String type, byte @Nullable [] bytes) {}
 
-  /**
-   * Parses one JSON object. An invalid field results in a rejected document, not in an exception.
-   *
-   * @throws OttlaException if the text is not a JSON object
-   */
+  /** Parses a record. Reports an invalid field in {@link #rejection}, and throws if the input is not a JSON object. */
   static RecordDocument read(byte[] json, boolean inBatch) {
     Map<String, byte[]> members = members(json);
     byte[] name = inBatch ? members.remove("id") : null;

@@ -31,16 +31,14 @@ import org.slf4j.LoggerFactory;
  */
 final class RecordStream {
   private static final Logger LOG = LoggerFactory.getLogger(RecordStream.class);
-  /** The maximum duration of a stream, as in other REST proxies. */
+  /** The maximum duration of a streaming produce request, as in other Kafka REST proxies. */
   static final long MAX_MS = 24 * 60 * 60 * 1_000L;
-  /** How often an idle stream checks whether it must end. */
+  /** How often an idle produce stream checks for revoked access, broker shutdown and its maximum duration. */
   private static final long CHECK_INTERVAL_MS = 250;
   private static final int MAX_QUEUED_BYTES = 1024 * 1024;
-  /**
-   * The memory of a queued record as a multiple of its JSON length: it is held as text, as its parts and as objects.
-   */
+  /** A queued record's memory as a multiple of its JSON length. It is held as text, as parsed fields and as objects. */
   private static final int COPIES = 4;
-  /** The overhead of a record in addition to its text. */
+  /** The heap overhead in bytes of a queued record, in addition to its JSON text. */
   private static final int OBJECTS_BYTES = 256;
 
   private final HttpServletRequest request;
@@ -57,11 +55,11 @@ final class RecordStream {
   record Services(ObjectMapper json, MemoryBudget budget, MonotonicClock clock, int maxRecords) {}
 
   /**
-   * An entry in the queue between the two threads.
+   * An entry in the queue from the parsing thread to the producing thread.
    *
    * @param document the parsed record, or null at the end of the stream
-   * @param bytes the entry's share of the queue's capacity
-   * @param held the entry's share of the request's memory
+   * @param bytes the bytes that the entry takes from the queue's capacity
+   * @param held the bytes that the entry takes from the memory budget
    */
   private record Arrival(@Nullable RecordDocument document, int bytes, long held) {
     static Arrival of(@Nullable RecordDocument document) {
@@ -70,7 +68,7 @@ final class RecordStream {
   }
 
   /**
-   * @param memory the request's memory, which is charged for the queued records
+   * @param memory is charged for the queued records
    */
   RecordStream(HttpServletRequest request, OutputStream out, DocumentProducer producer, AccessCheck check,
       Services services,
@@ -84,7 +82,7 @@ final class RecordStream {
     this.endMs = services.clock().millis() + MAX_MS;
   }
 
-  /** Runs until the client ends the stream or the broker must end it. */
+  /** Produces the streamed records and writes their results, until the client or the broker ends the stream. */
   void run(DocumentReader documents) throws InterruptedException {
     AnyHostProtocol.setReadTimeout(request, (int) MAX_MS);
     Thread reporter = NodeThreads.startVirtual("ottla-record-reports", this::report);
@@ -96,10 +94,7 @@ final class RecordStream {
     }
   }
 
-  /**
-   * Waits for the reporter thread to exit, even if interrupted, because the reporter must not write to the response
-   * after the request has ended.
-   */
+  /** Joins the thread that writes results, even if interrupted, because it must not write after the request ends. */
   private static void await(Thread reporter) {
     boolean interrupted = false;
     while (reporter.isAlive()) {
@@ -151,7 +146,7 @@ final class RecordStream {
     }
   }
 
-  /** Produces and reports the queued records. Returns true at the end of the stream. */
+  /** Produces the queued records and writes their results to the response. Returns true at the end of the stream. */
   private boolean report(Arrival first) throws IOException {
     List<Arrival> arrived = new ArrayList<>(List.of(first));
     arrivals.drainTo(arrived, services.maxRecords() - 1);

@@ -23,7 +23,6 @@ final class AclQuery {
   private AclQuery() {
   }
 
-  /** The OpenAPI description of the ACL query parameters. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameter(in = QUERY, name = "resource_type", description = "A resource type, or `ANY`.", example = "TOPIC",
       schema = @Schema(type = "string",
@@ -50,10 +49,7 @@ final class AclQuery {
         choice(query, "permission", Permission.class));
   }
 
-  /**
-   * Returns the filter for a delete request. Wildcards must be explicit, so that a forgotten parameter cannot delete
-   * every ACL.
-   */
+  /** Returns the filter for a deletion. Wildcards must be explicit, so that an omission cannot delete every ACL. */
   static AclFilter toDeleteFilter(Map<String, String> query) {
     for (String name : List.of("resource_type", "pattern_type", "operation", "permission")) {
       if (!query.containsKey(name)) {

@@ -50,8 +50,8 @@ public final class AclsController {
       'principal':'User:alice','host':'*','operation':'READ','permission':'ALLOW'}""";
 
   /**
-   * Lists the matching ACLs. A single {@code Warning} header covers all ineffective ACLs, so that the response headers
-   * stay bounded. The broker's log names each of those ACLs.
+   * Lists the matching ACLs. If some have no effect because of a mistake ({@link AclMistakes}), one {@code Warning}
+   * header summarizes them, which bounds the header size. The broker's log names each of those ACLs.
    */
   @Operation(operationId = "listAcls", summary = "List ACLs")
   @ApiResponse(responseCode = "200", description = "The ACLs that match all given parameters.",

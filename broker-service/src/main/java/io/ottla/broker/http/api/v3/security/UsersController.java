@@ -75,9 +75,6 @@ public final class UsersController {
     security.deleteUser(user);
   }
 
-  /**
-   * @param change the password change for the user in the path
-   */
   @Operation(operationId = "setPassword", summary = "Change the password of a user")
   @ApiResponse(responseCode = "204", description = "The old password is no longer accepted.")
   @ApiDoc(example = "{'password':'another phrase of words'}")

@@ -1,6 +1,6 @@
 /**
- * The v3 routes for users, API keys, ACLs and quotas. Each handler declares its admin parameter before its body
- * parameter. Spring resolves arguments in order, so an unauthorized caller is rejected before the body is read.
+ * The v3 routes for users, API keys, ACLs and quotas. Each handler declares the parameter that checks authorization
+ * before its body parameter. Spring resolves them in order, so an unauthorized caller's body is never read.
  */
 @NullMarked
 package io.ottla.broker.http.api.v3.security;
