@@ -19,10 +19,7 @@ public enum ErrorCode {
   INVALID_CONFIG(Outcome.REFUSED, false),
   UNKNOWN_TOPIC(Outcome.REFUSED, false),
   UNKNOWN_PARTITION(Outcome.REFUSED, false),
-  /**
-   * A topic was deleted after the sender chose this topic id, so the id may already have been used. The sender must
-   * choose a new id.
-   */
+  /** A topic was deleted after the sender chose this topic id, so the id may be that topic's. Choose a new id. */
   STALE_TOPIC_ID(Outcome.REFUSED, true),
   /** No topic has this id, or the topic was deleted. */
   UNKNOWN_TOPIC_ID(Outcome.REFUSED, false),
@@ -76,13 +73,13 @@ public enum ErrorCode {
   INVALID_UPDATE_VERSION(Outcome.REFUSED, true),
   /** A proposed ISR member is fenced, is shutting down, or has a different broker epoch. */
   INELIGIBLE_REPLICA(Outcome.REFUSED, true),
-  /** The change was accepted and moved leadership away from the sender. */
+  /** The ISR change was accepted, and it moved leadership from the proposing broker to another replica. */
   NEW_LEADER_ELECTED(Outcome.REFUSED, true),
   /** The preferred replica cannot be elected, because it is not in the ISR or its broker is not active. */
   PREFERRED_LEADER_NOT_AVAILABLE(Outcome.REFUSED, true),
   /** There is no reassignment to cancel. */
   NO_REASSIGNMENT(Outcome.REFUSED, false),
-  /** The replicas to be removed are the only replicas known to hold all committed records. */
+  /** A reassignment, or its cancellation, would remove the only replicas known to hold all committed records. */
   WOULD_LOSE_DATA(Outcome.REFUSED, true),
   /** The broker is in service, or still holds replicas, so it cannot be unregistered. */
   BROKER_IN_USE(Outcome.REFUSED, true),
@@ -109,7 +106,7 @@ public enum ErrorCode {
   THROTTLED(Outcome.REFUSED, true),
   /** The broker receives more produce requests than it can serve. */
   OVERLOADED(Outcome.REFUSED, true),
-  /** The cluster's metadata level is too low, or a node does not support the requested level. */
+  /** The cluster's metadata level (metadata version) is too low, or a node does not support the requested level. */
   UNSUPPORTED_LEVEL(Outcome.REFUSED, false),
   /** A user with this name already exists and has a different password. */
   USER_EXISTS(Outcome.REFUSED, false),
@@ -126,7 +123,7 @@ public enum ErrorCode {
   /** A key or value is not valid base64. */
   INVALID_BASE64(Outcome.REFUSED, false),
   INVALID_QUERY_PARAMETER(Outcome.REFUSED, false),
-  /** Records cannot be deleted up to an offset that is not committed. */
+  /** A request to delete records specifies an offset that is not committed. */
   INVALID_OFFSET(Outcome.REFUSED, false),
   /** A browser used a host name that is not in {@code http.allowed.hosts}. */
   HOST_NOT_ALLOWED(Outcome.REFUSED, false),
@@ -135,14 +132,12 @@ public enum ErrorCode {
   /** The partition in a path is not a number. */
   MALFORMED_PARTITION(Outcome.REFUSED, false),
   NEGATIVE_PARTITION(Outcome.REFUSED, false),
-  /**
-   * The topic does not exist. Used on the endpoints where Confluent's REST Proxy returns Kafka's error of this name.
-   */
+  /** The topic does not exist. Used where Confluent's REST Proxy returns the Kafka error of this name. */
   UNKNOWN_TOPIC_OR_PARTITION(Outcome.REFUSED, false),
   METHOD_NOT_ALLOWED(Outcome.REFUSED, false),
   /** The client accepts none of the available media types. */
   NOT_ACCEPTABLE(Outcome.REFUSED, false),
-  /** The client does not accept the format with which it created the consumer. */
+  /** The client's Accept header excludes the record format that was chosen when the consumer was created. */
   CONSUMER_FORMAT_MISMATCH(Outcome.REFUSED, false),
   /** The client did not finish its request in time. */
   CLIENT_TOO_SLOW(Outcome.REFUSED, false),
@@ -181,7 +176,6 @@ public enum ErrorCode {
     return retriable;
   }
 
-  /** Creates an exception with this code. */
   public OttlaException exception(String message) {
     return new OttlaException(this, message);
   }

@@ -4,10 +4,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a partition by topic id and partition number. Unlike a topic name, a topic id is never reused.
- *
- * @param topicId the random id assigned to the topic at creation
- * @param partition the partition number, starting at 0
+ * Identifies a partition by topic id and partition number, starting at 0. Unlike a topic name, a topic id is assigned
+ * randomly at creation and is never reused.
  */
 public record TopicIdPartition(UUID topicId, int partition) implements Comparable<TopicIdPartition> {
   /** Rejects a negative partition number, which indicates a bug in the caller rather than invalid user input. */
@@ -24,8 +22,8 @@ public record TopicIdPartition(UUID topicId, int partition) implements Comparabl
   }
 
   /**
-   * Implemented explicitly because this class is the lookup key for every batch, and a record's generated
-   * {@code equals} is slow until the JVM has optimised its caller.
+   * Implemented explicitly because this class is the lookup key for every record batch, and the compiler-generated
+   * {@code equals} is slow until the JIT compiler has optimised its caller.
    */
   @Override
   public boolean equals(@Nullable Object other) {

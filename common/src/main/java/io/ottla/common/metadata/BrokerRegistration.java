@@ -11,15 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The immutable registration of a broker in the cluster metadata.
  *
- * @param brokerId the node id
  * @param brokerEpoch the index of the registration's log entry; requests with a different broker epoch are rejected
  * @param incarnationId a random id generated at each process start
  * @param directoryIds the ids of the broker's log directories
  * @param endpoints the broker's advertised listeners
- * @param rack the rack, or null
  * @param features the feature levels that the broker supports
  * @param fenced whether the broker is fenced, in which case it can be neither a leader nor an ISR member
- * @param inControlledShutdown whether the broker has requested a controlled shutdown
  * @param lastActiveEpoch the last broker epoch in which this broker id was unfenced, or -1 if it was never unfenced
  */
 public record BrokerRegistration(int brokerId, long brokerEpoch, UUID incarnationId, List<UUID> directoryIds,
@@ -39,7 +36,6 @@ public record BrokerRegistration(int brokerId, long brokerEpoch, UUID incarnatio
     return !fenced && !inControlledShutdown;
   }
 
-  /** Returns the endpoint of the listener with the given name. */
   public Optional<Endpoint> endpoint(String name) {
     for (Endpoint one : endpoints) {
       if (one.name().equals(name)) {

@@ -2,11 +2,7 @@ package io.ottla.common.metadata;
 
 import java.util.Comparator;
 
-/**
- * The cluster, broker or topic that a setting applies to.
- *
- * @param name the topic name, the broker id in decimal, or an empty string for the cluster
- */
+/** The target of a setting. The name is a topic name, a decimal broker id, or an empty string for the cluster. */
 public record ConfigResource(Type type, String name) implements Comparable<ConfigResource> {
   public static final ConfigResource CLUSTER = new ConfigResource(Type.CLUSTER, "");
 

@@ -1,12 +1,6 @@
 package io.ottla.common.metadata;
 
-/**
- * An advertised listener of a broker.
- *
- * @param name the listener name: CLIENT, INTERNAL or MANAGEMENT
- * @param host the advertised host name
- * @param port the advertised port
- */
+/** The advertised host and port of a broker's listener, whose name is CLIENT, INTERNAL or MANAGEMENT. */
 public record Endpoint(String name, String host, int port) {
   /** The name of the listener for client requests. */
   public static final String CLIENT = "CLIENT";

@@ -37,7 +37,7 @@ final class EntryApplication {
   private final long index;
   private final long term;
   private final MetadataImage before;
-  /** The topics changed so far. They are merged into {@code topicsById} once, at the end, not per changed partition. */
+  /** The topics changed so far. They are merged into {@code topicsById} once, after the entry's last record. */
   private final Map<UUID, TopicImage> touchedTopics = new HashMap<>();
   private TreePMap<Integer, BrokerRegistration> brokers;
   private HashPMap<UUID, TopicImage> topicsById;
@@ -79,7 +79,7 @@ final class EntryApplication {
     }
   }
 
-  /** Builds the new image and checks the invariants that must hold after a complete entry. */
+  /** Builds the new image and checks the invariants that must hold once all of an entry's records are applied. */
   MetadataImage finish() {
     touchedTopics.forEach((id, topic) -> topicsById = topicsById.plus(id, topic));
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,

@@ -24,7 +24,6 @@ final class EntryInvariants {
     new EntryInvariants(image).checkEntry(before, entry);
   }
 
-  /** Checks a whole image. */
   static void checkAll(MetadataImage image) {
     EntryInvariants invariants = new EntryInvariants(image);
     image.forEachPartition(invariants::checkPartition);
@@ -102,7 +101,7 @@ final class EntryInvariants {
     }
   }
 
-  /** Checks that an entry that lowers min ISR also clears the ELRs that the lower value invalidates. */
+  /** Checks that an entry that lowers min ISR also clears the ELR of each partition whose ISR now meets min ISR. */
   private void checkMinIsrChanges(EntryApplication entry) {
     if (entry.changedConfigs.contains(ConfigResource.CLUSTER)) {
       image.forEachPartition(this::checkElr);

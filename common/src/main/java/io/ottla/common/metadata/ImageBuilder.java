@@ -56,7 +56,7 @@ public final class ImageBuilder {
     topic.partitions.add(state);
   }
 
-  /** Adds a config, feature level or security record. Snapshots store these in the same form as the log. */
+  /** Adds a config, feature level or security record, which snapshots store in the same form as log entries do. */
   public void add(MetadataRecord part) {
     switch (part) {
       case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->

@@ -89,8 +89,8 @@ final class ImageDifference {
   }
 
   /**
-   * Fails if the later image moved backwards. Epochs and indexes never decrease within one log, so a lower value means
-   * that the images come from different histories.
+   * Throws unless {@code holds}. Epochs and indexes never decrease within one log, so a lower value in the later image
+   * means that the two images come from different histories.
    */
   private void require(boolean holds, String violation) {
     if (!holds) {

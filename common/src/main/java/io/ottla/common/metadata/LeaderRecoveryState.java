@@ -1,6 +1,6 @@
 package io.ottla.common.metadata;
 
-/** Whether a partition's leader is known to hold all committed records. */
+/** Whether a partition's leader is still recovering from an unclean election. */
 public enum LeaderRecoveryState {
   /** The normal state. */
   RECOVERED,

@@ -30,13 +30,11 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
   }
 
   /**
-   * Applies one log entry to an image.
+   * Applies one metadata log entry to an image.
    *
-   * @param before the current image
    * @param index the entry's index, which must be greater than the index of {@code before}
-   * @param term the entry's term
-   * @param records the entry's records; empty for entries that concern only the quorum
-   * @throws MetadataReplayException if the entry cannot be applied; the node must then quarantine itself
+   * @param records the entry's records; empty for Raft control entries
+   * @throws MetadataReplayException if the entry cannot be applied; the node must then stop applying entries
    */
   public static MetadataDelta of(MetadataImage before, long index, long term, List<MetadataRecord> records) {
     EntryApplication applied = new EntryApplication(before, index, term);
@@ -57,10 +55,8 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
    * appear in the delta. A topic that was deleted and re-created under the same name appears as both deleted and
    * created.
    *
-   * @param before the current image
    * @param after a later image, for example from a snapshot; it may have the same index if the images are equal
-   * @throws MetadataReplayException if {@code after} is not a successor of {@code before}, because an epoch would
-   *     decrease
+   * @throws MetadataReplayException if {@code after} cannot follow {@code before}, for example if an epoch decreases
    */
   public static MetadataDelta between(MetadataImage before, MetadataImage after) {
     ImageDifference found = new ImageDifference(before, after);

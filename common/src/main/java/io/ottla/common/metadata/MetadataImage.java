@@ -89,14 +89,13 @@ public final class MetadataImage {
     return Boolean.parseBoolean(configs(ConfigResource.broker(brokerId)).get(BrokerConfigs.DECOMMISSION));
   }
 
-  /** Returns the topic ids by topic name, sorted by name. */
   public TreePMap<String, UUID> topicIdsByName() {
     return topicIdsByName;
   }
 
   /**
-   * Returns a view of this image whose name index omits the topics that fail {@code visible}, to hide them from a
-   * client. Takes time linear in the number of topics.
+   * Returns a view of this image in which the topics whose names do not match {@code visible} cannot be listed or found
+   * by name, to hide them from a client. Takes time linear in the number of topics.
    */
   public MetadataImage withVisibleTopics(Predicate<String> visible) {
     List<String> hidden = topicIdsByName.keySet().stream().filter(visible.negate()).toList();
@@ -163,7 +162,6 @@ public final class MetadataImage {
     return stored == null ? TreePMap.empty() : stored;
   }
 
-  /** Returns the stored value of a cluster-wide setting. */
   public Optional<String> clusterConfig(String key) {
     return Optional.ofNullable(configs(ConfigResource.CLUSTER).get(key));
   }
@@ -177,7 +175,6 @@ public final class MetadataImage {
     return effectiveValue(configs(ConfigResource.topic(topic.name())), keyOf(name));
   }
 
-  /** Returns the parsed effective settings of a topic. */
   public TopicSettings settings(TopicImage topic) {
     return settings(configs(ConfigResource.topic(topic.name())));
   }
@@ -187,10 +184,7 @@ public final class MetadataImage {
     return new TopicSettings(name -> effectiveValue(own, keyOf(name)).value());
   }
 
-  /**
-   * Returns the stored topic settings or cluster-wide defaults that are ignored as invalid, as a map from setting name
-   * to reason.
-   */
+  /** Returns the stored topic settings or cluster-wide defaults that are ignored as invalid, each with the reason. */
   public SortedMap<String, String> unusableConfigs(ConfigResource resource) {
     TreeMap<String, String> unusable = new TreeMap<>();
     configs(resource).forEach((name, value) -> {
@@ -232,7 +226,7 @@ public final class MetadataImage {
     return settings(topic).minInsyncReplicas();
   }
 
-  /** Returns the cluster's {@link MetadataLevel}. */
+  /** Returns the cluster's {@link MetadataLevel}, the equivalent of Kafka's {@code metadata.version}. */
   public int level() {
     return level;
   }
@@ -247,21 +241,20 @@ public final class MetadataImage {
     return nextProducerId;
   }
 
-  /** Returns the cluster's durability mode, which defaults to {@code sync}. */
+  /** Returns the cluster's durability mode. The default, {@code sync}, flushes records before acknowledging them. */
   public String durability() {
     return clusterConfig(ClusterConfigs.DURABILITY).orElse(ClusterConfigs.DURABILITY_SYNC);
   }
 
   /**
    * Returns the SHA-256 digest of the content in lower-case hexadecimal. Two images have the same digest if and only if
-   * they have the same content, regardless of their history. The digest excludes the index, because entries that
-   * concern only the quorum advance the index without changing the metadata.
+   * they have the same content, regardless of their history. The digest excludes the log index, because Raft control
+   * entries advance the index without changing the metadata.
    */
   public String digest() {
     return ImageDigest.of(this);
   }
 
-  /** Returns the stored settings of all resources. */
   public TreePMap<ConfigResource, TreePMap<String, String>> allConfigs() {
     return configs;
   }
@@ -301,7 +294,6 @@ public final class MetadataImage {
         : key.canonical(stored).map(value -> new ConfigValue(key.name(), value, source));
   }
 
-  /** The callback of {@link #forEachPartition}. */
   @FunctionalInterface
   public interface PartitionVisitor {
     void visit(TopicImage topic, int partition, PartitionState state);

@@ -14,16 +14,16 @@ import java.util.TreeMap;
  */
 public final class MetadataLevel {
   public static final String FEATURE = "metadata.level";
-  /** The initial level, which also applies to clusters that predate metadata levels. */
+  /** The initial metadata level, which also applies to clusters created before metadata levels existed. */
   public static final int FIRST = 1;
-  /** The level that adds users, API keys, ACLs and quotas. */
+  /** The metadata level that adds support for users, API keys, ACLs and quotas. */
   public static final int SECURITY = 2;
-  /** The range assumed for a node that reports no supported levels because it predates metadata levels. */
+  /** The supported range assumed for a node that reports none because its version predates metadata levels. */
   public static final FeatureRange BEFORE_LEVELS = new FeatureRange(FIRST, FIRST);
   /** The levels that this version supports. Tests set the system property to emulate an older version. */
   public static final FeatureRange SUPPORTED = new FeatureRange(FIRST,
       Integer.getInteger("ottla.metadata.level.newest", SECURITY));
-  /** The supported features that this version reports when it registers. */
+  /** The supported feature ranges that a broker of this version reports when it registers. */
   public static final SortedMap<String, FeatureRange> FEATURES = Collections
       .unmodifiableSortedMap(new TreeMap<>(Map.of(FEATURE, SUPPORTED)));
 
@@ -35,7 +35,7 @@ public final class MetadataLevel {
   }
 
   /**
-   * Returns the given level, read from the log or a snapshot, after checking that this version supports it.
+   * Returns {@code level}, which was read from the metadata log or a snapshot, if this version supports it.
    *
    * @throws UnsupportedLevelException if this version does not support the level
    */

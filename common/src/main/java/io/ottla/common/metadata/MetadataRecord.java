@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public sealed interface MetadataRecord {
-  /** The maximum number of records in one entry. */
+  /** The maximum number of records in one metadata log entry. */
   int MAX_PER_ENTRY = 10_000;
-  /** The maximum size of one encoded entry. */
+  /** The maximum encoded size of one metadata log entry. */
   int MAX_ENTRY_BYTES = 4 * 1024 * 1024;
 
   /**
-   * Registers or re-registers a broker process. The broker starts fenced, and its broker epoch is the index of the
-   * entry.
+   * Registers or re-registers a broker process. The broker starts fenced, and its broker epoch is the index of the log
+   * entry that contains this record.
    *
    * @param incarnationId a random id generated at each process start
    * @param directoryIds the ids of the broker's log directories
@@ -42,21 +42,12 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /**
-   * Removes a broker's registration permanently.
-   *
-   * @param brokerEpoch the broker's epoch when the controller generated this record
-   */
+  /** Removes a broker's registration permanently. {@code brokerEpoch} must match that registration. */
   record UnregisterBroker(int brokerId, long brokerEpoch) implements MetadataRecord {}
 
   /**
-   * Fences or unfences a broker, starts its controlled shutdown, or changes its log directories. A null field is
-   * unchanged.
-   *
-   * @param brokerEpoch the broker's epoch when the controller generated this record
-   * @param fenced whether the broker is now fenced
-   * @param inControlledShutdown whether the broker is now in controlled shutdown
-   * @param directoryIds the new list of log directory ids
+   * Fences or unfences a broker, starts its controlled shutdown, or replaces its list of log directories. A null field
+   * is unchanged. {@code brokerEpoch} must match the broker's current registration.
    */
   record BrokerChange(int brokerId, long brokerEpoch, @Nullable Boolean fenced, @Nullable Boolean inControlledShutdown,
       @Nullable List<UUID> directoryIds) implements MetadataRecord {
@@ -78,10 +69,7 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * Creates a topic. The records for its partitions follow in the same entry.
-   *
-   * @param topicId a random id that is never reused
-   * @param name a name that is unique among existing topics
+   * Creates a topic with a unique name and a random id that is never reused. Its partitions follow in the same entry.
    */
   record TopicRecord(UUID topicId, String name) implements MetadataRecord {}
 
@@ -89,27 +77,17 @@ public sealed interface MetadataRecord {
   record RemoveTopic(UUID topicId) implements MetadataRecord {}
 
   /**
-   * Creates a partition.
-   *
-   * @param partition the partition number, which must be the topic's next unused number
-   * @param state the complete state, including the epochs
+   * Creates a partition with its complete state, including the epochs. Its number must be the topic's next unused one.
    */
   record PartitionRecord(UUID topicId, int partition, PartitionState state) implements MetadataRecord {}
 
   /**
-   * Changes a partition. A null field is unchanged. Applying the record always increments the partition epoch. It
-   * increments the leader epoch if and only if {@code leader} is present, even if the value is the current leader or
-   * -1.
+   * Changes a partition. A null field is unchanged; see {@link PartitionState} for the fields. Applying the record
+   * always increments the partition epoch. It increments the leader epoch if and only if {@code leader} is present,
+   * even if the value is the current leader or -1.
    *
-   * @param replicas the replicas in assignment order
-   * @param isr the in-sync replicas
-   * @param elr the eligible leader replicas
    * @param lastKnownLeader the last leader before the ISR became empty, or -1 to clear the field
-   * @param adding the replicas that a reassignment is adding
-   * @param removing the replicas that a reassignment is removing
    * @param leader the new leader, or -1 for none
-   * @param leaderRecoveryState the new recovery state
-   * @param directories the log directory of each replica, in the order of {@code replicas}
    */
   record PartitionChange(UUID topicId, int partition, @Nullable List<Integer> replicas, @Nullable List<Integer> isr,
       @Nullable List<Integer> elr, @Nullable Integer lastKnownLeader, @Nullable List<Integer> adding,
@@ -151,33 +129,22 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /**
-   * Sets or deletes a setting.
-   *
-   * @param resource the cluster, broker or topic that the setting applies to
-   * @param value the new value, or null to delete the setting
-   */
+  /** Sets a cluster, broker or topic setting, or deletes the setting if {@code value} is null. */
   record ConfigRecord(ConfigResource resource, String key, @Nullable String value) implements MetadataRecord {}
 
   /**
-   * Allocates a block of producer ids to a broker, from the image's next producer id (inclusive) to
-   * {@code nextProducerId} (exclusive). No id is ever allocated twice.
-   *
-   * @param brokerId the broker that receives the block
-   * @param brokerEpoch the broker's epoch when the controller generated this record
-   * @param nextProducerId the first unallocated id after the block
+   * Allocates a block of producer ids to a broker, from the first unallocated id (inclusive) to {@code nextProducerId}
+   * (exclusive). No id is ever allocated twice. {@code brokerEpoch} must match the broker's current registration.
    */
   record ProducerIds(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}
 
   /**
-   * Raises a feature level. Later entries may contain records that older versions cannot read.
-   *
-   * @param name {@link MetadataLevel#FEATURE}
-   * @param level the new level
+   * Raises the level of a feature; {@code name} must be {@link MetadataLevel#FEATURE}. Later entries may contain
+   * records that older versions cannot read.
    */
   record FeatureLevel(String name, int level) implements MetadataRecord {}
 
-  /** A change to {@link MetadataImage#security}. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
+  /** A change to users, API keys, ACLs or quotas. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
   sealed interface SecurityRecord extends MetadataRecord {}
 
   /** Creates or replaces a user. */

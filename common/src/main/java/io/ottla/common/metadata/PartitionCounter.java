@@ -47,12 +47,10 @@ public final class PartitionCounter {
 
   private record Counted(MetadataImage image, Map<Condition, Integer> counts) {}
 
-  /** Creates a counter that considers only the partitions that match the predicate. */
   public PartitionCounter(Predicate<PartitionState> filter) {
     this.filter = filter;
   }
 
-  /** Returns the number of partitions in the image that are in the given condition. */
   public int count(MetadataImage image, Condition condition) {
     Counted known = last;
     if (known.image() != image) {

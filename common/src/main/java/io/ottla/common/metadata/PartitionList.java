@@ -50,7 +50,6 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
     return size;
   }
 
-  /** Returns a copy of this list with one partition replaced. */
   PartitionList with(int index, PartitionState state) {
     Objects.checkIndex(index, size);
     PartitionState[] chunk = chunks[index >> CHUNK_BITS].clone();
@@ -58,7 +57,6 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
     return withChunk(chunks.clone(), index >> CHUNK_BITS, chunk, size);
   }
 
-  /** Returns a copy of this list with one partition appended. */
   PartitionList plus(PartitionState state) {
     int at = size >> CHUNK_BITS;
     boolean chunkExists = at < chunks.length;

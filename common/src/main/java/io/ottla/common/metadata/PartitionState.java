@@ -29,7 +29,6 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
   /** A placeholder directory id that leaves the choice of log directory to the broker. */
   public static final UUID UNASSIGNED_DIRECTORY = new UUID(0, 0);
 
-  /** Checks the invariants that involve only this partition. */
   public PartitionState {
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
@@ -52,9 +51,7 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     }
   }
 
-  /**
-   * Returns the state of a new partition: both epochs are 0, the ELR is empty, and the first ISR member is the leader.
-   */
+  /** Returns a new partition's state: both epochs are 0, the ELR is empty, and the first ISR member is the leader. */
   public static PartitionState created(List<Integer> replicas, List<Integer> isr, List<UUID> directories) {
     return new PartitionState(replicas, isr, List.of(), NO_LEADER, List.of(), List.of(), isr.getFirst(),
         LeaderRecoveryState.RECOVERED, 0, 0, directories);
@@ -68,7 +65,6 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     return replicas.contains(brokerId);
   }
 
-  /** Returns whether a reassignment is in progress. */
   public boolean reassigning() {
     return !adding.isEmpty() || !removing.isEmpty();
   }

@@ -11,20 +11,20 @@ import java.util.TreeMap;
  */
 public final class ReplicaLimit {
   private static final String NAME = "replica.count";
-  /** A replica uses a fraction of this amount. The rest is for requests, groups, producer state and metadata. */
+  /** The heap per replica. A replica uses a fraction; the rest is for requests, groups, producers and metadata. */
   private static final long HEAP_PER_REPLICA = 64 * 1024;
 
   private ReplicaLimit() {
   }
 
-  /** Returns the features to register for a broker with this maximum heap size. */
+  /** Returns the feature ranges that a broker registers, including the replica limit for its maximum heap size. */
   public static SortedMap<String, FeatureRange> featuresFor(long heapBytes) {
     SortedMap<String, FeatureRange> features = new TreeMap<>(MetadataLevel.FEATURES);
     features.put(NAME, new FeatureRange(0, Math.clamp(heapBytes / HEAP_PER_REPLICA, 0, Integer.MAX_VALUE)));
     return features;
   }
 
-  /** Returns the limit in a broker's registered features. An older broker has no limit. */
+  /** Returns the replica limit in a broker's registered features, or the maximum int if an older broker has none. */
   public static int of(Map<String, FeatureRange> features) {
     FeatureRange range = features.get(NAME);
     return range == null ? Integer.MAX_VALUE : range.max();

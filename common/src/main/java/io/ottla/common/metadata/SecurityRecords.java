@@ -19,11 +19,7 @@ public final class SecurityRecords {
   private SecurityRecords() {
   }
 
-  /**
-   * Returns the image that results from applying one record.
-   *
-   * @param index the index of the log entry that contains the record
-   */
+  /** Returns the image that results from applying one record of the log entry at {@code index}. */
   static SecurityImage apply(SecurityImage before, SecurityRecord change, long index) {
     var users = before.users();
     var keys = before.keys();

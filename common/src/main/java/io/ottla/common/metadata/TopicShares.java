@@ -35,7 +35,6 @@ public final class TopicShares {
    */
   public record Share(int replicas, int preferred, int preferredElsewhere, int led, int inSync, int eligible) {}
 
-  /** The callback of {@link #forEach}. */
   @FunctionalInterface
   public interface ShareVisitor {
     void visit(int brokerId, Share share);

@@ -8,7 +8,7 @@ public final class NearestName {
   private NearestName() {
   }
 
-  /** Returns the name with the smallest edit distance, or the first such name if there is a tie. */
+  /** Returns the name with the smallest edit distance to {@code wrong}. On a tie, returns the first such name. */
   public static String of(String wrong, Collection<String> names) {
     String best = names.iterator().next();
     int bestDistance = Integer.MAX_VALUE;

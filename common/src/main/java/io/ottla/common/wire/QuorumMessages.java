@@ -43,7 +43,7 @@ public final class QuorumMessages {
       long snapshotIndex, long snapshotBytes, long digestIndex, @Nullable String imageDigest,
       long sinceLeaderContactMs, List<VoterWire> voters, long votersIndex,
       List<VoterWire> observers, List<Follower> followers) {
-    /** A voter with its directory and internal address. */
+    /** A controller's node id, metadata directory id and internal listener address. */
     public record VoterWire(int nodeId, UUID directoryId, String host, int port) {}
 
     /**
@@ -60,11 +60,8 @@ public final class QuorumMessages {
   }
 
   /**
-   * The response to {@code GET /raft/v1/read-index}. A node that has applied {@code index} sees every change that was
-   * acknowledged before the request.
-   *
-   * @param term the leader's term
-   * @param index the read index
+   * The response to {@code GET /raft/v1/read-index}: the leader's term and the Raft read index. A node that has applied
+   * the log up to {@code index} sees every change that was acknowledged before the request.
    */
   public record ReadIndexResponse(long term, long index) {}
 
@@ -72,8 +69,6 @@ public final class QuorumMessages {
    * The response to {@code POST /raft/v1/snapshot}, which describes the snapshot that the controller has written.
    *
    * @param lastIndex the index of the last entry in the snapshot
-   * @param lastTerm the term of the last entry in the snapshot
-   * @param sizeInBytes the size of the snapshot file
    * @param millis the time taken to write the snapshot
    */
   public record SnapshotResponse(long lastIndex, long lastTerm, long sizeInBytes, long millis) {}
@@ -85,28 +80,17 @@ public final class QuorumMessages {
    */
   public record TransferRequest(@Nullable Integer nodeId) {}
 
-  /**
-   * The response to a leadership transfer.
-   *
-   * @param leaderId the node id of the current leader
-   * @param term the current leader's term
-   */
+  /** The response to a Raft leadership transfer: the new leader's node id and term. */
   public record TransferResponse(int leaderId, long term) {}
 
   /**
    * The request body of {@code POST /raft/v1/voters/add} and {@code /remove}, sent to the active controller.
    *
-   * @param nodeId the controller to add or remove
-   * @param directoryId the id of its metadata directory; required only if the node id alone is ambiguous
+   * @param directoryId the id of the controller's metadata directory; required only if the node id alone is ambiguous
    */
   public record VoterChangeRequest(int nodeId, @Nullable UUID directoryId) {}
 
-  /**
-   * The response to a voter change, sent after the change is committed.
-   *
-   * @param index the index of the entry that contains the change
-   * @param voters the new voter set
-   */
+  /** The response once a voter change is committed: the index of the change's log entry and the new voter set. */
   public record VoterChangeResponse(long index, List<QuorumStatusResponse.VoterWire> voters) {}
 
   /**
@@ -119,7 +103,6 @@ public final class QuorumMessages {
    * @param topics the topics, sorted by name
    */
   public record TopicsResponse(String clusterId, long term, long index, boolean linearizable, List<Topic> topics) {
-    /** A topic and its partition count. */
     public record Topic(String name, UUID topicId, int partitions) {}
   }
 

@@ -23,7 +23,6 @@ public final class WireJson {
     return MAPPER;
   }
 
-  /** Serializes a message as UTF-8 JSON. */
   public static byte[] write(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -32,16 +31,11 @@ public final class WireJson {
     }
   }
 
-  /**
-   * Deserializes a message.
-   *
-   * @throws IOException if the bytes are not a valid message of the given type
-   */
+  /** Throws {@link IOException} if the bytes are not a valid message of the given type. */
   public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
     return read(bytes, 0, bytes.length, type);
   }
 
-  /** Deserializes a message from a range of an array. */
   public static <T> T read(byte[] bytes, int offset, int length, Class<T> type) throws IOException {
     T value = MAPPER.readValue(bytes, offset, length, type);
     if (value == null) {

@@ -213,7 +213,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     return addresses;
   }
 
-  /** Returns this controller with its advertised internal address. */
+  /** Returns this controller as a voter, with the advertised address of its internal listener. */
   private Voter address(ReplicaKey self) {
     Listener advertised = config.advertised(Listener.INTERNAL);
     return new Voter(self, advertised.host(), advertised.port());
@@ -236,8 +236,8 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   }
 
   /**
-   * Stops the controller after corruption, or metadata that this version cannot apply, was found. A quarantined
-   * controller neither acknowledges entries nor votes.
+   * Takes the controller out of the quorum after it found corruption, or metadata that this version cannot apply. The
+   * process keeps running, but neither acknowledges entries nor votes.
    */
   private synchronized void quarantine(Throwable cause) {
     if (state.stage() == NodeState.Stage.QUARANTINED) {
@@ -248,7 +248,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     controller = null;
     // Close on a new thread, because the current thread may be one of those that must stop.
     quarantine = NodeThreads.start("controller-quarantine", () -> {
-      closeWatches(); // no controller is left to receive their failure suspicions
+      closeWatches(); // no controller is left to notify when a watched process exits
       if (running != null) {
         running.close();
       }
@@ -290,7 +290,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     return running == null ? null : running.status();
   }
 
-  /** Returns the liveness heartbeats of the controller's threads, or an empty list if the controller is not running. */
+  /** Returns when each controller thread last made progress, or an empty list if the controller is not running. */
   public List<LoopBeat> beats() {
     Controller running = controller;
     return running == null ? List.of() : running.beats();

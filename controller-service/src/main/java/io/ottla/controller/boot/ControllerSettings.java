@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /** Converts the node's configuration into the settings of the Raft core, snapshots and the metadata state machine. */
 final class ControllerSettings {
   private static final int MIB = 1024 * 1024;
-  /** Leaves headroom above the 4 MiB of records that one entry may contain. */
+  /** The Raft entry size limit, which leaves headroom above the 4 MiB of metadata records that an entry may hold. */
   private static final int MAX_ENTRY_BYTES = 5 * MIB;
   private static final int SNAPSHOT_CHUNK_BYTES = 512 * 1024;
   private static final int SNAPSHOT_CHUNK_TIMEOUT_MS = 2_000;

@@ -71,7 +71,7 @@ public final class QuorumHealthIndicator implements HealthIndicator {
     return attached(now) ? health.up().build() : health.outOfService().build();
   }
 
-  /** Returns the voter that has this controller's node id but a different directory id, if there is one. */
+  /** Returns the voter with this controller's node id but another directory id, which indicates a replaced disk. */
   private static Optional<ReplicaKey> lostDirectory(QuorumReport quorum) {
     ReplicaKey self = quorum.self();
     return quorum.voters().voters().stream().map(Voter::key)

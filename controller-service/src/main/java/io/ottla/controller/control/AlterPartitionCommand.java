@@ -7,11 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ISR changes that a partition leader proposes, like Kafka's AlterPartition request.
- *
- * @param brokerId the sender's broker id
- * @param brokerEpoch the sender's broker epoch
- * @param proposals at most one proposal per partition
+ * The ISR changes that a partition leader proposes, at most one per partition, like Kafka's AlterPartition request. The
+ * broker id and broker epoch are those of the leader.
  */
 public record AlterPartitionCommand(int brokerId, long brokerEpoch, List<Proposal> proposals) {
   public AlterPartitionCommand {
@@ -21,10 +18,9 @@ public record AlterPartitionCommand(int brokerId, long brokerEpoch, List<Proposa
   /**
    * The proposed ISR change for one partition.
    *
-   * @param leaderEpoch the sender's leader epoch
    * @param partitionEpoch the partition epoch that the proposal is based on
    * @param newIsr the proposed ISR, including the leader
-   * @param leaderRecoveryState RECOVERING until the leader's log is usable
+   * @param leaderRecoveryState RECOVERING after an unclean election, until the leader's log is usable
    */
   public record Proposal(TopicIdPartition id, int leaderEpoch, int partitionEpoch, List<Member> newIsr,
       LeaderRecoveryState leaderRecoveryState) {
@@ -39,11 +35,9 @@ public record AlterPartitionCommand(int brokerId, long brokerEpoch, List<Proposa
   /**
    * The result of one proposal. The leader adopts the new ISR only when its own image reaches {@code metadataIndex}.
    *
-   * @param error the reason for the rejection, or null if the proposal was accepted
-   * @param message the error message, or null if the proposal was accepted
+   * @param error the reason for the rejection; null if accepted, or NEW_LEADER_ELECTED if accepted with a new leader
    * @param leaderEpoch the leader epoch after the change; the current one if rejected, or -1 for an unknown partition
-   * @param partitionEpoch the partition epoch after the change; the current one if rejected, or -1 for an unknown
-   *     partition
+   * @param partitionEpoch the partition epoch, by the same rules as {@code leaderEpoch}
    * @param metadataIndex the index of the entry that contains the result
    */
   public record ProposalResult(TopicIdPartition id, @Nullable ErrorCode error, @Nullable String message,

@@ -8,10 +8,10 @@ import java.util.List;
 /**
  * A size-limited builder for one log entry, which collects as many records of a large change as fit. Its limits are far
  * below the maximum entry size, because generating, applying and encoding an entry delays the Raft heartbeats, which
- * run on the same thread. The margin also leaves space for a final record that changes the broker itself.
+ * run on the same thread. The margin also leaves space for a final record, such as one that fences a broker.
  */
 final class BoundedEntry {
-  /** About 10 ms of work. */
+  /** The record limit per entry. Generating, applying and encoding this many records takes about 10 ms. */
   static final int MAX_RECORDS = 2_000;
   private static final int MAX_BYTES = MetadataRecord.MAX_ENTRY_BYTES / 2;
 
@@ -34,7 +34,7 @@ final class BoundedEntry {
     }
   }
 
-  /** Returns whether a record has been dropped, in which case the caller can stop generating records. */
+  /** Returns whether a record has been dropped because it did not fit, so the caller can stop generating records. */
   boolean isFull() {
     return full;
   }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Generates the records for broker registration, heartbeats, fencing and controlled shutdown. This class does not
- * modify the metadata. Its only side effect is to mark in a broker's session that a shutdown has nothing left to
- * transfer.
+ * modify the metadata. Its only side effect is to record in the session of a broker that is shutting down that the
+ * broker has no partitions left to transfer.
  *
  * <p>A change to more partitions than fit into a {@link BoundedEntry} is split over several entries. The metadata is
  * consistent after each entry: the broker has left some ISRs but not yet others, and only the last entry fences,
@@ -120,10 +120,10 @@ final class BrokerControl {
   }
 
   /**
-   * Returns whether the broker may have lost acknowledged records. For a clean restart, its directories must date from
-   * the last epoch in which the broker was unfenced, or from a later epoch. In a later epoch the broker was in no ISR,
-   * so it acknowledged no records that could be missing. This way, a crash between registration and unfencing does not
-   * remove the broker from the ELRs.
+   * Returns whether a registering broker may have lost acknowledged records. A restart is clean only if the broker's
+   * directories were last used in, or after, the last broker epoch in which it was unfenced. Later epochs are accepted
+   * because the broker was then in no ISR and acknowledged nothing. A crash between registration and unfencing
+   * therefore does not remove the broker from the ELRs.
    */
   private static boolean isUnclean(@Nullable BrokerRegistration old,
       RegisterBrokerCommand command) {
@@ -136,10 +136,10 @@ final class BrokerControl {
   }
 
   /**
-   * Handles a heartbeat. The caller has already renewed the broker's session.
+   * Handles a broker's heartbeat. The caller has already renewed the broker's session.
    *
-   * @param image the speculative image, on which the decision is based
-   * @param committed the committed image, whose state is reported to the broker
+   * @param image the metadata including uncommitted entries, on which the decision is based
+   * @param committed the committed metadata, whose state is reported to the broker
    * @param arrivedMs the monotonic time at which the request arrived
    */
   Decision<Acknowledged> heartbeat(MetadataImage image, MetadataImage committed, BrokerSessions sessions,
@@ -179,8 +179,8 @@ final class BrokerControl {
   }
 
   /**
-   * Returns the records that unfence a broker and elect it for the partitions that only it can lead. Elections that do
-   * not fit into the entry are left to the periodic tasks.
+   * Returns the records that unfence a broker and elect it for the leaderless partitions that it can lead. Elections
+   * that do not fit into the entry are left to {@link PeriodicTasks}.
    */
   private List<MetadataRecord> unfence(MetadataImage image, BrokerRegistration broker) {
     BoundedEntry elections = new BoundedEntry(maxEntryRecords);
@@ -244,9 +244,7 @@ final class BrokerControl {
     return records;
   }
 
-  /**
-   * Returns the records that remove lost replicas from the ISR and ELR, and failed directories from the registration.
-   */
+  /** Returns the records that remove lost replicas from the ISR and ELR, and unregister failed log directories. */
   private List<MetadataRecord> losses(MetadataImage image, BrokerRegistration broker, HeartbeatCommand command) {
     List<UUID> offline = broker.directoryIds().stream().filter(command.offlineDirectoryIds()::contains).toList();
     BoundedEntry changes = new BoundedEntry(maxEntryRecords);
@@ -261,9 +259,7 @@ final class BrokerControl {
         : changes.endingWith(new BrokerChange(broker.brokerId(), broker.brokerEpoch(), null, null, left));
   }
 
-  /**
-   * Returns the records that store which log directory a broker with several directories has chosen for each replica.
-   */
+  /** Returns the records that store the log directory that a broker has chosen for each reported replica. */
   private List<MetadataRecord> locations(MetadataImage image, BrokerRegistration broker, HeartbeatCommand command) {
     BoundedEntry changes = new BoundedEntry(maxEntryRecords);
     for (HeartbeatCommand.Location location : command.locations()) {

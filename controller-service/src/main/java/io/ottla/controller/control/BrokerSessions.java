@@ -18,7 +18,7 @@ final class BrokerSessions {
   private static final long NEVER = Long.MIN_VALUE;
 
   private final long timeoutMs;
-  /** Longer than two heartbeat intervals, so that silence for this long means that heartbeats were really missed. */
+  /** A broker that is silent for this long has missed heartbeats, because this exceeds two heartbeat intervals. */
   private final long quietMs;
   private final long stallThresholdMs;
   private final Map<Integer, Session> sessions = new TreeMap<>();
@@ -82,7 +82,10 @@ final class BrokerSessions {
     session.contacted = true;
   }
 
-  /** Ends a session on a failure suspicion and returns whether it did so. See {@link ClusterControl#brokerGone}. */
+  /**
+   * Ends the session of a broker whose process appears to have exited, and returns whether the session was ended.
+   * {@link ClusterControl#brokerGone} describes when such a report is ignored.
+   */
   boolean processGone(int brokerId, long brokerEpoch, long observedMs) {
     Session session = of(brokerId, brokerEpoch);
     if (session == null || !session.contacted || session.lastContactMs >= observedMs
@@ -103,7 +106,6 @@ final class BrokerSessions {
     }
   }
 
-  /** Removes the session of an unregistered broker. */
   void forget(int brokerId) {
     sessions.remove(brokerId);
   }
@@ -122,7 +124,7 @@ final class BrokerSessions {
     }
   }
 
-  /** Records how far a broker's wall clock is ahead of this controller's monotonic clock. */
+  /** Records a broker's clock offset: its wall-clock time minus this controller's monotonic time. */
   void clock(int brokerId, long brokerEpoch, long aheadMs) {
     Session session = of(brokerId, brokerEpoch);
     if (session != null) {
@@ -144,7 +146,7 @@ final class BrokerSessions {
         : new TimeInterval(nowMs + ahead[(ahead.length - 1) / 2], nowMs + ahead[ahead.length / 2]);
   }
 
-  /** Records the index that the other brokers must apply before this broker may complete its controlled shutdown. */
+  /** Records the log index that all other active brokers must apply before this broker may finish shutting down. */
   void shutdownMustBeSeen(int brokerId, long index) {
     Session session = sessions.get(brokerId);
     if (session != null) {
@@ -160,7 +162,7 @@ final class BrokerSessions {
     }
   }
 
-  /** Records that the broker has no partition left that can be transferred to another broker. */
+  /** Records that a broker in controlled shutdown has no partition left that another broker can take over. */
   void nothingToTransfer(int brokerId) {
     Session session = sessions.get(brokerId);
     if (session != null) {
@@ -169,8 +171,8 @@ final class BrokerSessions {
   }
 
   /**
-   * Returns whether the broker may have partitions that can be transferred. This check avoids scanning all partitions
-   * on every heartbeat.
+   * Returns whether a broker in controlled shutdown may still have partitions that another broker can take over. This
+   * check avoids scanning all partitions on every heartbeat.
    */
   boolean mayHavePartitionsToTransfer(int brokerId) {
     Session session = sessions.get(brokerId);
@@ -183,8 +185,9 @@ final class BrokerSessions {
   }
 
   /**
-   * Returns whether a new process may register with this broker id. It may not while the session is live. After a
-   * failure suspicion, it must wait until a live broker would have sent another heartbeat.
+   * Returns whether a new process may register with this broker id, which requires that the old session has ended. If
+   * the session ended because the old process appeared to have exited, the new process must also wait until a live
+   * broker would have sent another heartbeat.
    */
   boolean mayBeReplaced(int brokerId, long nowMs) {
     Session session = sessions.get(brokerId);
@@ -192,7 +195,7 @@ final class BrokerSessions {
     return !recentlySuspected && !isLive(brokerId, nowMs);
   }
 
-  /** Returns how long the broker has been unfenced, counted at most from this controller's activation. */
+  /** Returns the time since the broker was unfenced or since this controller became active, whichever is shorter. */
   long unfencedForMs(int brokerId, long nowMs) {
     Session session = sessions.get(brokerId);
     return session == null ? 0 : nowMs - session.unfencedSinceMs;
@@ -223,11 +226,11 @@ final class BrokerSessions {
     private final long brokerEpoch;
     private boolean contacted;
     private long lastContactMs;
-    /** When the process exit was observed, if that ended the session and no request has arrived since. */
+    /** When the broker's process appeared to exit, ending the session; {@code NEVER} if a request has arrived since. */
     private long goneMs = NEVER;
     /**
-     * Whether a request arrived after a failure suspicion. If so, further suspicions for this registration count only
-     * if the broker has also missed heartbeats.
+     * Whether the broker sent a request after its process was reported as exited. If so, further such reports for this
+     * registration count only if the broker has also missed heartbeats.
      */
     private boolean contradicted;
     private @Nullable Long clockAheadMs;

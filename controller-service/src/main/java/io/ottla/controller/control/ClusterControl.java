@@ -81,12 +81,11 @@ public class ClusterControl {
     }
   }
 
-  /** Creates an inactive state machine with an empty image. */
   public ClusterControl(ControlSettings settings, RandomSource random) {
     this(settings, random, BoundedEntry.MAX_RECORDS);
   }
 
-  /** Creates a state machine with a custom limit on the records per entry, for tests. */
+  /** For tests, which need a custom limit on the number of records per log entry. */
   ClusterControl(ControlSettings settings, RandomSource random, int maxEntryRecords) {
     this.settings = settings;
     this.brokers = new BrokerControl(settings, maxEntryRecords);
@@ -100,7 +99,7 @@ public class ClusterControl {
     return committed;
   }
 
-  /** Returns the image on which decisions are based. On an inactive controller, this is the committed image. */
+  /** Returns the metadata including appended but uncommitted entries, or the committed image if not active. */
   public MetadataImage speculative() {
     ActiveState active = activeState;
     return active == null ? committed : active.speculative;
@@ -117,13 +116,12 @@ public class ClusterControl {
     committed = image;
   }
 
-  /** Returns whether this is the active controller. */
   public boolean active() {
     return activeState != null;
   }
 
   /**
-   * Makes this controller active. Call this method once the first entry of its term is committed and applied.
+   * Makes this controller active. Call once the first entry of its term is committed and applied.
    *
    * @param nowMs the monotonic time
    */
@@ -147,7 +145,6 @@ public class ClusterControl {
     activeState = null;
   }
 
-  /** Handles a broker's registration request. */
   public Decision<Registered> register(RegisterBrokerCommand command, long nowMs) {
     ActiveState active = requireActive();
     return brokers.register(active.speculative, active.sessions, command, nowMs);
@@ -166,8 +163,6 @@ public class ClusterControl {
   }
 
   /**
-   * Handles a broker's heartbeat.
-   *
    * @param arrivedMs the monotonic time at which the request arrived
    */
   public Decision<Acknowledged> heartbeat(HeartbeatCommand command, long arrivedMs) {
@@ -187,13 +182,13 @@ public class ClusterControl {
   }
 
   /**
-   * Handles a failure suspicion: a broker's address refused connections, so its process has probably exited. Ends the
-   * broker's session, so that the broker is fenced as after a timeout and a new process can register. A broker that is
-   * in fact alive recovers with its next heartbeat. Does nothing on an inactive controller.
+   * Handles a report that a broker's address refused connections, so its process has probably exited. Ends the broker's
+   * session, so that the broker is fenced as after a timeout and a new process can register. A broker that is in fact
+   * alive recovers with its next heartbeat. Does nothing on an inactive controller.
    *
-   * <p>The suspicion is ignored if it concerns a different broker epoch, or if a request from the broker has arrived
-   * since the observation. If heartbeats continued after an earlier suspicion, it is also ignored unless two heartbeats
-   * are missing.
+   * <p>The report is ignored if it concerns a different broker epoch, or if a request from the broker has arrived since
+   * {@code observedMs}. If heartbeats continued after an earlier report, a new report is also ignored until the broker
+   * has missed two heartbeats.
    *
    * @param observedMs the monotonic time at which a connection was first refused
    * @return whether this call ended the session
@@ -204,17 +199,15 @@ public class ClusterControl {
         && active.sessions.processGone(brokerId, brokerEpoch, observedMs);
   }
 
-  /** Handles the ISR changes that a partition leader proposes. */
   public Decision<List<ProposalResult>> alterPartitions(AlterPartitionCommand command) {
     return partitions.alter(requireActive().speculative, command);
   }
 
-  /** Handles a broker's request for a block of producer ids. */
   public Decision<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
     return ProducerIdControl.allocate(requireActive().speculative, request);
   }
 
-  /** Handles an admin request, based only on the metadata. */
+  /** Validates an admin request against the metadata alone, and returns the records to append and the response. */
   @SuppressWarnings("unchecked") // each case returns the response type that its request declares
   public <R extends AdminResponse> Decision<R> administer(AdminRequest<R> request) {
     ActiveState active = requireActive();
@@ -257,11 +250,10 @@ public class ClusterControl {
   }
 
   /**
-   * Applies a newly appended entry to the speculative image. The entry may come from a command, from a periodic task,
-   * or from the quorum itself, in which case it has no records.
+   * Applies a newly appended, still uncommitted entry to the {@link #speculative()} image. The entry may come from a
+   * command or a periodic task, or be a Raft control entry without records.
    *
    * @param index the entry's index, which must be the next index because only this controller appends
-   * @param term the entry's term
    * @param nowMs the monotonic time
    */
   public void appended(long index, long term, List<MetadataRecord> records, long nowMs) {
@@ -277,11 +269,7 @@ public class ClusterControl {
     active.periodicTasks.appended(delta, records, nowMs);
   }
 
-  /**
-   * Applies a committed entry. Each entry must be applied exactly once, in index order.
-   *
-   * @return the changes that the entry made
-   */
+  /** Applies a committed entry and returns its changes. Each entry must be applied exactly once, in index order. */
   public MetadataDelta applyCommitted(long index, long term, List<MetadataRecord> records) {
     if (index != committed.index() + 1) {
       throw new IllegalStateException("entry " + index + " cannot follow " + committed);
@@ -307,15 +295,14 @@ public class ClusterControl {
     return delta;
   }
 
-  /** Returns whether a record is the result of an unclean election. */
   public static boolean isUncleanElection(MetadataRecord change) {
     return change instanceof PartitionChange partition
         && partition.leaderRecoveryState() == LeaderRecoveryState.RECOVERING;
   }
 
   /**
-   * Updates the soft state for an appended record. Doing so only after the append means that a failed append has no
-   * effect on the soft state.
+   * Updates the in-memory broker sessions and task state for a record. This happens only after the append, so that a
+   * failed append leaves that state unchanged.
    */
   private static void updateSoftState(ActiveState active, MetadataRecord change, long index, long nowMs) {
     if (change instanceof RegisterBroker register) {

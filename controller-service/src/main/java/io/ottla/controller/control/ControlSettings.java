@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterConfigs the cluster-wide settings that the first active controller writes to the log if they are
  *     missing
  * @param sessionTimeoutMs the time without a heartbeat after which a broker is fenced
- * @param stallThresholdMs a longer gap between two ticks counts as a stall of this controller and extends all sessions
+ * @param stallThresholdMs the gap between timer ticks above which this controller assumes that it was paused and
+ *     extends all broker sessions
  * @param balanceIntervalMs the interval between preferred leader checks, or 0 to disable them
  * @param imbalancePercent the percentage of a broker's preferred partitions that other brokers may lead before the
  *     leaderships are moved back

@@ -7,13 +7,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The result of a controller command, like Kafka's {@code ControllerResult}: the records to append as one entry, and
- * the response. Creating a decision does not change the metadata; only appending its records does.
+ * The result of a controller command, like Kafka's {@code ControllerResult}: the records, if any, to append as one
+ * entry, and the response. Creating a decision does not change the metadata; only appending its records does.
  *
- * @param records the entry's records, possibly none
  * @param result the response to send once the entry is committed
- * @param waitForIndex the response depends on the metadata up to this index and must also wait until this index is
- *     committed; otherwise a client could observe state that is later rolled back
+ * @param waitForIndex the last log index that the decision is based on; the response also waits until this index is
+ *     committed, so that a client never observes state that is later rolled back
  * @param <R> the response type of an accepted command
  */
 public record Decision<R>(List<MetadataRecord> records, Result<R> result, long waitForIndex) {
@@ -56,12 +55,10 @@ public record Decision<R>(List<MetadataRecord> records, Result<R> result, long w
     };
   }
 
-  /** The response to a command: either a value or an error. */
   public sealed interface Result<R> {}
 
-  /** The response to an accepted command. */
   public record Accepted<R>(R value) implements Result<R> {}
 
-  /** The response to a rejected command. The requested change itself has not taken effect. */
+  /** The response to a rejected command. The requested change has not taken effect. */
   public record Rejected<R>(ErrorCode code, String message) implements Result<R> {}
 }

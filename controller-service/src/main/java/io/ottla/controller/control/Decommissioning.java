@@ -28,10 +28,7 @@ import java.util.TreeSet;
  * resumes where the previous one stopped.
  */
 final class Decommissioning {
-  /**
-   * The limit on concurrent reassignments: high enough to keep disks and network busy, low enough that some finish
-   * soon.
-   */
+  /** High enough to keep disks and network busy, but low enough that some reassignments finish soon. */
   static final int MAX_CONCURRENT_REASSIGNMENTS = 100;
 
   private Decommissioning() {
@@ -56,9 +53,9 @@ final class Decommissioning {
   }
 
   /**
-   * Checks that enough active brokers remain for every affected partition. This includes the partitions of other
-   * decommissioning brokers, for which this broker was a possible target. It also covers the original replica count of
-   * a partition being reassigned, in case that reassignment is cancelled.
+   * Checks that enough active brokers remain to host every partition of this broker and of the other brokers being
+   * decommissioned, whose replicas could otherwise have moved to this broker. For a partition being reassigned, the
+   * original replica count must also fit, in case the reassignment is cancelled.
    */
   private static void checkThatOthersCanTakeOver(MetadataImage image, int brokerId) {
     Set<Integer> leaving = new TreeSet<>(Set.of(brokerId));
@@ -113,12 +110,11 @@ final class Decommissioning {
     return records;
   }
 
-  /** Returns the brokers that are being decommissioned. */
   private static List<BrokerRegistration> decommissioning(MetadataImage image) {
     return image.brokers().values().stream().filter(broker -> image.isDecommissioning(broker.brokerId())).toList();
   }
 
-  /** Returns the records of the next step, which either unregisters one broker or starts reassignments. */
+  /** Returns the records of the next decommissioning step, which unregisters one broker or starts reassignments. */
   static List<MetadataRecord> next(MetadataImage image, BoundedEntry entry) {
     List<BrokerRegistration> decommissioning = decommissioning(image);
     if (decommissioning.isEmpty()) {

@@ -25,12 +25,11 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
         lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic));
   }
 
-  /** Returns the effective min ISR of a partition. */
   int minIsr(PartitionState partition) {
     return Math.min(configuredMinIsr, partition.countedReplicas());
   }
 
-  /** Returns whether either kind of unclean election is allowed. */
+  /** Returns whether an unclean election is allowed, either of the last known leader or of any replica. */
   boolean allowUnclean() {
     return lastKnownLeaderMayLead || anyReplicaMayLead;
   }
@@ -72,9 +71,9 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
   }
 
   /**
-   * Returns whether the last known leader can be elected uncleanly. If {@code unclean.recovery} is empty, this is
-   * allowed unless the durability mode is {@code sync}. That mode flushes before it acknowledges, so data loss is
-   * avoidable.
+   * Returns whether the last known leader can be elected uncleanly. If {@code unclean.recovery} is unset, this is
+   * allowed in every durability mode except {@code sync}, where data loss is avoidable because brokers flush records
+   * before acknowledging them.
    */
   private static boolean lastKnownLeaderMayLead(MetadataImage image, TopicImage topic) {
     String recovery = image.settings(topic).uncleanRecovery();

@@ -5,9 +5,8 @@ import io.ottla.common.metadata.json.MetadataJson;
 import java.util.List;
 
 /**
- * The size of an atomic change, which must fit into a single log entry.
+ * The record count and size of an atomic change, which must fit into a single metadata log entry.
  *
- * @param records the number of records
  * @param bytes the encoded size, or an upper bound if that bound is already within the limit
  */
 record EntrySize(int records, long bytes) {

@@ -27,15 +27,13 @@ final class FeatureControl {
     return features.getOrDefault(MetadataLevel.FEATURE, MetadataLevel.BEFORE_LEVELS);
   }
 
-  /** Returns the highest level that this controller and all registered brokers support. */
+  /** Returns the highest metadata level that this controller and all registered brokers support. */
   static int newest(MetadataImage image) {
     return image.brokers().values().stream().mapToInt(broker -> levels(broker.features()).max())
         .reduce(MetadataLevel.SUPPORTED.max(), Math::min);
   }
 
-  /**
-   * Returns the bootstrap records of a new cluster: the highest supported level and the initial administrator, if any.
-   */
+  /** Returns a new cluster's first records: the highest supported metadata level and the administrator, if any. */
   static List<MetadataRecord> bootstrapRecords(MetadataImage image, @Nullable User administrator) {
     int newest = newest(image);
     List<MetadataRecord> records = new ArrayList<>();

@@ -34,13 +34,11 @@ public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetad
    */
   public record Lost(TopicIdPartition id, int leaderEpoch) {}
 
-  /** A replica and the log directory that holds it. */
   public record Location(TopicIdPartition id, UUID directoryId) {}
 
   /**
-   * The response to a heartbeat.
+   * The response to a broker's heartbeat.
    *
-   * @param fenced whether the broker is fenced
    * @param shouldShutdown whether the controlled shutdown is complete, so the broker may exit
    * @param caughtUp whether the broker has applied the metadata log up to its own registration
    * @param clocks the median of the brokers' wall clocks, or null if too few brokers have reported their time

@@ -33,8 +33,8 @@ final class LeaderAndIsrUpdates {
   /** Whether a broker's logs survived its shutdown intact. */
   enum Shutdown {
     /**
-     * The broker is stopping, or has restarted with every record that it acknowledged. When it leaves an ISR, it joins
-     * the ELR by the usual rules.
+     * The broker is stopping, or has restarted with every record that it acknowledged. If its removal leaves an ISR
+     * below min ISR, it joins the ELR.
      */
     CLEAN,
     /** The broker's logs may lack acknowledged records, so it is removed from both the ISRs and the ELRs. */
@@ -49,7 +49,6 @@ final class LeaderAndIsrUpdates {
     }
   }
 
-  /** The callback of {@link #scan}, called once per partition. */
   private interface Visitor {
     void visit(TopicImage topic, int number, PartitionState state, ElectionRules rules);
   }
@@ -229,8 +228,8 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * Runs the elections that the image alone shows to be needed: for partitions that have no leader although a replica
-   * could lead, and for partitions whose leader is not active.
+   * Elects leaders for the partitions whose leader is fenced or shutting down, and for the leaderless partitions that
+   * have an electable replica.
    */
   static void dueElections(MetadataImage image, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);

@@ -19,14 +19,12 @@ final class LeaderElection {
    * The result of an election in one partition.
    *
    * @param state the new state; it keeps the old epochs, because applying the change increments them
-   * @param newLeadership whether a leadership starts or ends, so that the leader epoch must be incremented
+   * @param newLeadership whether the leader epoch must be incremented, for example because the leader changed
    * @param unclean whether this election may lose committed records
    */
   record ElectionResult(PartitionState state, boolean newLeadership, boolean unclean) {}
 
-  /**
-   * Returns whether an election could find a leader for a leaderless partition. This is a cheap pre-check for scans.
-   */
+  /** Returns whether an election could find a leader for a leaderless partition. A cheap pre-check for scans. */
   static boolean mayFindLeader(PartitionState leaderless, ElectionRules rules) {
     return anyActive(leaderless.isr(), rules) || (leaderless.isr().isEmpty()
         && (anyActive(leaderless.elr(), rules) || (rules.allowUnclean() && anyActive(leaderless.replicas(), rules))));
@@ -49,10 +47,8 @@ final class LeaderElection {
   /**
    * Sets a partition's ISR, updates its ELR, and elects a leader.
    *
-   * @param old the current state
    * @param newIsr the new ISR, in any order
    * @param uncleanReplicas the replicas whose logs may lack committed records, which are also removed from the ELR
-   * @param rules the constraints on the election
    */
   static ElectionResult elect(PartitionState old, List<Integer> newIsr, Set<Integer> uncleanReplicas,
       ElectionRules rules) {

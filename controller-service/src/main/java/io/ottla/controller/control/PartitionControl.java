@@ -101,9 +101,7 @@ final class PartitionControl {
     return LeaderElection.elect(based, newIsr, Set.of(), ElectionRules.of(image, topic));
   }
 
-  /**
-   * Returns a rejection if the proposal is invalid. Checks the epochs and the sender first, then the proposed members.
-   */
+  /** Returns a rejection if the proposal is invalid. Checks the epochs and the sender first, then the members. */
   private static Optional<ProposalResult> validate(MetadataImage image, int senderId, Proposal proposal,
       PartitionState current) {
     if (proposal.leaderEpoch() > current.leaderEpoch() || proposal.partitionEpoch() > current.partitionEpoch()) {

@@ -18,9 +18,9 @@ import java.util.Optional;
  * thread can send Raft heartbeats. This class is not thread-safe.
  */
 final class PeriodicTasks {
-  /** An entry with at least this many records is followed by a pause. */
+  /** After an entry with at least this many records, the tasks pause so that the thread can send Raft heartbeats. */
   private static final int LARGE_ENTRY_RECORDS = 500;
-  /** Long enough for the caller to do other work, but shorter than a tick. */
+  /** The pause after a large entry: long enough for the thread to do other work, but shorter than a timer tick. */
   private static final long PAUSE_MS = 5;
 
   private final ControlSettings settings;
@@ -57,10 +57,7 @@ final class PeriodicTasks {
         .or(() -> balance(image, nowMs));
   }
 
-  /**
-   * Schedules an election scan, because an unfenced broker or a changed setting may give leaderless partitions a
-   * leader.
-   */
+  /** Schedules an election scan, because unfencing a broker or changing a setting may make a replica electable. */
   void electionsMayBeDue() {
     electionsDue = true;
   }
@@ -78,8 +75,8 @@ final class PeriodicTasks {
   }
 
   /**
-   * Returns the records for cluster settings that are missing or have an invalid value. A cluster without any settings
-   * is new and also gets its bootstrap records.
+   * Returns the records that write the cluster settings that are missing or invalid. A cluster without any settings is
+   * new, so the records then also set its metadata level and initial administrator.
    */
   private Optional<List<MetadataRecord>> missingConfigs(MetadataImage image) {
     if (image.index() == configsCompleteAt) {
@@ -117,7 +114,7 @@ final class PeriodicTasks {
     return Optional.empty();
   }
 
-  /** Returns the elections that are due. The scan repeats until it finds none, which also covers a failed append. */
+  /** Returns the pending leader elections. Each call rescans until none is left, so a failed append is retried. */
   private Optional<List<MetadataRecord>> elections(MetadataImage image) {
     if (!electionsDue) {
       return Optional.empty();

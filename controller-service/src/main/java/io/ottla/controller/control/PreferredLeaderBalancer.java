@@ -43,7 +43,7 @@ final class PreferredLeaderBalancer {
     return moves;
   }
 
-  /** Returns the brokers whose leader imbalance exceeds the allowed percentage. */
+  /** Returns the brokers that have lost more than the allowed percentage of their preferred leaderships. */
   private static Set<Integer> dueBrokers(MetadataImage image, int imbalancePercent) {
     Map<Integer, Balance> balances = new HashMap<>();
     for (TopicImage topic : image.topics()) {

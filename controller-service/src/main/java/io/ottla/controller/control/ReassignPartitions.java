@@ -19,9 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * Handles requests to start or cancel partition reassignments. Each partition is accepted or rejected independently.
- */
+/** Starts or cancels partition reassignments on request. Each partition is accepted or rejected independently. */
 final class ReassignPartitions {
   private ReassignPartitions() {
   }

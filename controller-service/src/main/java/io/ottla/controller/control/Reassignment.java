@@ -94,7 +94,7 @@ final class Reassignment {
     return reduced(replicas, adding, removing, directories(replicas));
   }
 
-  /** Returns the state with a new replica list. Removed replicas leave the ISR and the ELR, and lose the leadership. */
+  /** Returns the state with a new replica list. Removed replicas leave the ISR and the ELR, and cannot stay leader. */
   private ElectionResult reduced(List<Integer> replicas, List<Integer> adding, List<Integer> removing,
       List<UUID> directories) {
     boolean leaderStays = replicas.contains(state.leader());

@@ -34,8 +34,8 @@ final class ReassignmentTasks {
   }
 
   /**
-   * Returns the records that complete finished reassignments, up to one entry's worth. The scan repeats until it finds
-   * none.
+   * Returns the records that complete caught-up reassignments, as many as fit into one entry. Later calls scan again
+   * until no such reassignment is left.
    */
   List<MetadataRecord> completions(MetadataImage image) {
     if (!completionsMayBeDue) {

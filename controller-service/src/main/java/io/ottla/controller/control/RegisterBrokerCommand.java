@@ -15,19 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param incarnationId a random id generated at each process start
  * @param directoryIds the ids of the log directories
  * @param endpoints the advertised listeners
- * @param rack the rack, or null
  * @param features the feature levels that the broker supports
  * @param previousBrokerEpoch the last broker epoch in which the directories were used, or -1 for none
- * @param restartClass the guarantee that the broker can give about its logs after the restart
- * @param durability the broker's durability mode, which must equal the cluster's
+ * @param restartClass whether the broker's logs may have lost acknowledged records in the restart
+ * @param durability the broker's durability mode (flush policy), which must equal the cluster's
  */
 public record RegisterBrokerCommand(@Nullable String clusterId, int brokerId, UUID incarnationId,
     List<UUID> directoryIds, List<Endpoint> endpoints, @Nullable String rack, SortedMap<String, FeatureRange> features,
     long previousBrokerEpoch, RestartClass restartClass, String durability) {
-  /**
-   * The response to a registration.
-   *
-   * @param brokerEpoch the new broker epoch, which is the index of the registration's log entry
-   */
+  /** The response to a registration. The new broker epoch is the index of the registration's log entry. */
   public record Registered(long brokerEpoch) {}
 }

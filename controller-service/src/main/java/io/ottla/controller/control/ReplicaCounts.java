@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Counts the replicas of each broker during one request, and rejects new replicas beyond a broker's
- * {@link ReplicaLimit}.
- */
+/** Counts each broker's replicas during one request, and rejects new replicas beyond its {@link ReplicaLimit}. */
 final class ReplicaCounts {
   private final MetadataImage image;
   private final Map<Integer, Integer> hosted = new HashMap<>();
@@ -25,10 +22,10 @@ final class ReplicaCounts {
   }
 
   /**
-   * Adds replicas, either all of them or none.
+   * Adds new replicas to the per-broker counts, either all of them or none.
    *
    * @param assignments for each partition, the brokers that get a new replica
-   * @throws OttlaException with {@code code} if a broker would exceed its limit
+   * @throws OttlaException with {@code code} if a broker would exceed its {@link ReplicaLimit}
    */
   void add(List<List<Integer>> assignments, ErrorCode code) {
     Map<Integer, Integer> added = new TreeMap<>();

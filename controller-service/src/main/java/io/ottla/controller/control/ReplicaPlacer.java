@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rack-aware replica placement for new partitions, similar to Kafka's {@code StripedReplicaPlacer}. Leaders are striped
- * over the brokers in rack-alternating order. The first follower goes to another rack, on the broker that is least
- * often this leader's first follower, so that a failed leader's partitions spread over all other brokers. Further
- * followers go to the least loaded broker in an unused rack.
+ * over the brokers in rack-alternating order. The second replica goes to another rack, on the broker that has least
+ * often been paired with this leader, so that a failed leader's partitions spread over all other brokers. Further
+ * replicas go to the least loaded broker in an unused rack.
  *
  * <p>Brokers are compared by their load within the topic, then by their total load; ties are broken randomly. An
  * instance is used for one topic and is not thread-safe.
@@ -49,9 +49,7 @@ final class ReplicaPlacer {
     return new ReplicaPlacer(interleaved(candidates(image).values()), random);
   }
 
-  /**
-   * Creates a placer that adds partitions to an existing topic and takes the topic's current placement into account.
-   */
+  /** Creates a placer that adds partitions to an existing topic, taking the topic's current placement into account. */
   static ReplicaPlacer growing(MetadataImage image, TopicImage topic, RandomSource random) {
     Map<Integer, Candidate> candidates = candidates(image);
     ReplicaPlacer placer = new ReplicaPlacer(interleaved(candidates.values()), random);

@@ -137,9 +137,7 @@ final class SecurityControl {
     }
   }
 
-  /**
-   * Applies the records to a copy of the image, and checks the result for size limits and a remaining administrator.
-   */
+  /** Checks that the pending records stay within the size limits and do not remove the last administrator. */
   private void checkOutcome() {
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {

@@ -21,7 +21,7 @@ import java.util.Set;
 
 /** The validation rules for users, ACLs and quotas. Violations are reported with the same error code as in Kafka. */
 final class SecurityRules {
-  /** A limit is needed because every node keeps all of these items and checks every request against them. */
+  /** The limit per item type, such as ACLs. Every node stores all items and checks every request against them. */
   private static final int MAX_OF_EACH = 10_000;
   /** User names must be valid in URL paths, and before the colon in HTTP Basic credentials. */
   private static final String USER_NAME = "(?!\\.{1,2}$)[\\p{L}\\p{N}._@+=-]{1,255}";
@@ -79,8 +79,8 @@ final class SecurityRules {
   }
 
   /**
-   * Returns whether an enabled user or a group may alter the cluster. A group always counts, because its members and
-   * any externally authenticated users are not known to the controller.
+   * Returns whether the ACLs allow an enabled user or a group to alter the cluster. A group is assumed to have members,
+   * because the controller does not know group memberships or externally authenticated users.
    */
   static boolean hasAdministrator(SecurityImage security) {
     List<Acl> changes = security.acls().stream().filter(acl -> acl.type() == ResourceType.CLUSTER

@@ -9,7 +9,7 @@ import io.ottla.common.security.SecurityImage;
  * and in its snapshots.
  */
 final class SecuritySize {
-  /** Enough for 10,000 entries of each kind with names of ordinary length. */
+  /** Enough for 10,000 each of users, API keys, ACLs and quotas, with names of ordinary length. */
   static final long MAX_CHARACTERS = 4_000_000;
 
   private SecuritySize() {

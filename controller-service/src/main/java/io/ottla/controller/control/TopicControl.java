@@ -55,7 +55,7 @@ final class TopicControl {
   }
 
   /**
-   * @param removedUpTo an index after which no topic has been deleted
+   * @param removedUpTo a metadata log index after which no topic has been deleted
    */
   Decision<CreateTopicResponse> create(MetadataImage image, long removedUpTo, CreateTopicRequest request) {
     UUID chosen = request.topicId();
@@ -73,7 +73,7 @@ final class TopicControl {
     return create(image, request, true);
   }
 
-  /** Handles a retry of a creation that succeeded but whose response was lost. */
+  /** Returns the existing topic to a client that retries a successful creation because the response was lost. */
   private static Decision<CreateTopicResponse> retriedCreation(MetadataImage image, TopicImage topic,
       CreateTopicRequest request) {
     if (!topic.name().equals(request.name())) {
@@ -198,9 +198,7 @@ final class TopicControl {
     return List.copyOf(manual.values());
   }
 
-  /**
-   * Validates a manual assignment: partitions numbered from 0, equal replica counts, registered brokers, no duplicates.
-   */
+  /** Validates a manual assignment: partitions numbered from 0, equal replica counts, distinct registered brokers. */
   private static void checkManual(MetadataImage image, SortedMap<Integer, List<Integer>> manual) {
     if (manual.isEmpty() || manual.firstKey() != 0 || manual.lastKey() != manual.size() - 1) {
       throw badAssignment("Partitions must be numbered from 0 without gaps.");
@@ -269,7 +267,6 @@ final class TopicControl {
     }
   }
 
-  /** Returns the named topic, or throws UNKNOWN_TOPIC. */
   static TopicImage require(MetadataImage image, String name) {
     return image.topic(name).orElseThrow(
         () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic '" + name + "' does not exist."));
@@ -363,9 +360,7 @@ final class TopicControl {
     }
   }
 
-  /**
-   * Returns an existing topic whose name differs only in '.' versus '_', which are indistinguishable in metric names.
-   */
+  /** Returns an existing topic whose name differs only in '.' versus '_', which metric names do not distinguish. */
   private static Optional<String> collision(MetadataImage image, String name) {
     String folded = withUnderscores(name);
     boolean foldable = folded.indexOf('_') >= 0;

@@ -21,7 +21,7 @@ public final class FormationWire {
   }
 
   /**
-   * The response to {@code GET /raft/v1/identity}.
+   * The response to {@code GET /raft/v1/identity}, with which controllers identify each other during cluster bootstrap.
    *
    * @param formatted whether the controller already belongs to a cluster
    * @param metadataLevels the levels that the controller supports; null if its version predates metadata levels
@@ -29,7 +29,6 @@ public final class FormationWire {
   public record Identity(int nodeId, UUID directoryId, boolean formatted, String stage, long ballot,
       @Nullable String configuredClusterId, List<QuorumMember> initialVoters, @Nullable String clusterId,
       @Nullable List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
-    /** Converts a controller's identity to its wire form. */
     public static Identity of(PeerIdentity identity) {
       VoterSet voters = identity.voters();
       return new Identity(identity.nodeId(), identity.directoryId(), identity.stage() == FormationStage.FORMED,
@@ -37,7 +36,7 @@ public final class FormationWire {
           identity.clusterId(), voters == null ? null : members(voters.voters()), identity.levels());
     }
 
-    /** Converts this message to a {@link PeerIdentity}. Throws if a field is missing or invalid. */
+    /** Throws {@link IOException} if a field is missing or invalid. */
     public PeerIdentity toPeerIdentity() throws IOException {
       try {
         return new PeerIdentity(nodeId, directoryId, FormationStage.valueOf(stage), ballot, configuredClusterId,
@@ -56,21 +55,20 @@ public final class FormationWire {
    *     levels
    */
   public record Quorum(long ballot, String clusterId, List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
-    /** Converts a proposal to its wire form. */
     public static Quorum of(Proposal proposal) {
       return new Quorum(proposal.ballot(), proposal.clusterId(), members(proposal.voters().voters()),
           MetadataLevel.SUPPORTED);
     }
 
     /**
-     * Returns whether the coordinator supports exactly the given levels. The receiver must check this, because a
-     * coordinator that predates metadata levels does not compare them and would form a quorum of mixed versions.
+     * Returns whether the controller that proposed this quorum supports exactly the given metadata levels. The receiver
+     * must check this, because an older proposer does not compare levels and would form a quorum of mixed versions.
      */
     public boolean hasLevelsOf(FeatureRange own) {
       return own.equals(metadataLevels == null ? MetadataLevel.BEFORE_LEVELS : metadataLevels);
     }
 
-    /** Converts this message to a {@link Proposal}. Throws if a field is missing or invalid. */
+    /** Throws {@link IOException} if a field is missing or invalid. */
     public Proposal toProposal() throws IOException {
       if (clusterId == null || clusterId.isEmpty() || voters == null || ballot < 1) {
         throw new IOException("invalid quorum proposal: a field is missing");

@@ -98,7 +98,6 @@ public final class RaftJson {
         : json;
   }
 
-  /** Encodes a reply. */
   public static byte[] write(RaftMessage.Reply reply) {
     ObjectNode out = json(reply.envelope());
     return WireJson.write(switch (reply) {

@@ -24,7 +24,6 @@ public final class RaftPaths {
   private RaftPaths() {
   }
 
-  /** Returns the path for a Raft request. */
   public static String of(RaftMessage.Request request) {
     return switch (request) {
       case RaftMessage.PreVoteRequest _ -> PRE_VOTE;

@@ -34,7 +34,6 @@ public final class QuorumMetrics implements RuntimeObserver {
       Duration.ofMillis(250), Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofMillis(2_500),
       Duration.ofSeconds(5), Duration.ofSeconds(10)};
 
-  /** Supplies the controller status that the gauges read. */
   @FunctionalInterface
   public interface StatusSource {
     /** Returns the latest status, or null if the controller is not running. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the footer. The level, settings and security lines are the same records as in log entries. Thread-safe.
  */
 public final class ImageSnapshot {
-  /** The directory number of {@link PartitionState#UNASSIGNED_DIRECTORY}. */
+  /** The value that represents {@link PartitionState#UNASSIGNED_DIRECTORY} in a partition's directory numbers. */
   static final int UNASSIGNED_DIRECTORY = -1;
 
   /** The index and term of the last log entry in the snapshot. */
@@ -31,8 +31,10 @@ public final class ImageSnapshot {
   /**
    * The snapshot line of a partition. Fields with their default value are omitted, which shrinks the line to a third.
    *
-   * @param directoryNumbers the position of each replica's directory in its broker's list; omitted if all are 0
-   * @param directories replaces {@code directoryNumbers} if a broker does not list its replica's directory
+   * @param directoryNumbers the index of each replica's log directory in its broker's registration; omitted if all are
+   *     0
+   * @param directories the full directory ids, used instead if a replica's directory is not in its broker's
+   *     registration
    */
   record PartitionLine(int partition, List<Integer> replicas, @Nullable List<Integer> isr, @Nullable List<Integer> elr,
       @Nullable Integer lastKnownLeader, @Nullable List<Integer> adding, @Nullable List<Integer> removing, int leader,
@@ -41,7 +43,7 @@ public final class ImageSnapshot {
 
   record ProducerIdsLine(long nextProducerId) {}
 
-  /** The number of preceding lines and the image's digest, which reveal a truncated or corrupted copy. */
+  /** The last line of a snapshot. The count of preceding lines and the image digest detect truncation or corruption. */
   record Footer(long lines, String digest) {}
 
   private ImageSnapshot() {

@@ -20,7 +20,7 @@ import java.util.UUID;
  */
 public final class MetadataJson {
   static {
-    // Warm up Jackson, which introspects a class on first use, so that a failover does not wait for these two types.
+    // Warm up Jackson for the two record types that a failover needs, because it introspects a class on first use.
     decode(encode(List.of(BrokerChange.fence(0, 0), new PartitionChange(new UUID(0, 0), 0, null, List.of(0), null, null,
         null, null, 0, LeaderRecoveryState.RECOVERED, null))));
   }

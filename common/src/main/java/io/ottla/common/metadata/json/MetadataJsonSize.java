@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
  * of the variable-length values.
  */
 final class MetadataJsonSize {
-  /** The maximum bytes for all field names, punctuation and fixed-length values, excluding list elements. */
+  /** The maximum bytes of a record's field names, punctuation and fixed-length values, without list elements. */
   private static final int FIXED = 340;
   /** The maximum bytes for a 32-bit integer with a sign and a comma. */
   private static final int NUMBER = 12;
   /** The bytes for a quoted UUID and a comma. */
   private static final int ID = 39;
-  /** The maximum bytes for one character, reached when it is escaped. */
+  /** The maximum encoded size of one character in bytes, which is the length of a JSON Unicode escape. */
   private static final int CHARACTER = 6;
   private static final int ENDPOINT = 60;
   private static final int FEATURE = 2 * NUMBER + 10;

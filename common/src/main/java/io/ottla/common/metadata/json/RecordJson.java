@@ -77,7 +77,6 @@ final class RecordJson {
     };
   }
 
-  /** Reads the fields of a record of this type. */
   static MetadataRecord read(String type, TypedReader in) throws IOException {
     return switch (type) {
       case "RegisterBroker" -> in.fields(RegisterBroker.class);
@@ -119,7 +118,7 @@ final class RecordJson {
     return new ConfigRecord(new ConfigResource(stored.resourceType, stored.resourceName), stored.key, stored.value);
   }
 
-  /** Checks the level immediately, because the records that follow may have types that this build does not know. */
+  /** Checks the metadata level while parsing, because later records may have types that this build cannot parse. */
   private static FeatureLevel requireSupportedLevel(FeatureLevel feature) {
     return new FeatureLevel(feature.name(), MetadataLevel.requireSupported(feature.level()));
   }

@@ -74,7 +74,7 @@ final class SnapshotWriter {
     return value.equals(usual) ? null : value;
   }
 
-  /** Returns null if a broker does not list its replica's directory. */
+  /** Returns the index of each replica's log directory in its broker's registration, or null if one is not listed. */
   private @Nullable List<Integer> directoryNumbers(PartitionState state) {
     List<Integer> numbers = new ArrayList<>();
     for (int at = 0; at < state.replicas().size(); at++) {

@@ -26,7 +26,7 @@ final class TypedReader extends JsonParserDelegate {
     super(parser);
   }
 
-  /** Rejects every null, which Jackson would accept for an optional field. Writers omit such a field. */
+  /** Rejects JSON nulls, which Jackson would accept for optional fields. The stored format omits null fields. */
   @Override
   public @Nullable JsonToken nextToken() throws IOException {
     JsonToken token = super.nextToken();

@@ -8,11 +8,8 @@ import java.util.Optional;
  * the cluster-wide defaults for topic settings.
  */
 public final class ClusterConfigs {
-  /** The cluster-wide default for min ISR. */
   public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
-  /**
-   * The durability mode, which determines when a record counts as stored: {@code sync}, {@code interval} or {@code os}.
-   */
+  /** The durability mode, which sets when records are flushed to disk: {@code sync}, {@code interval} or {@code os}. */
   public static final String DURABILITY = "durability";
   /** The replication factor of a topic that is created without specifying one. */
   public static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
@@ -38,7 +35,7 @@ public final class ClusterConfigs {
 
   /** Returns whether a setting can be changed while the cluster is running. */
   public static boolean isDynamic(String name) {
-    // Min ISR is excluded because changing it can invalidate ELRs, and there may be too many to clear in one entry.
+    // Min ISR is excluded: changing it can invalidate the ELRs of more partitions than one log entry can update.
     return name.equals(NUM_PARTITIONS) || name.equals(DEFAULT_REPLICATION_FACTOR)
         || (TopicConfigs.keyOfDefault(name).isPresent() && !name.equals(MIN_INSYNC_REPLICAS));
   }

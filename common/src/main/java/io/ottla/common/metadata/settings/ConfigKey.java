@@ -65,7 +65,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
   }
 
   /**
-   * @param unit the unit of the value, followed by the meaning of the minimum if it is special
+   * @param unit the unit for error messages, with the meaning of any special minimum, such as "-1 for no limit"
    */
   static ConfigKey number(String name, String clusterName, long defaultValue, long min, long max, String unit,
       String meaning) {

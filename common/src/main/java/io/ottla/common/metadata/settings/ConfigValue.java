@@ -1,10 +1,6 @@
 package io.ottla.common.metadata.settings;
 
-/**
- * The effective value of a topic setting, and the source of that value.
- *
- * @param name the topic-level name
- */
+/** The effective value of a topic setting and its source. {@code name} is always the topic-level name. */
 public record ConfigValue(String name, String value, Source source) {
   /** The source of a value, in descending order of precedence. */
   public enum Source {

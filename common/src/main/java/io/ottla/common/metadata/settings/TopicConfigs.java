@@ -53,7 +53,7 @@ public final class TopicConfigs {
   public static final String UNCLEAN_RECOVERY_NONE = "none";
   public static final String UNCLEAN_RECOVERY_LAST_KNOWN_LEADER = "last-known-leader";
 
-  /** The estimated size of the smallest record in a batch, by the estimate that brokers use to reject large records. */
+  /** The lowest valid {@code max.message.bytes}: a broker's size estimate for a batch with one empty record. */
   public static final int LEAST_MAX_MESSAGE_BYTES = 164;
 
   private static final long DAY_MS = 86_400_000L;
@@ -82,12 +82,11 @@ public final class TopicConfigs {
     return KEYS;
   }
 
-  /** Returns the setting with the given topic-level name, if there is one. */
   public static Optional<ConfigKey> key(String name) {
     return Optional.ofNullable(KEYS.get(name));
   }
 
-  /** Returns the setting whose cluster-wide default has the given name, if there is one. */
+  /** Finds a topic setting by the name of its cluster-wide default, such as {@code log.retention.ms}. */
   public static Optional<ConfigKey> keyOfDefault(String clusterName) {
     return KEYS.values().stream().filter(key -> key.clusterName().equals(clusterName)).findFirst();
   }

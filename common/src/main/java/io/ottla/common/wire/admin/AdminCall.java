@@ -2,9 +2,7 @@ package io.ottla.common.wire.admin;
 
 import java.util.Arrays;
 
-/**
- * The active controller's admin endpoints. Each endpoint takes its {@link AdminRequest} as a JSON {@code POST} body.
- */
+/** The active controller's admin endpoints. Each takes its {@link AdminRequest} as a JSON {@code POST} body. */
 public enum AdminCall {
   CREATE_TOPIC("/cluster/v1/topics", CreateTopicRequest.class, CreateTopicResponse.class),
   DELETE_TOPIC("/cluster/v1/topics/delete", DeleteTopicRequest.class, DeleteTopicResponse.class),
@@ -31,7 +29,6 @@ public enum AdminCall {
     this.response = response;
   }
 
-  /** Returns the endpoint that handles the given request. */
   public static AdminCall of(AdminRequest<?> request) {
     return Arrays.stream(values()).filter(call -> call.request == request.getClass()).findFirst().orElseThrow();
   }

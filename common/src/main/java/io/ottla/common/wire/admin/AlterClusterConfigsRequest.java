@@ -4,11 +4,9 @@ import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import java.util.List;
 
 /**
- * The request body of {@code POST /cluster/v1/configs}. Sets or resets the listed cluster-wide settings and leaves all
- * others unchanged.
+ * The request body of {@code POST /cluster/v1/configs}. Sets or resets only the listed cluster-wide settings.
  *
  * @param changes the changes; a null value resets a setting to the controllers' start-up configuration
- * @param validateOnly whether to validate the request without applying it
  */
 public record AlterClusterConfigsRequest(List<Change> changes,
     boolean validateOnly) implements AdminRequest<AlterTopicConfigsResponse> {

@@ -13,14 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The request body of {@code POST /cluster/v1/security}. Changes users, API keys, ACLs and quotas atomically. Removing
  * an item that does not exist, or creating an item that already exists with the same values, is a no-op.
  *
- * @param users the users to create, update or delete
- * @param newKeys the API keys to create
  * @param removedKeys the ids of the API keys to remove
- * @param newAcls the ACLs to create
- * @param removedAcls the ACLs to remove
- * @param quotas the quotas to set or remove
- * @param restoring whether the items come from a backup, which may contain ACLs and quotas that would otherwise be
- *     rejected
+ * @param restoring whether the items come from a backup, whose ACLs and quotas are not checked for likely mistakes
  */
 public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys,
     List<Acl> newAcls, List<Acl> removedAcls,
@@ -37,7 +31,6 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     quotas = List.copyOf(quotas);
   }
 
-  /** Creates a request that is not part of restoring a backup. */
   public AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys, List<Acl> newAcls,
       List<Acl> removedAcls, List<QuotaChange> quotas) {
     this(users, newKeys, removedKeys, newAcls, removedAcls, quotas, false);
@@ -48,22 +41,18 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     return new AlterSecurityRequest(users, newKeys, removedKeys, newAcls, removedAcls, quotas, true);
   }
 
-  /** Returns a request that changes one user. */
   public static AlterSecurityRequest of(UserChange user) {
     return new AlterSecurityRequest(List.of(user), List.of(), List.of(), List.of(), List.of(), List.of());
   }
 
-  /** Returns a request that creates and removes API keys. */
   public static AlterSecurityRequest ofKeys(List<ApiKey> created, List<String> removed) {
     return new AlterSecurityRequest(List.of(), created, removed, List.of(), List.of(), List.of());
   }
 
-  /** Returns a request that creates and removes ACLs. */
   public static AlterSecurityRequest ofAcls(List<Acl> created, List<Acl> removed) {
     return new AlterSecurityRequest(List.of(), List.of(), List.of(), created, removed, List.of());
   }
 
-  /** Returns a request that sets and removes quotas. */
   public static AlterSecurityRequest ofQuotas(List<QuotaChange> quotas) {
     return new AlterSecurityRequest(List.of(), List.of(), List.of(), List.of(), List.of(), quotas);
   }
@@ -83,7 +72,6 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     return users.size() == 1 && users.getFirst().isPasswordChangeOf(principal) && equals(of(users.getFirst()));
   }
 
-  /** The operation to apply to a user. */
   public enum UserAction {
     /** Creates the user, who must not already exist. */
     CREATE,
@@ -96,15 +84,15 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
   /**
    * A change to one user.
    *
-   * @param verifier the verifier (hash) of the new password, or null
-   * @param enabled whether the user may authenticate, or null
+   * @param verifier the hash of the new password, or null to keep the current password
+   * @param enabled whether the user may authenticate; null keeps the current state, or enables a new user
    */
   public record UserChange(String name, UserAction action, @Nullable String verifier, @Nullable Boolean enabled) {
     private boolean isPasswordChangeOf(String principal) {
       return action == UserAction.UPDATE && verifier != null && enabled == null && principal.equals("User:" + name);
     }
 
-    /** Omits the verifier, because the result may be logged. */
+    /** Omits the password hash, because the result may be logged. */
     @Override
     public String toString() {
       return action + " " + name + (verifier == null ? "" : " password=set")
@@ -112,12 +100,6 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     }
   }
 
-  /**
-   * A change to one quota.
-   *
-   * @param entity the entity that the quota applies to
-   * @param key the quota type
-   * @param value the limit, or null to remove the quota
-   */
+  /** Sets the entity's quota of type {@code key}, or removes that quota if {@code value} is null. */
   public record QuotaChange(QuotaEntity entity, String key, @Nullable Double value) {}
 }

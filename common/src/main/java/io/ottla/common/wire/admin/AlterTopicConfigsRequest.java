@@ -4,13 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The request body of {@code POST /cluster/v1/topics/configs}. Sets or resets the listed settings of a topic and leaves
- * all others unchanged.
- *
- * @param topic the topic name
- * @param validateOnly whether to validate the request without applying it
- */
+/** The request body of {@code POST /cluster/v1/topics/configs}. Sets or resets only the listed topic settings. */
 public record AlterTopicConfigsRequest(String topic, List<Change> changes,
     boolean validateOnly) implements AdminRequest<AlterTopicConfigsResponse> {
   public AlterTopicConfigsRequest {
@@ -18,11 +12,7 @@ public record AlterTopicConfigsRequest(String topic, List<Change> changes,
     changes = List.copyOf(changes);
   }
 
-  /**
-   * A change to one setting.
-   *
-   * @param value the new value, or null to reset the setting to its default
-   */
+  /** A change to one setting. A null value resets the setting to its default. */
   public record Change(String name, @Nullable String value) {
     public Change {
       Objects.requireNonNull(name, "name is missing");

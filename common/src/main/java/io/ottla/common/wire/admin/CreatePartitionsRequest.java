@@ -3,11 +3,9 @@ package io.ottla.common.wire.admin;
 import java.util.Objects;
 
 /**
- * The request body of {@code POST /cluster/v1/topics/partitions}, which adds partitions to a topic.
+ * The request body of {@code POST /cluster/v1/topics/partitions}, which adds partitions to the named topic.
  *
- * @param topic the topic name
  * @param partitions the new total number of partitions
- * @param validateOnly whether to validate the request without applying it
  */
 public record CreatePartitionsRequest(String topic, int partitions,
     boolean validateOnly) implements AdminRequest<CreatePartitionsResponse> {

@@ -10,14 +10,11 @@ import org.jspecify.annotations.Nullable;
  * The request body of {@code POST /cluster/v1/topics}, which creates a topic.
  *
  * @param partitions the partition count; null to use the default, or if assignments are given
- * @param replicationFactor the replication factor; null to use the default, or if assignments are given
+ * @param replicationFactor null to use the default, or if assignments are given
  * @param assignments the broker ids for each partition number, as an alternative to the two counts
- * @param configs the topic settings
- * @param validateOnly whether to validate the request without creating the topic
- * @param topicId a topic id chosen by the sender, which makes it safe to retry after a lost response; null to let the
- *     controller choose
- * @param chosenAtIndex a metadata log index that had been reached when the id was chosen, so no entry up to this index
- *     contains the id
+ * @param topicId an id chosen by the sender to make retries safe after a lost response; null lets the controller choose
+ * @param chosenAtIndex a metadata log index that had been reached before the sender chose {@code topicId}, so no entry
+ *     up to this index contains that id
  */
 public record CreateTopicRequest(String name, @Nullable Integer partitions, @Nullable Integer replicationFactor,
     @Nullable Map<Integer, List<Integer>> assignments, Map<String, String> configs, boolean validateOnly,
@@ -27,7 +24,6 @@ public record CreateTopicRequest(String name, @Nullable Integer partitions, @Nul
     configs = configs == null ? Map.of() : configs;
   }
 
-  /** Creates a request that lets the controller choose the topic id. */
   public CreateTopicRequest(String name, @Nullable Integer partitions, @Nullable Integer replicationFactor,
       @Nullable Map<Integer, List<Integer>> assignments, Map<String, String> configs, boolean validateOnly) {
     this(name, partitions, replicationFactor, assignments, configs, validateOnly, null, 0);

@@ -11,10 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param metadataIndex the index of the entry with the accepted changes, or an earlier index if no change was needed
  */
 public record ReassignPartitionsResponse(List<PartitionResult> answers, long metadataIndex) implements AdminResponse {
-  /**
-   * The result for one partition.
-   *
-   * @param error the reason for the rejection, or null if the change was accepted
-   */
+  /** The result for one partition. {@code error} is null if the change was accepted. */
   public record PartitionResult(String topic, int partition, @Nullable ErrorCode error, @Nullable String message) {}
 }

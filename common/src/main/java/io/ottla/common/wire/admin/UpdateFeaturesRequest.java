@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request body of {@code POST /cluster/v1/features}, which raises or queries the cluster's metadata level.
+ * The request body of {@code POST /cluster/v1/features}, which raises or queries the cluster's metadata level (the
+ * equivalent of Kafka's {@code metadata.version}).
  *
  * @param level the new level, or null to only query the current level
- * @param validateOnly whether to validate the request without applying it
  * @param controllers the levels that each controller supports; filled in by the active controller
  */
 public record UpdateFeaturesRequest(@Nullable Integer level, boolean validateOnly,

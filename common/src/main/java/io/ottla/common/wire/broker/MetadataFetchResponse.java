@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 public record MetadataFetchResponse(String clusterId, long term, long commitIndex, long logStartIndex,
     @Nullable LeaderAddress leader, List<Entry> entries) {
   /**
-   * One committed entry, which the broker applies atomically.
+   * One committed metadata log entry, which the broker applies atomically.
    *
-   * @param records a JSON array of metadata records; empty for entries that concern only the quorum
+   * @param records a JSON array of metadata records; empty for Raft control entries
    */
   public record Entry(long index, long term, JsonNode records) {}
 }

@@ -10,14 +10,12 @@ import org.jspecify.annotations.Nullable;
  * The request body of {@code POST /cluster/v1/brokers/register}.
  *
  * @param clusterId the cluster that the broker's log directories belong to, or null if they have never been used
- * @param brokerId the node id
  * @param incarnationId a random id generated at each process start; a retry with the same id gets the same broker epoch
  * @param directoryIds the ids of the log directories
  * @param endpoints the advertised listeners
- * @param rack the rack, or null
  * @param previousBrokerEpoch the last broker epoch in which these directories were used, or -1 for none
- * @param restartClass the guarantee that the broker can give about its logs after the restart
- * @param durability the broker's durability mode, which must equal the cluster's
+ * @param restartClass whether the broker's logs may have lost acknowledged records in the restart
+ * @param durability the broker's durability mode (flush policy), which must equal the cluster's
  * @param features the supported levels by feature name; null if the broker's version predates feature levels
  */
 public record RegisterBrokerRequest(@Nullable String clusterId, int brokerId, UUID incarnationId,

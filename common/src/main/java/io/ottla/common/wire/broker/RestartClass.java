@@ -1,6 +1,6 @@
 package io.ottla.common.wire.broker;
 
-/** The guarantee that a broker can give about its logs after a restart. */
+/** Classifies a broker's restart by whether its logs may have lost acknowledged records. */
 public enum RestartClass {
   /** The broker shut down cleanly: every log was flushed and closed. */
   CLEAN,

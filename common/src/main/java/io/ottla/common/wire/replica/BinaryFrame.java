@@ -7,9 +7,6 @@ import java.nio.ByteBuffer;
 /**
  * A message body that combines a JSON header with raw bytes, used to send record batches verbatim. The layout is the
  * header length (int32, big-endian), the header, and the payload.
- *
- * @param header the bytes of the JSON header
- * @param payload the bytes after the header
  */
 public record BinaryFrame(byte[] header, ByteBuffer payload) {
   public static final String MEDIA_TYPE = "application/vnd.ottla.frame";
@@ -22,7 +19,6 @@ public record BinaryFrame(byte[] header, ByteBuffer payload) {
     return ByteBuffer.allocate(PREFIX_LENGTH + json.length).putInt(json.length).put(json).array();
   }
 
-  /** Splits a body into header and payload. */
   public static BinaryFrame parse(byte[] body) throws IOException {
     if (body.length < PREFIX_LENGTH) {
       throw new IOException("frame of " + body.length + " bytes has no header length");
@@ -37,7 +33,6 @@ public record BinaryFrame(byte[] header, ByteBuffer payload) {
     return new BinaryFrame(header, buffer.slice());
   }
 
-  /** Deserializes the header. */
   public <T> T header(Class<T> type) throws IOException {
     return WireJson.read(header, type);
   }

@@ -35,7 +35,6 @@ public final class BinaryHeaders {
     return body.length > 0 && body[0] == MAGIC;
   }
 
-  /** Encodes the body of a fetch request. */
   public static ByteBuffer write(FetchRequest request, boolean binary) {
     FetchRequest.Session session = request.session();
     if (!binary || session == null) {
@@ -91,7 +90,6 @@ public final class BinaryHeaders {
     return out.finish();
   }
 
-  /** Encodes the response to a forwarded append. */
   public static ByteBuffer write(ForwardAppendResponse response, boolean binary) {
     if (!binary) {
       return ByteBuffer.wrap(WireJson.write(response));
@@ -115,7 +113,6 @@ public final class BinaryHeaders {
     return new FieldWriter().int8(MAGIC);
   }
 
-  /** Decodes a fetch request in either encoding. */
   public static FetchRequest fetchRequest(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return WireJson.read(body, FetchRequest.class);
@@ -134,7 +131,6 @@ public final class BinaryHeaders {
     return partitions;
   }
 
-  /** Decodes a fetch response in either encoding. */
   public static WithBatches<FetchResponse> fetchResponse(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return framed(body, FetchResponse.class);
@@ -148,7 +144,6 @@ public final class BinaryHeaders {
     return new WithBatches<>(new FetchResponse(partitions, in.flag()), in.rest());
   }
 
-  /** Decodes a forwarded append in either encoding. */
   public static WithBatches<ForwardAppendRequest> appendRequest(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return framed(body, ForwardAppendRequest.class);
@@ -179,7 +174,6 @@ public final class BinaryHeaders {
     return clients;
   }
 
-  /** Decodes the response to a forwarded append in either encoding. */
   public static ForwardAppendResponse appendResponse(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return WireJson.read(body, ForwardAppendResponse.class);

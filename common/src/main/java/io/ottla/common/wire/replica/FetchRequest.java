@@ -21,21 +21,20 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
     int minBytes,
     int maxBytes, List<Partition> partitions, @Nullable Session session) {
 
-  /** Creates a request without a fetch session. */
   public FetchRequest(String clusterId, int brokerId, long brokerEpoch, long requestSeq, int maxWaitMs, int minBytes,
       int maxBytes, List<Partition> partitions) {
     this(clusterId, brokerId, brokerEpoch, requestSeq, maxWaitMs, minBytes, maxBytes, partitions, null);
   }
 
   /**
-   * An incremental fetch session, in which the follower sends each request after the response to the previous request.
-   * The leader remembers the requested partitions for which it has not yet responded.
+   * An incremental fetch session. The follower sends each request only after the previous response, and the leader
+   * remembers the requested partitions that it has not yet included in a response.
    *
    * @param round 0 for the first request, which lists all partitions; {@link #HURRY} for an out-of-band request, which
    *     signals that the follower has more to fetch, so the leader must complete the pending request immediately
    */
   public record Session(long id, int round) {
-    /** The {@code round} of an out-of-band request that makes the leader complete the pending request immediately. */
+    /** The {@code round} of an out-of-band request that makes the leader respond to the delayed fetch immediately. */
     public static final int HURRY = -1;
   }
 

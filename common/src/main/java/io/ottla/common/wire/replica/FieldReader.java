@@ -50,7 +50,7 @@ final class FieldReader {
     return new String(text);
   }
 
-  /** Returns the unread bytes, which follow the header. */
+  /** Returns the unread bytes. After the last header field has been read, these are the record batches. */
   ByteBuffer rest() {
     return ByteBuffer.wrap(bytes, at, bytes.length - at).slice();
   }

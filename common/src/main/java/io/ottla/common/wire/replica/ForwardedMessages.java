@@ -26,7 +26,7 @@ public final class ForwardedMessages {
   public record ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs,
       List<ForwardAppendRequest.Item> items,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {
-    /** One batch for one partition. */
+    /** The partition and the length in bytes of one forwarded batch. */
     public record Item(UUID topicId, int partition, int length) {}
   }
 
@@ -68,8 +68,8 @@ public final class ForwardedMessages {
     /** The {@code offset} value that selects the first readable offset. */
     public static final long EARLIEST = Long.MIN_VALUE;
     /**
-     * The {@code offset} value that selects the high watermark. Smaller values, down to {@link Integer#MIN_VALUE},
-     * count back from the high watermark.
+     * The {@code offset} value that selects the high watermark. {@code LATEST - n}, down to {@link Integer#MIN_VALUE},
+     * selects the offset n records before the high watermark.
      */
     public static final long LATEST = -1L;
     /**
@@ -119,11 +119,7 @@ public final class ForwardedMessages {
    *     the responding broker does not support multi-partition reads
    */
   public record ForwardReadManyResponse(@Nullable List<Part> parts) {
-    /**
-     * The result for one partition, with the same fields as a {@link ForwardReadResponse}.
-     *
-     * @param error null if the read succeeded, in which case {@code message} is also null
-     */
+    /** One partition's result, as in {@link ForwardReadResponse}. The error and message are null on success. */
     public record Part(@Nullable ErrorCode error, @Nullable String message, long startOffset, long highWatermark,
         long logStartOffset, int leaderEpoch, int recordsLength) {}
   }
@@ -146,10 +142,6 @@ public final class ForwardedMessages {
   public record DeleteRecordsRequest(String clusterId, UUID topicId, int partition, long offset,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {}
 
-  /**
-   * The response to a {@link DeleteRecordsRequest}.
-   *
-   * @param logStartOffset the leader's new log start offset; the followers advance theirs later
-   */
+  /** The leader's log start offset after a {@link DeleteRecordsRequest}. The followers advance theirs later. */
   public record DeleteRecordsResponse(long logStartOffset) {}
 }

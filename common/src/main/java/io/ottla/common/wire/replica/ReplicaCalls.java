@@ -8,8 +8,8 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
 
 /**
- * The request types on the stream between two brokers, comparable to Kafka's API keys. A body is a {@link BinaryFrame},
- * plain JSON if it contains no batches, or a message encoded by {@link BinaryHeaders}.
+ * The request types on the persistent connection between two brokers, comparable to Kafka's API keys. A body is a
+ * {@link BinaryFrame}, plain JSON if it contains no batches, or a message encoded by {@link BinaryHeaders}.
  */
 public final class ReplicaCalls {
   /** A {@link FetchRequest}. The response is a {@link FetchResponse} followed by batches. */
@@ -24,7 +24,7 @@ public final class ReplicaCalls {
   private ReplicaCalls() {
   }
 
-  /** Returns the HTTP path for a request type. Brokers that predate the stream exchange the same bodies over HTTP. */
+  /** Returns the HTTP path of a request type, for older brokers that send each message as a separate HTTP request. */
   public static String httpPath(int kind) {
     return switch (kind) {
       case FETCH -> "/replica/v1/fetch";

@@ -3,9 +3,7 @@ package io.ottla.common.wire.replica;
 import java.util.List;
 import java.util.UUID;
 
-/**
- * The response to {@code GET /replica/v1/status}: the state of a broker's replicas, for operators and test checkers.
- */
+/** The response to {@code GET /replica/v1/status}: the state of a broker's replicas, for operators and tests. */
 public record ReplicaStatusResponse(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean fenced,
     List<Replica> replicas) {
   /**

@@ -101,7 +101,7 @@ final class ClusterEndpoints {
     }
   }
 
-  /** Queries every controller for its supported levels, because controllers do not register them in the metadata. */
+  /** Queries every controller for the metadata levels that it supports, which the metadata log does not record. */
   private List<Node> controllers(Controller controller) {
     ControllerStatus status = controller.status();
     if (status == null || !status.active()) {

@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Implementations must be thread-safe.
  */
 public interface ControllerHost {
-  /** Returns the configured node id. */
   int nodeId();
 
-  /** Returns the node's current lifecycle state. */
   NodeState state();
 
   /**
-   * Returns the cluster bootstrap runner, which exists from start-up. Returns null if the node was quarantined at
-   * start-up, because even its identity is then uncertain.
+   * Returns the component that bootstraps the cluster, which exists from start-up. Returns null if the metadata
+   * directory was found corrupt at start-up, because even the node's identity is then uncertain.
    */
   @Nullable
   FormationRunner formation();

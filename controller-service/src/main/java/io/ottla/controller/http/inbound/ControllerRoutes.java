@@ -50,7 +50,7 @@ public final class ControllerRoutes {
     new StatusEndpoint(host).addTo(routes);
   }
 
-  /** Adds a route that is served in every state of the node. */
+  /** Adds a route that is served even while the controller is not running, for example during log recovery. */
   void always(String method, String path, RawHandler handler) {
     server.route(method, path, (in, out) -> {
       try {
@@ -62,9 +62,7 @@ public final class ControllerRoutes {
     });
   }
 
-  /**
-   * Adds a route that needs a running controller. A NOT_CONTROLLER response includes the active controller, if known.
-   */
+  /** Adds a route that needs a running controller. A NOT_CONTROLLER response names the active controller, if known. */
   void add(String method, String path, Handler<HttpServletRequest> handler) {
     always(method, path, (in, out) -> {
       Controller controller = host.controller();

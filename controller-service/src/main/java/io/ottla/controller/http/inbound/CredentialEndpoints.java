@@ -6,9 +6,9 @@ import io.ottla.common.wire.QuorumMessages.CredentialsResponse;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 
 /**
- * Exports password hashes and API key hashes for backups, and applies changes from operators who cannot authenticate.
- * The internal server requires a node secret for reading and the controllers' secret for writing. Both are audited.
- * Client listeners never expose the hashes.
+ * Exports password hashes and API key hashes for backups, and applies security changes for operators who are locked
+ * out. Reading requires a secret that nodes use to authenticate each other, and writing requires the controllers'
+ * secret. Both operations are audited. Client listeners never expose the hashes.
  */
 final class CredentialEndpoints {
   private static final String PATH = "/cluster/v1/credentials";

@@ -91,9 +91,7 @@ final class RaftEndpoints {
     }
   }
 
-  /**
-   * Returns this controller's identity. In a running cluster, it contains the current voters, not the initial voters.
-   */
+  /** Returns this controller's identity. In a running cluster, it lists the current rather than the initial voters. */
   private FormationWire.Identity identity() {
     PeerIdentity identity = formation().identity();
     Controller controller = host.controller();

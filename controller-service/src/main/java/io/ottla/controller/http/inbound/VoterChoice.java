@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Resolves the node id in an operator's request to one voter or observer (a node id and directory id), using the
- * leader's view of the quorum. INVALID_REQUEST is not retriable, so it is never based on an uncommitted voter set,
- * which could still be rolled back. Such requests fail with BUSY instead.
+ * leader's view of the quorum. While a voter change is uncommitted and could still be rolled back, requests fail with
+ * the retriable BUSY instead of the non-retriable INVALID_REQUEST.
  */
 final class VoterChoice {
   private static final long MIN_WAIT_MS = 2_000;
@@ -44,8 +44,8 @@ final class VoterChoice {
       return Optional.of(one(found, request, ""));
     }
     List<Voter> voting = named(report.voters().voters(), request);
-    // If one directory of this node is a voter, it may be the disk that is being replaced, so keep waiting for the new
-    // one. If two are voters, an operator who meant a third directory would have specified it.
+    // If this node is a voter with one directory, that may be the disk being replaced, so keep waiting for the new
+    // directory. If it is a voter with two, an operator who meant a third directory would have specified it.
     if (request.directoryId() != null ? !voting.isEmpty() : voting.size() > 1 || (finalAttempt && !voting.isEmpty())) {
       throw alreadyVoter(voting, request);
     }
@@ -57,8 +57,9 @@ final class VoterChoice {
   }
 
   /**
-   * The CLI matches the phrases "is a voter already" and "no other directory of it has shown itself" in this message,
-   * and "follows this leader as observer" in the message of {@link #toAdd}.
+   * Builds the error for a controller that is already a voter. Keep the phrases that the CLI matches: "is a voter
+   * already" and "no other directory of it has shown itself" here, and "follows this leader as observer" in
+   * {@link #toAdd}.
    */
   private static OttlaException alreadyVoter(List<Voter> voting, VoterChangeRequest request) {
     String message = "controller " + request.nodeId() + " is a voter already, with "

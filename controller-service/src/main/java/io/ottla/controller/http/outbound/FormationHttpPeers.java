@@ -34,9 +34,8 @@ public final class FormationHttpPeers implements FormationPeers, AutoCloseable {
   private final Map<QuorumMember, PeerClient> clients = new ConcurrentHashMap<>();
 
   /**
-   * @param timeout the timeout of each request; it must allow for the few flushes that a prepare causes on the peer
+   * @param timeout the request timeout, which must allow for the few disk flushes that a peer needs to prepare
    * @param faults the faults to inject into requests in tests
-   * @param credentials this node's credentials
    */
   public FormationHttpPeers(Duration timeout, NodeFaults faults, NodeCredentials credentials) {
     this.credentials = credentials;

@@ -44,11 +44,11 @@ public final class RaftHttpTransport implements RaftTransport {
    * requests.
    */
   private static final Duration BULK_TIMEOUT = Duration.ofSeconds(5);
-  /** The keep-alive interval, which is shorter than the idle timeout of connections. */
+  /** The interval in seconds between keep-alive requests, which is shorter than the idle timeout of connections. */
   private static final int KEEP_OPEN_S = 30;
   /**
-   * How long messages to a suspected leader are dropped: longer than an election plus the new leader's first commit,
-   * but shorter than a process restart.
+   * How long messages are dropped for a leader whose process appears to have exited: longer than an election plus the
+   * new leader's first commit, but shorter than a process restart.
    */
   static final long GONE_MS = 250;
   private static final MediaType BINARY = MediaType.parseMediaType(BinaryFrame.MEDIA_TYPE);
@@ -84,7 +84,6 @@ public final class RaftHttpTransport implements RaftTransport {
    * @param configured the configured addresses by node id, which take precedence over the addresses in the voter set
    * @param timeout the time after which a message counts as lost
    * @param faults the faults to inject into messages in tests
-   * @param credentials this node's credentials
    */
   public RaftHttpTransport(ReplicaKey self, Map<Integer, InetSocketAddress> configured, Duration timeout,
       MonotonicClock clock, NodeFaults faults, NodeCredentials credentials) {
@@ -115,7 +114,7 @@ public final class RaftHttpTransport implements RaftTransport {
     before.values().stream().filter(peer -> !after.containsValue(peer)).forEach(Peer::close);
   }
 
-  /** Returns the address to which a voter's requests are sent. */
+  /** Returns a voter's configured address or, if there is none, its address from the voter set. */
   public InetSocketAddress address(Voter voter) {
     InetSocketAddress fixed = configured.get(voter.key().nodeId());
     return fixed == null ? InetSocketAddress.createUnresolved(voter.host(), voter.port()) : fixed;
@@ -144,8 +143,8 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * Briefly drops all messages to a leader whose address refuses connections, without trying to send them. A refused
-   * connection costs several times as much as a message, on the threads that the election depends on.
+   * Briefly drops all messages to a leader whose address refuses connections. A refused connection attempt costs
+   * several times as much as sending a message, and it runs on the threads that the next election needs.
    */
   public void peerGone(ReplicaKey leader) {
     gone = new Gone(leader, clock.millis() + GONE_MS);
