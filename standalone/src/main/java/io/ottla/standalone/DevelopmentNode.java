@@ -19,10 +19,7 @@ final class DevelopmentNode {
   private DevelopmentNode() {
   }
 
-  /**
-   * If no roles are set, adds the development defaults for all settings that the environment does not define, and
-   * prints them.
-   */
+  /** If no roles are set, adds and prints the development defaults for all settings that are not defined. */
   static void complete(ConfigurableEnvironment environment) {
     if (!Binder.get(environment).bind("process.roles", String.class).orElse("").isBlank()) {
       return;

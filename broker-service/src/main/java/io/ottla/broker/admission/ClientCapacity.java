@@ -5,7 +5,6 @@ import io.ottla.common.memory.MemoryBudget;
 /**
  * The limits for all clients together, derived from the resources of the process.
  *
- * @param heapBytes the maximum heap size
  * @param maxFiles the maximum number of file descriptors
  * @param listeners the number of client listeners, which get equal shares
  */
@@ -16,10 +15,7 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners) {
   private static final int MAX_CONNECTIONS = 20_000;
   private static final int MIN_PERMITS = 160;
 
-  /**
-   * Returns the size of the memory budget. With a larger budget, garbage collection of a small heap takes most of the
-   * CPU.
-   */
+  /** Returns the memory budget for requests. With a larger share of a small heap, GC takes most of the CPU. */
   public long memoryBytes() {
     return heapBytes / 5 * 2;
   }
@@ -42,15 +38,15 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners) {
   }
 
   /**
-   * Returns the size of a listener's {@link ConcurrencyLimiter}. The memory budget does not count a request that has
-   * just started, so the permits of all listeners together must fit into a fifth of the heap.
+   * Returns how many requests one listener may process concurrently. The memory budget does not count a request that
+   * has just started, so the permits of all listeners together must fit into a fifth of the heap.
    */
   public int permitsPerListener() {
     int fit = Math.clamp(heapBytes / 5 / MemoryBudget.REQUEST_BYTES, MIN_CONNECTIONS, MAX_CONNECTIONS) / listeners;
     return Math.min(fit, Math.max(MIN_PERMITS, fit / 3));
   }
 
-  /** Returns how many waiting requests fit into the memory budget together with their connections. */
+  /** Returns how many long polls and produce streams, with their connections, fit into the memory budget. */
   public int longLivedRequests(MemoryBudget memory) {
     return (int) Math.min(connections(), memory.largestHolding() / (MemoryBudget.REQUEST_BYTES + BYTES_PER_CONNECTION));
   }

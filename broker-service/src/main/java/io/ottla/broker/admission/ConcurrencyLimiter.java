@@ -32,17 +32,17 @@ public final class ConcurrencyLimiter {
   public static final long CHECK_INTERVAL_MS = 20;
   static final long QUEUE_TIMEOUT_MS = 1_000;
   static final long LEASE_MS = 100;
-  /** Under overload every request is slow, and more concurrency would only turn queueing into rejections. */
+  /** The permit lease under overload, when more concurrency would only turn queueing into rejections. */
   private static final long OVERLOAD_LEASE_MS = 2_000;
-  /** A listener that has sent no response for this long is stalled, not overloaded. It exceeds any GC pause. */
+  /** After this time without a response, which exceeds any GC pause, a listener is stalled, not overloaded. */
   private static final long STALLED_MS = 500;
   /** The share of the memory budget held by produce requests above which the broker counts as overloaded. */
   private static final double MEMORY_HIGH = 0.25;
-  /** Above this share, queued requests start only while fewer than {@link #MIN_PERMITS} are running. */
+  /** Above this share of the memory budget, queued requests start only while fewer than {@link #MIN_PERMITS} run. */
   private static final double MEMORY_FULL = 0.5;
   static final int MIN_PERMITS = 16;
   private static final int MAX_MUTE_SECONDS = 5;
-  /** Mutes grow until about this many requests are served for each one that is rejected. */
+  /** Connections are muted for longer and longer until about this many requests are served per rejection. */
   private static final int SERVED_PER_REJECTED = 8;
 
   private final int maxPermits;
@@ -96,8 +96,8 @@ public final class ConcurrencyLimiter {
     }
 
     /**
-     * Lets the permit expire. The caller must do this before it blocks, and from then on must count the request in the
-     * memory budget or reject it.
+     * Lets the limiter reclaim this permit after its lease time. The caller must call this method before it blocks, and
+     * from then on must count the request in the memory budget or reject it.
      */
     public void allowExpiry() {
       leased = true;
@@ -133,7 +133,7 @@ public final class ConcurrencyLimiter {
       lastResponseMs = clock.millis();
     }
 
-    /** Returns the permit before the task ends. Further calls have no effect. */
+    /** Releases the permit before the task ends. Further calls have no effect. */
     public void release() {
       List<Permit> next;
       synchronized (ConcurrencyLimiter.this) {

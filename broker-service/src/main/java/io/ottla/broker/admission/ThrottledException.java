@@ -19,7 +19,7 @@ public sealed class ThrottledException extends OttlaException permits UserLimits
     this.waitMs = waitMs;
   }
 
-  /** Returns the wait, rounded up to whole seconds. */
+  /** Returns the time until the client may retry, rounded up to whole seconds. */
   public long waitSeconds() {
     return Math.ceilDiv(waitMs, 1000L);
   }

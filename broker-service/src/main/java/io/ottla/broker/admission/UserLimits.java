@@ -50,9 +50,9 @@ public final class UserLimits {
   }
 
   /**
-   * Counts a connection for the caller.
+   * Counts a connection towards the limit of the caller's user.
    *
-   * @throws ThrottledException if the user has too many other connections; the adapter must then close the connection
+   * @throws ThrottledException if the user has too many other connections; the listener must then close the connection
    */
   public void claim(Caller caller, String listener, Connection connection) {
     if (isAnonymous(caller)) {
@@ -87,9 +87,9 @@ public final class UserLimits {
   }
 
   /**
-   * Counts a long-lived request until {@link #endLongLived}.
+   * Counts a waiting read, poll or produce stream towards the user's limit until {@link #endLongLived} is called.
    *
-   * @throws ThrottledException if the user has too many of them
+   * @throws ThrottledException if the user has reached the limit
    */
   public void beginLongLived(Caller caller) {
     if (!isAnonymous(caller) && !tryBegin(caller.principal())) {

@@ -63,10 +63,7 @@ final class BrokerHealth {
         .withDetail("metadataCommitIndex", now.metadataCommitIndex()).build();
   }
 
-  /**
-   * Reports the state of the replicas. Topics whose metadata this broker cannot apply are listed, but do not change the
-   * status.
-   */
+  /** Reports replica health. Topics whose metadata cannot be applied are listed but do not affect the status. */
   Health replicas() {
     BrokerStatus now = source.status();
     Status status = !isCaughtUp() ? CATCHING_UP
@@ -87,8 +84,8 @@ final class BrokerHealth {
   }
 
   /**
-   * Reports liveness, which is DOWN if threads are deadlocked or the heartbeat loop has not run for a minute. Whether a
-   * controller responded does not matter, because a restart would not help with that.
+   * Reports liveness, which is DOWN if threads are deadlocked or the heartbeat loop has not run for a minute.
+   * Unreachable controllers do not count, because restarting this broker would not help.
    */
   Health loops() {
     OptionalLong age = source.heartbeatAgeMs();

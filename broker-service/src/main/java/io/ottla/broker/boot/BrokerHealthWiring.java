@@ -49,7 +49,7 @@ public class BrokerHealthWiring {
     return health::loops;
   }
 
-  /** Runs after the API's filter, which has resolved the aliases of the probe paths. */
+  /** Hides probe details on the client port. Runs after the API filter has resolved the probe path aliases. */
   @Bean
   FilterRegistrationBean<StatusOnlyProbes> statusOnlyProbes(NodeConfig config, ObjectProvider<HealthEndpoint> health,
       ObjectProvider<HttpCodeStatusMapper> httpStatus) {

@@ -108,8 +108,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
 
   /**
    * @param server the running internal server; the broker adds its routes once the logs are ready
-   * @param wallClock milliseconds since the Unix epoch, for record timestamps and to detect that the machine was
-   *     suspended
+   * @param wallClock epoch milliseconds, for record timestamps and to detect that the machine was suspended
    * @param onFatal called once with an unrecoverable failure; it should stop the process
    * @param faults the faults that tests inject into this node
    * @param memory the memory budget for requests from clients and other nodes
@@ -138,10 +137,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
         server.credentials());
   }
 
-  /**
-   * Starts the broker on a separate thread and returns immediately, so that the web servers respond during log
-   * recovery.
-   */
+  /** Starts the broker on a separate thread, so that the web servers can respond during log recovery. */
   public void start() {
     synchronized (startLock) {
       starter = NodeThreads.loop("ottla-broker-start", this::run);
@@ -219,10 +215,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     }
   }
 
-  /**
-   * Returns the configured cluster id, or else waits for it from the controllers. Used when all log directories are
-   * new.
-   */
+  /** Returns the configured cluster id, or waits for the controllers' id. Used if all log directories are new. */
   private String awaitClusterId() throws InterruptedException {
     String configured = config.clusterId();
     if (configured != null) {
@@ -278,7 +271,6 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     return aclEnforcer;
   }
 
-  /** Returns the client for the active controller. */
   public ControllerCalls controllers() {
     return controllers;
   }
@@ -293,7 +285,6 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     return groups;
   }
 
-  /** Returns the memory budget of the group coordinators. */
   public GroupMemory groupMemory() {
     return groupMemory;
   }

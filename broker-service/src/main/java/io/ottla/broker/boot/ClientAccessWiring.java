@@ -56,7 +56,7 @@ class ClientAccessWiring {
     return view.image().security();
   }
 
-  /** The REST controllers access the cluster only through these gateways. */
+  /** Creates the gateways that enforce ACLs. The REST controllers access the cluster only through them. */
   @Bean
   ClientGateways clientGateways(Access access, BrokerView view, GatewayFactory gateways) {
     return new ClientGateways(access, view, gateways);

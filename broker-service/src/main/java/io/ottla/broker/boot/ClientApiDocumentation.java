@@ -34,7 +34,7 @@ class ClientApiDocumentation {
         .filter(broker -> !broker.fenced()).map(BrokerRegistration::brokerId).toList());
   }
 
-  /** Declares the enabled mechanisms, so that Swagger UI offers <i>Authorize</i> and generated clients authenticate. */
+  /** Declares the authentication mechanisms in the OpenAPI document, for Swagger UI and generated clients. */
   @Bean
   OpenApiCustomizer securitySchemes(NodeConfig config) {
     return api -> {
@@ -53,7 +53,7 @@ class ClientApiDocumentation {
         .addSecurityItem(new SecurityRequirement().addList(scheme));
   }
 
-  /** The server URL is relative, so it keeps the scheme and the host under which the client fetched the description. */
+  /** Makes the OpenAPI server URL relative, so that it keeps the scheme and host that the client used. */
   @Bean
   ServerBaseUrlCustomizer relativeServerUrl() {
     return (_, request) -> {

@@ -72,7 +72,7 @@ class ClientApiMvc implements WebMvcConfigurer {
     };
   }
 
-  /** Spring prefers its own resolver for {@code @RequestBody} to custom ones, so these must come first. */
+  /** Puts the custom argument resolvers first, because Spring would otherwise use its own for request bodies. */
   @Bean
   static SmartInitializingSingleton strictBodies(RequestMappingHandlerAdapter adapter, NodeConfig config,
       AdminApiWiring arguments) {

@@ -71,10 +71,7 @@ public class ClientApiWiring {
     return new ErrorCounters(meters);
   }
 
-  /**
-   * The CORS filter must run before {@link ApiFilter}, which handles some requests directly and skips all later
-   * filters.
-   */
+  /** Registers CORS before {@link ApiFilter}, which handles some requests itself and skips all later filters. */
   @Bean
   FilterRegistrationBean<CrossOriginFilter> crossOriginFilter(NodeConfig config) {
     FilterRegistrationBean<CrossOriginFilter> registration = new FilterRegistrationBean<>(

@@ -40,7 +40,7 @@ final class ClientServer
   private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
   private static final long DRAIN_MS = 1_000;
   private static final ScheduledExecutorService TIMER = NodeThreads.timer("ottla-request-queue");
-  /** Tomcat's own executor starts its virtual threads by reflection, and creates a name for each. */
+  /** Replaces Tomcat's executor, which starts its virtual threads by reflection and creates a name for each. */
   private static final ThreadFactory REQUEST_THREADS = Thread.ofVirtual().name("tomcat-handler")
       .inheritInheritableThreadLocals(false).factory();
 
@@ -53,7 +53,7 @@ final class ClientServer
   private volatile boolean running;
 
   /**
-   * @param listeners the client listeners; the first is the one to which Spring Boot's server is bound
+   * @param listeners the client listeners; Spring Boot's server is bound to the first
    */
   ClientServer(List<Listener> listeners, ClientSecurity security, SslBundles bundles, ClientCapacity capacity,
       MemoryBudget memory) {

@@ -70,9 +70,6 @@ final class LogDirectories {
 
   private record Started(LogDir dir, LogStore.StartReport report, boolean distrusted, String machine) {}
 
-  /**
-   * @param faults the disk faults that tests can inject
-   */
   LogDirectories(String clusterId, int brokerId, RandomSource random, LogConfig config, Durability durability,
       NodeFaults faults) {
     this.durability = durability;
@@ -205,9 +202,9 @@ final class LogDirectories {
   }
 
   /**
-   * Returns the identity of the current boot and mount, or an empty string if unknown. The identity is needed only if
-   * this run or the previous one relies on the page cache for durability. It is empty with fault injection, which can
-   * discard unflushed data.
+   * Returns an id of the current OS boot and mount, which shows whether the page cache survived a restart. Returns an
+   * empty string if the id is unknown, if neither this run nor the previous one relies on the page cache for
+   * durability, or if fault injection, which can discard unflushed data, is enabled.
    */
   private String machine(Path dir, DirectoryState.@Nullable Registration previous) {
     boolean trusted = durability != Durability.SYNC || (previous != null && previous.durability() != Durability.SYNC);
@@ -219,10 +216,7 @@ final class LogDirectories {
     one.directory().close();
   }
 
-  /**
-   * Resolves replicas that have a valid log in two directories. Nothing shows which log is newer, so the longer log is
-   * kept.
-   */
+  /** Keeps the longer log of a replica that is valid in two directories, because nothing shows which is newer. */
   private void resolveDuplicateReplicas() {
     Map<TopicIdPartition, Started> kept = new HashMap<>();
     for (Started one : started) {

@@ -17,10 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 
-/**
- * Configures circuit breakers and retries from the {@code resilience4j.*} properties, and publishes them in health and
- * metrics.
- */
+/** Configures circuit breakers and retries from {@code resilience4j.*}, with health checks and metrics. */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/resilience.properties")
 @ImportAutoConfiguration({CircuitBreakerAutoConfiguration.class, CircuitBreakerMetricsAutoConfiguration.class,

@@ -27,9 +27,7 @@ public final class MetadataCatalog {
     return commitIndex;
   }
 
-  /**
-   * Waits until the image includes the entry at the given index. Returns false on timeout or if the broker is stopping.
-   */
+  /** Waits until the image includes the given metadata log index. Returns false on timeout or shutdown. */
   public boolean await(long index, Duration timeout) throws InterruptedException {
     if (image.index() >= index) {
       return true;
@@ -67,7 +65,6 @@ public final class MetadataCatalog {
     }
   }
 
-  /** Wakes all waiting threads. */
   void close() {
     lock.lock();
     try {

@@ -32,10 +32,7 @@ public final class MetadataFollower implements AutoCloseable {
    * missing entries or is about to receive them.
    */
   private static final int MISSING_WAIT_MS = 50;
-  /**
-   * The initial retry back-off. After the first failure, the next controller is tried immediately; the back-off starts
-   * with the second failure.
-   */
+  /** The initial back-off. It applies from the second failure; the first retry is immediate. */
   private static final long SECOND_RETRY_MS = 20;
   private static final long MAX_RETRY_MS = 1_000;
   /**
@@ -96,10 +93,7 @@ public final class MetadataFollower implements AutoCloseable {
     stop.await(millis, TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Fetches and applies one page of entries, or a snapshot if one is needed. Returns false if the controller returned
-   * nothing usable.
-   */
+  /** Fetches and applies a page of entries or a snapshot. Returns false if the response had nothing usable. */
   boolean round() throws InterruptedException {
     long applied = catalog.image().index();
     long committed = catalog.commitIndex();
@@ -170,10 +164,7 @@ public final class MetadataFollower implements AutoCloseable {
     catalog.publish(delta.image());
   }
 
-  /**
-   * Loads the current controller's latest snapshot. Returns null on success, or the reason why the snapshot is
-   * unusable.
-   */
+  /** Loads the current controller's latest snapshot. Returns null on success, or else why it is unusable. */
   private @Nullable String loadSnapshot() throws IOException, InterruptedException {
     MetadataImage before = catalog.image();
     MetadataDelta delta;

@@ -20,20 +20,15 @@ public interface MetadataSource {
    */
   MetadataSnapshot snapshot() throws IOException, InterruptedException;
 
-  /**
-   * Switches to another controller. Called if the current one lags, belongs to another cluster or sends no valid
-   * response.
-   */
+  /** Switches controllers because the current one lags, belongs to another cluster or sent no valid response. */
   void next();
 
   /**
    * A controller's response to a metadata fetch.
    *
-   * @param clusterId the controller's cluster id
-   * @param term the controller's current term
+   * @param term the controller's current Raft term
    * @param commitIndex the index of the last entry that the controller has committed and applied
-   * @param logStartIndex the index of the first entry that the controller can return; earlier state is available only
-   *     as a snapshot
+   * @param logStartIndex the first index that the controller can return; earlier state needs a snapshot
    * @param hearsLeader whether the controller knows the quorum leader; if not, it may be partitioned and receive no new
    *     entries until the partition heals
    * @param entries consecutive entries starting at the requested index; may be empty
@@ -55,7 +50,6 @@ public interface MetadataSource {
   /**
    * A metadata snapshot that is streamed from a controller. The caller must close it.
    *
-   * @param clusterId the controller's cluster id
    * @param index the index of the last entry included in the snapshot
    * @param term the term of that entry
    * @param state the content, to be read with {@link io.ottla.common.metadata.json.ImageSnapshot}; reads fail if the

@@ -3,11 +3,9 @@ package io.ottla.broker.lifecycle;
 /**
  * A snapshot of this broker's current activity, for metrics.
  *
- * @param waitingReads the number of reads and consumer polls that wait for new records in partitions that this broker
- *     leads
+ * @param waitingReads the number of reads and polls that wait for new records in partitions that this broker leads
  * @param waitingWrites the number of batches that wait for acknowledgement in those partitions
- * @param rebalances how often a member of a group that this broker coordinates has joined, left or received a new
- *     assignment
+ * @param rebalances the number of joins, leaves and assignment changes in the groups that this broker coordinates
  * @param clockAheadMs how far the wall clock is ahead of the majority of brokers; 0 if no difference is measurable
  */
 public record BrokerActivity(int waitingReads, int waitingWrites, long rebalances, long clockAheadMs) {

@@ -8,8 +8,8 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.time.TimeInterval;
 
 /**
- * Provides the broker's two clocks: the monotonic clock, which all protocols use, and the time for record timestamps
- * and retention. The latter follows the wall clock to the extent that {@link ClockTrust} trusts it. Thread-safe.
+ * Provides the broker's two clocks: the monotonic clock for all protocols, and the time for record timestamps and
+ * retention. The latter follows the wall clock as far as {@link ClockTrust} finds it plausible. Thread-safe.
  */
 public class BrokerClock implements MonotonicClock {
   private final MonotonicClock monotonic;
@@ -18,7 +18,7 @@ public class BrokerClock implements MonotonicClock {
 
   /**
    * @param wall milliseconds since the Unix epoch
-   * @param directories the states of the log directories, which store the trusted time at which they were last in use
+   * @param directories the states of the log directories, each of which stores when it was last in use
    */
   public BrokerClock(MonotonicClock monotonic, LongSupplier wall, Collection<DirectoryState> directories) {
     this.monotonic = monotonic;
@@ -40,23 +40,17 @@ public class BrokerClock implements MonotonicClock {
     return wall.getAsLong();
   }
 
-  /**
-   * Returns how far the wall clock is ahead of the majority of brokers: negative if it is behind, and 0 if no
-   * difference is measurable.
-   */
+  /** Returns the wall clock's lead over the majority of brokers: negative if behind, 0 if not measurable. */
   public long aheadMs() {
     return trust.aheadMs(wall.getAsLong(), monotonic.millis());
   }
 
-  /** Returns the trusted time, which is persisted as the starting point after a restart. */
+  /** Returns the time that {@link ClockTrust} has verified. It is persisted as the baseline for the next start. */
   public long trustedMs() {
     return trust.trustedAt(monotonic.millis());
   }
 
-  /**
-   * Returns an interval that contains the current time. Only data that has expired at the interval's start may be
-   * deleted.
-   */
+  /** Returns the bounds of the current time. Only data that has expired at the lower bound may be deleted. */
   public TimeInterval now() {
     return trust.at(wall.getAsLong(), monotonic.millis());
   }
@@ -70,8 +64,8 @@ public class BrokerClock implements MonotonicClock {
   }
 
   /**
-   * Returns the time for records while no time is trusted yet, and reports it to {@link ClockTrust}, which must
-   * remember it.
+   * Returns the record timestamp to use while {@link ClockTrust} has no verified time yet, and reports the timestamp to
+   * it, because records with a wrong timestamp could look expired once the correct time is known.
    */
   private synchronized long firstMs() {
     long ms = latestMs();
@@ -88,8 +82,8 @@ public class BrokerClock implements MonotonicClock {
   }
 
   /**
-   * Records the active controller's comparison of the brokers' clocks, made after {@code sentMs}. Called by one thread
-   * only.
+   * Records the result of the active controller's comparison of all brokers' wall clocks. The comparison was made after
+   * {@code sentMs}, the monotonic send time of the heartbeat. Called by one thread only.
    */
   synchronized void onClocksCompared(TimeInterval clocks, long sentMs) {
     trust = trust.compared(clocks, sentMs, wall.getAsLong(), monotonic.millis());

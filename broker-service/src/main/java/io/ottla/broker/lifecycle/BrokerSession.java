@@ -28,8 +28,8 @@ public final class BrokerSession {
   private volatile long brokerEpoch = NO_EPOCH;
   private volatile @Nullable Lease lease;
   /**
-   * The send time of the latest heartbeat that either was acknowledged or was sent within the session timeout of the
-   * previous such heartbeat. An old value shows that the process was paused.
+   * The last time at which this process is known to have been running without a pause. A heartbeat advances it if the
+   * heartbeat is acknowledged, or was sent within the session timeout of the current value.
    */
   private volatile @Nullable Moment awake;
   private final CountDownLatch stop = new CountDownLatch(1);
@@ -54,9 +54,7 @@ public final class BrokerSession {
 
   /**
    * @param sessionMs how long the lease from an acknowledged heartbeat is valid
-   * @param wallClock milliseconds since the Unix epoch; a clock jump can expire the lease early, until the next
-   *     heartbeat
-   * @param catalog this broker's metadata cache
+   * @param wallClock epoch milliseconds; a clock jump can expire the lease early, until the next heartbeat
    */
   public BrokerSession(int brokerId, int sessionMs, MonotonicClock clock, LongSupplier wallClock,
       MetadataCatalog catalog) {
@@ -87,7 +85,6 @@ public final class BrokerSession {
     return now == null || now.fenced();
   }
 
-  /** Returns whether the broker is shutting down. */
   public boolean stopping() {
     return stop.getCount() == 0;
   }
@@ -114,9 +111,7 @@ public final class BrokerSession {
     return last != null && (!isRecent(last) || (now != null && isBehind(now)));
   }
 
-  /**
-   * Returns whether a controller has acknowledged a heartbeat that was sent within the last {@code ms} milliseconds.
-   */
+  /** Returns whether a controller has acknowledged a heartbeat sent within the last {@code ms} milliseconds. */
   public boolean heardWithin(int ms) {
     Lease now = lease;
     return now != null && now().isWithin(ms, now.sentAt());

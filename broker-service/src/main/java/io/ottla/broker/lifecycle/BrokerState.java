@@ -10,7 +10,6 @@ public enum BrokerState {
   FENCED,
   /** The broker is registered and unfenced. */
   RUNNING,
-  /** The broker is shutting down. */
   STOPPING,
   /** The storage has failed or an invariant was violated, and the process is about to exit. */
   FAILED

@@ -10,11 +10,8 @@ import java.util.TreeMap;
  * @param brokerEpoch the epoch of the registration, or -1 before the broker has registered
  * @param fenced whether the controller has fenced this broker or does not know it yet
  * @param leaseValid whether a heartbeat was acknowledged within the session timeout
- * @param logsRecovered the number of logs recovered so far during this start-up
- * @param logsFound the number of logs found at start-up
- * @param appliedMetadataIndex the index of the last applied metadata entry
+ * @param logsRecovered the number of logs recovered so far, out of the {@code logsFound} at start-up
  * @param metadataCommitIndex the highest metadata commit index known to this broker
- * @param replicas the number of replicas on this broker
  * @param replicasNeverInSync the number of replicas that have not been in their ISR since this process started
  * @param replicasCatchingUp the number of those replicas whose partition has a leader
  * @param leaders the number of partitions that this broker leads

@@ -37,8 +37,6 @@ public interface ControllerCalls {
    */
   <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients);
 
-  /**
-   * Allocates a block of producer ids and returns once the allocation is committed. Each call allocates a new block.
-   */
+  /** Allocates a new block of producer ids on each call, and returns once the allocation is committed. */
   AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request);
 }

@@ -47,16 +47,14 @@ public final class DirectoryState {
   private long checkpointedTime;
 
   /**
-   * The broker's last registration.
+   * The broker's last registration with the controller.
    *
-   * @param brokerEpoch the epoch of the registration
    * @param durability the durability mode that the broker used during the registration
    * @param machine identifies the OS boot and the mount at that time, or is empty if unknown; if both are unchanged,
    *     the page cache has lost no data
    */
   public record Registration(long brokerEpoch, Durability durability, String machine) {}
 
-  /** Loads the state from the directory. */
   public DirectoryState(CheckpointDirectory directory) {
     this.directory = directory;
     List<String> failedIds = ChecksummedText.decodeLines(read(FAILED_FILE));
@@ -98,7 +96,7 @@ public final class DirectoryState {
             registration.machine()));
   }
 
-  /** Returns whether the manifest is readable and all of its replicas are in {@code found}. */
+  /** Returns whether the stored list of this directory's replicas is readable and all are in {@code found}. */
   public synchronized boolean isComplete(Collection<TopicIdPartition> found) {
     SortedSet<TopicIdPartition> missing = new TreeSet<>(manifest);
     missing.removeAll(found);
@@ -108,23 +106,16 @@ public final class DirectoryState {
     return missing.isEmpty() && manifestReadable;
   }
 
-  /** Returns the replicas listed in the manifest. */
   public synchronized Set<TopicIdPartition> replicas() {
     return Set.copyOf(manifest);
   }
 
-  /**
-   * Returns whether the manifest lists the replica. Takes no lock, because a write to a hung disk may be holding the
-   * lock.
-   */
+  /** Returns whether the stored replica list has the replica. Lock-free, because a hung write may hold the lock. */
   public boolean lists(TopicIdPartition id) {
     return manifest.contains(id);
   }
 
-  /**
-   * Returns whether the directory has never stored a manifest or a registration, and so is no evidence about earlier
-   * data.
-   */
+  /** Returns whether the directory has never stored a replica list or a broker registration. */
   public synchronized boolean isNew() {
     return !manifestStored && manifestReadable && registration() == null;
   }
@@ -176,7 +167,7 @@ public final class DirectoryState {
     failed.addAll(next);
   }
 
-  /** Replaces the content of the manifest with the given replicas. */
+  /** Durably replaces the stored list of this directory's replicas. */
   public synchronized void replaceManifest(Collection<TopicIdPartition> replicas) {
     SortedSet<TopicIdPartition> next = new TreeSet<>(replicas);
     if (manifestStored && next.equals(manifest)) {

@@ -1,7 +1,7 @@
 package io.ottla.broker.lifecycle;
 
 /**
- * The disk usage of a log directory and the result of its journal recovery.
+ * The disk usage of a log directory and the result of recovering its journal (write-ahead log).
  *
  * @param totalBytes the size of the disk, or 0 before the first measurement
  * @param freeBytes the usable free space on the disk

@@ -8,15 +8,13 @@ import java.util.TreeMap;
 public interface HealthSource {
   BrokerStatus status();
 
-  /** Returns, by topic name, the metadata that this broker cannot apply. The topics continue to operate without it. */
+  /** Returns, by topic name, a description of the metadata that this broker cannot apply. The topics keep running. */
   default SortedMap<String, String> topicProblems() {
     return new TreeMap<>();
   }
 
-  /** Returns statistics about the idempotent producers that this broker's replicas track. */
   ProducerCounts producers();
 
-  /** Returns the disk usage of the log directory with the given path. */
   default DirectoryUse use(String logDir) {
     return DirectoryUse.UNKNOWN;
   }

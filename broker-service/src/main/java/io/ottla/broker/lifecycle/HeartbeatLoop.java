@@ -102,10 +102,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     return lastBeatMs;
   }
 
-  /**
-   * Requests a controlled shutdown and waits for the controller's permission. Returns false if the wait ends without
-   * it.
-   */
+  /** Requests a controlled shutdown and waits. Returns whether the controller permitted the shutdown in time. */
   public boolean awaitControlledShutdown(long maxWaitMs) throws InterruptedException {
     long deadlineMs = clock.millis() + maxWaitMs;
     requestShutdown();
@@ -158,7 +155,6 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  /** Builds the next heartbeat request. */
   HeartbeatRequest request() {
     StorageReport report = storage.get();
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
@@ -166,7 +162,6 @@ public final class HeartbeatLoop implements AutoCloseable {
         report.lostReplicas(), report.replicaDirectories(), clock.wallMs());
   }
 
-  /** Handles the response to the heartbeat sent at {@code sentAt}. */
   void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {
     logFencingChange(response);
     session.acknowledged(sentAt, response);
@@ -178,7 +173,6 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  /** Returns whether the controller has permitted this broker to shut down. */
   boolean mayShutDown() {
     synchronized (monitor) {
       return mayShutDown;

@@ -35,7 +35,7 @@ public final class Registrar {
   private final UUID incarnation;
 
   /**
-   * @param incarnation a random id of this process start, with which a retried registration gets the same broker epoch
+   * @param incarnation a random id of this process start, so that a retried registration gets the same broker epoch
    */
   public Registrar(NodeConfig config, ControllerCalls controllers, BrokerSession session, UUID incarnation) {
     this.config = config;
@@ -44,9 +44,7 @@ public final class Registrar {
     this.incarnation = incarnation;
   }
 
-  /**
-   * Classifies this restart by whether the logs may have lost data. The result is the worst class of any log directory.
-   */
+  /** Classifies this restart by whether the logs may have lost data. The worst log directory decides. */
   public static RestartClass restartClass(Collection<StartedDirectory> directories) {
     RestartClass worst = RestartClass.CLEAN;
     boolean any = false;
@@ -73,8 +71,8 @@ public final class Registrar {
   }
 
   /**
-   * Returns the lowest of the last broker epochs that the directories have stored. If any directory missed a
-   * registration, the broker's logs count as stale.
+   * Returns the lowest broker epoch stored in any log directory, so that the broker's logs count as stale if one
+   * directory missed a registration.
    */
   private static long previousEpoch(Collection<StartedDirectory> directories) {
     long oldest = Long.MAX_VALUE;
@@ -101,7 +99,6 @@ public final class Registrar {
         ReplicaLimit.featuresFor(Runtime.getRuntime().maxMemory()))));
   }
 
-  /** Builds the registration request. */
   RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,
       RestartClass restartClass) {
     return request(directories, clusterId, restartClass, MetadataLevel.FEATURES);
@@ -114,7 +111,6 @@ public final class Registrar {
         previousEpoch(directories), restartClass, config.broker().durability().settingValue(), features);
   }
 
-  /** Handles a successful registration response. */
   void accepted(List<StartedDirectory> directories, @Nullable String clusterId, RestartClass restartClass,
       RegisterBrokerResponse response) {
     if (clusterId != null && !clusterId.equals(response.clusterId())) {
@@ -168,15 +164,14 @@ public final class Registrar {
   }
 
   /**
-   * The state of one log directory after recovery, from which the restart class is derived.
+   * The state of one log directory after recovery, which shows whether the restart may have lost data.
    *
-   * @param id the directory id
    * @param manifest the state persisted in the directory
    * @param machine identifies the current OS boot and mount, or is empty if unknown
    * @param cleanShutdownEpoch the broker epoch in the clean-shutdown marker, or -1 if there is no marker
    * @param intact whether recovery found no corruption and every replica in the manifest is present
-   * @param affectsRestartClass whether the directory counts towards the restart class; false for a new directory, and
-   *     for a failed directory whose replicas have since been re-created in other directories
+   * @param affectsRestartClass whether the directory counts towards the {@link RestartClass}; false for a new
+   *     directory, and for a failed directory whose replicas have since been re-created in other directories
    */
   public record StartedDirectory(UUID id, DirectoryState manifest, String machine, long cleanShutdownEpoch,
       boolean intact, boolean affectsRestartClass) {}

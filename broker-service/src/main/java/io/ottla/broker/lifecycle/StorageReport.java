@@ -15,7 +15,6 @@ import java.util.UUID;
  */
 public record StorageReport(List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
     List<ReplicaDirectory> replicaDirectories) {
-  /** An empty report. */
   public static final StorageReport NONE = new StorageReport(List.of(), List.of(), List.of());
 
   public StorageReport {

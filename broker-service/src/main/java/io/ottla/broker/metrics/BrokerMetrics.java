@@ -16,10 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/**
- * Registers the metrics for the broker's state. The values are computed on each scrape. Request counts come from the
- * web server instead.
- */
+/** Registers the broker state metrics, which are computed on each scrape. The web server counts requests. */
 public final class BrokerMetrics {
   private final MeterRegistry registry;
   private final HealthSource source;
@@ -83,10 +80,7 @@ public final class BrokerMetrics {
         .description("Replicas on this broker, by state").register(registry);
   }
 
-  /**
-   * Registers a gauge for the partitions that this broker leads and that are in the given condition according to its
-   * metadata.
-   */
+  /** Registers a gauge that counts this broker's leader partitions that its metadata shows in the condition. */
   private void led(Condition condition) {
     Gauge.builder("ottla.replicas", this, from -> from.led.count(from.view.image(), condition))
         .tag("state", condition.name().toLowerCase(Locale.ROOT)).description("Replicas on this broker, by "

@@ -34,9 +34,7 @@ import org.slf4j.LoggerFactory;
  * returns the latest result.
  */
 public final class GroupMetrics implements AutoCloseable {
-  /**
-   * The maximum number of time series per metric. Further series, in name order, are summed into one additional series.
-   */
+  /** The maximum number of time series per metric. The rest, in name order, are summed into one extra series. */
   static final int MAX_SERIES = 200;
   private static final String OTHER = "_other";
   private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
@@ -65,7 +63,6 @@ public final class GroupMetrics implements AutoCloseable {
     publish(List.of(), List.of());
   }
 
-  /** Starts the periodic refresh. */
   public void start() {
     thread.start();
   }
@@ -81,10 +78,7 @@ public final class GroupMetrics implements AutoCloseable {
     }
   }
 
-  /**
-   * Refreshes the values and logs a failure. A failure must not stop the thread, because alerts depend on these
-   * metrics.
-   */
+  /** Refreshes the values. A failure is only logged, because alerts depend on this thread staying alive. */
   private void refreshQuietly() {
     try {
       refresh();
@@ -127,9 +121,7 @@ public final class GroupMetrics implements AutoCloseable {
 
   private record Measurement(Tags tags, long value) {}
 
-  /**
-   * Builds the rows of one metric. The overflow row is always included, so that the metric exists even without groups.
-   */
+  /** Builds the rows of one metric. The {@code _other} row is always included, so the metric exists without groups. */
   private static List<Row<Number>> rows(List<Measurement> measurements, Tags others) {
     List<Row<Number>> rows = new ArrayList<>();
     measurements.stream().limit(MAX_SERIES).forEach(one -> rows.add(Row.of(one.tags, one.value)));

@@ -105,9 +105,7 @@ public final class PartitionMetrics implements PartitionObserver {
     traffic.bytesIn.increment(bytes);
   }
 
-  /**
-   * Records how long a batch was queued: from when its first request was ready until the batch was sent to the leader.
-   */
+  /** Records a batch's queue time, from when its first request was ready until it was sent to the leader. */
   public void queued(long nanos) {
     queued.record(nanos, TimeUnit.NANOSECONDS);
   }
@@ -136,10 +134,7 @@ public final class PartitionMetrics implements PartitionObserver {
     Objects.requireNonNull(alarms.get(kind)).increment();
   }
 
-  /**
-   * Removes the topic's counters, which frees a slot for another topic. If the topic still has traffic on this broker,
-   * its counters restart at zero.
-   */
+  /** Removes the topic's counters to free a slot for another topic. Further traffic restarts them at zero. */
   @Override
   public void closed(String topic) {
     Traffic gone = topics.remove(topic);

@@ -40,7 +40,6 @@ public final class RequestTimers {
     this.registry = registry;
   }
 
-  /** Starts timing a request. */
   public Sample start(Call call) {
     return new Sample(call);
   }
@@ -79,7 +78,6 @@ public final class RequestTimers {
       this.task = active.computeIfAbsent(call, RequestTimers.this::active).start();
     }
 
-    /** Stops timing and records the request with its response status. */
     public void stop(int status) {
       task.stop();
       timers.computeIfAbsent(new Series(call.method, call.path, status), RequestTimers.this::timer).record(

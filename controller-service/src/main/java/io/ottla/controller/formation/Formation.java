@@ -58,8 +58,8 @@ public final class Formation {
   private long version;
   private @Nullable Throwable failure;
   /**
-   * The reason why a contact may already belong to a cluster or may form another one, as of the latest round. Null if
-   * there is no such contact.
+   * Why bootstrap must wait: one of the {@link #contacts}, the configured controllers that are not initial voters, may
+   * already belong to a cluster or may form another one. Null if the latest round found no such controller.
    */
   private @Nullable String contactObstacle;
 
@@ -110,8 +110,8 @@ public final class Formation {
   }
 
   /**
-   * Handles a proposal from the coordinator. Accepting the same proposal again succeeds. A proposal older than the
-   * accepted one is rejected.
+   * Handles a cluster bootstrap proposal from the coordinating controller. Accepting the same proposal again succeeds.
+   * A proposal older than the accepted one is rejected.
    *
    * @throws RuntimeException if the acceptance cannot be persisted, or an earlier write failed; the node must stop
    */
@@ -144,8 +144,7 @@ public final class Formation {
   }
 
   /**
-   * Handles the coordinator's commit of a proposal. Returns true if this controller is a voter of the proposed cluster
-   * afterwards.
+   * Handles the commit of a cluster bootstrap proposal. Returns whether this controller is now a voter of that cluster.
    *
    * @throws RuntimeException if the commit cannot be persisted, or an earlier write failed; the node must stop
    */
@@ -288,7 +287,7 @@ public final class Formation {
     return new FormationStatus.Formed(joined);
   }
 
-  /** Returns the reason why the state of the initial voters prevents a proposal, or null if it does not. */
+  /** Returns why the initial voters are not ready to bootstrap a cluster, or null if they are ready. */
   private @Nullable String obstacle(SortedMap<Integer, PeerIdentity> seen) {
     Set<String> clusterIds = new HashSet<>();
     if (configuredClusterId != null) {
@@ -327,8 +326,8 @@ public final class Formation {
   }
 
   /**
-   * Returns the reason why a cluster unknown to the initial voters may exist or be forming, or null if the responses of
-   * all contacts rule that out.
+   * Returns why a cluster unknown to the initial voters may exist or be forming, or null if the responses of all other
+   * configured controllers rule that out.
    */
   private @Nullable String contactObstacle(Map<QuorumMember, PeerIdentity> contactResponses) {
     List<String> silent = new ArrayList<>();
@@ -360,9 +359,7 @@ public final class Formation {
     formed = identity;
   }
 
-  /**
-   * Runs a write. A failed write is never retried, because a second flush can succeed although the first one lost data.
-   */
+  /** Runs a write and never retries it, because a second flush can succeed although the first one lost data. */
   private void write(Runnable change) {
     requireNoFailure();
     version++;

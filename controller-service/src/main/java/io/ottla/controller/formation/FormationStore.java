@@ -9,7 +9,7 @@ import java.util.UUID;
  * on return. If a write throws, the state of the disk is unknown, and this process must not write again.
  */
 public interface FormationStore {
-  /** Returns the proposal that this controller has accepted, if any. */
+  /** Returns the cluster bootstrap proposal that this controller has accepted, if any. */
   Optional<Prepared> prepared();
 
   /** Returns the identity of this directory in its cluster, or empty if the directory is not formatted. */
@@ -24,10 +24,6 @@ public interface FormationStore {
    */
   void storeFormed(RaftIdentity identity);
 
-  /**
-   * A proposal that this controller has accepted.
-   *
-   * @param directoryId the id of this directory, which no longer changes
-   */
+  /** A cluster bootstrap proposal that this controller has accepted, with the now permanent id of its directory. */
   record Prepared(UUID directoryId, Proposal proposal) {}
 }

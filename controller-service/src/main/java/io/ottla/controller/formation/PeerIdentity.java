@@ -25,7 +25,6 @@ public record PeerIdentity(int nodeId, UUID directoryId, FormationStage stage, l
     initialVoters = List.copyOf(initialVoters);
   }
 
-  /** Returns a copy of this identity with the given, current voter set. */
   public PeerIdentity withVoters(VoterSet now) {
     return new PeerIdentity(nodeId, directoryId, stage, ballot, configuredClusterId, initialVoters, clusterId, now,
         levels);

@@ -42,7 +42,7 @@ public final class CandidateState implements RoleState {
     }
   }
 
-  /** Returns the number of voters that could not be reached in this round. */
+  /** Returns the number of voters that the latest round of vote requests could not reach. */
   int unreachable() {
     return unreachable.size();
   }
@@ -52,7 +52,6 @@ public final class CandidateState implements RoleState {
     return granted;
   }
 
-  /** Returns the number of voters that rejected this candidate in this term. */
   public int rejections() {
     return rejected.size();
   }

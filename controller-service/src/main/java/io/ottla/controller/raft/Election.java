@@ -10,7 +10,6 @@ public final class Election {
     this.replication = replication;
   }
 
-  /** Handles a follower's election timeout, which elapses when the follower has not heard from a leader. */
   void electionTimeoutElapsed(FollowerState follower) {
     if (quorum.rules().requiresPreVote(follower.knowsLeaderIsGone())) {
       startPreVote();
@@ -19,7 +18,6 @@ public final class Election {
     }
   }
 
-  /** Becomes a pre-candidate and starts the first pre-vote round. */
   private void startPreVote() {
     startPreVoteRound(quorum.becomePreCandidate());
   }
@@ -37,10 +35,7 @@ public final class Election {
     preVoteCounted(preCandidate);
   }
 
-  /**
-   * Checks the pre-vote count. Starts an election if a majority has granted the pre-vote, and backs off if a majority
-   * can no longer be reached.
-   */
+  /** Starts an election if a majority has granted the pre-vote, or backs off if a majority is impossible. */
   public void preVoteCounted(PreCandidateState preCandidate) {
     if (preCandidate.grants() >= quorum.voters().majority()) {
       startElection(false);
@@ -49,10 +44,7 @@ public final class Election {
     }
   }
 
-  /**
-   * Backs off before the next pre-vote round. A node that may no longer start elections on its own becomes a follower
-   * instead.
-   */
+  /** Backs off before the next pre-vote round, or becomes a follower if this node may not start elections. */
   private void pause(PreCandidateState preCandidate) {
     long retryMs = quorum.nowMs() + quorum.retryPause();
     if (quorum.mayCampaign()) {
@@ -80,10 +72,7 @@ public final class Election {
     voteCounted(candidate);
   }
 
-  /**
-   * Sends a vote request to each voter that has not responded, so that a lost packet costs one round and not the whole
-   * election.
-   */
+  /** Requests the votes that are still missing, so that a lost packet costs one retry and not the election. */
   private void requestVotes(CandidateState candidate) {
     LogView log = quorum.log();
     for (ReplicaKey peer : quorum.voters().peersOf(quorum.self())) {
@@ -94,10 +83,7 @@ public final class Election {
     }
   }
 
-  /**
-   * Checks the vote count. Becomes leader if a majority has granted its vote, and returns to the pre-vote phase if a
-   * majority can no longer be reached.
-   */
+  /** Becomes leader on a majority of votes, or returns to the pre-vote phase if a majority is impossible. */
   public void voteCounted(CandidateState candidate) {
     if (candidate.granted().size() >= quorum.voters().majority()) {
       replication.startTerm(candidate.granted());
@@ -162,7 +148,7 @@ public final class Election {
 
   /**
    * Yields to another pre-candidate to avoid a split vote. Of two concurrent pre-candidates, the one with the higher id
-   * backs off. A follower that was about to start an election waits while the other node counts its responses.
+   * backs off. A follower that was about to start an election postpones it while the other node counts pre-votes.
    */
   public void deferTo(ReplicaKey other) {
     if (quorum.role() instanceof FollowerState follower) {
@@ -184,7 +170,6 @@ public final class Election {
     }
   }
 
-  /** Runs a pre-candidate's timers. */
   void tick(PreCandidateState preCandidate) {
     if (!preCandidate.deadlinePassed(quorum.nowMs())) {
       return;
@@ -196,7 +181,6 @@ public final class Election {
     }
   }
 
-  /** Runs a candidate's timers. */
   void tick(CandidateState candidate) {
     long now = quorum.nowMs();
     if (candidate.electionIsOver(now)) {
@@ -211,10 +195,7 @@ public final class Election {
     }
   }
 
-  /**
-   * Restarts the timers after this process has stalled, because the absence of messages during the stall does not
-   * indicate a failed peer.
-   */
+  /** Restarts the timers after this process was paused, because silence during a pause is not a peer failure. */
   void restartTimers() {
     long now = quorum.nowMs();
     switch (quorum.role()) {

@@ -15,7 +15,6 @@ public enum EntryType {
     this.code = code;
   }
 
-  /** Returns the code that is stored on disk. */
   public int code() {
     return code;
   }

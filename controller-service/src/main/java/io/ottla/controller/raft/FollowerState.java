@@ -37,10 +37,7 @@ public final class FollowerState implements RoleState {
     leaderIsGone = false;
   }
 
-  /**
-   * Returns whether this follower has heard from a leader within the window. If so, the follower considers the leader
-   * alive and does not support other candidates.
-   */
+  /** Returns whether a leader was heard from within the window, in which case this follower supports no candidate. */
   boolean hearsLeader(long nowMs, long windowMs) {
     return lastContactMs != NEVER && nowMs - lastContactMs < windowMs;
   }
@@ -73,10 +70,7 @@ public final class FollowerState implements RoleState {
     return leaderIsGone;
   }
 
-  /**
-   * Postpones this follower's election to let another voter's election finish. Has no effect unless the leader's
-   * process has exited.
-   */
+  /** If the leader's process has exited, postpones this follower's election to let another voter's finish. */
   void deferCampaign(long untilMs) {
     if (leaderIsGone) {
       electionDeadlineMs = Math.max(electionDeadlineMs, untilMs);
@@ -96,7 +90,7 @@ public final class FollowerState implements RoleState {
     electionDeadlineMs = newDeadlineMs;
   }
 
-  /** Defers the reply to an append until the log is durable up to the verified index. */
+  /** Defers the reply to an append until the log is durable up to the index that was verified to match the leader's. */
   public void hold(Envelope request, long verifiedIndex) {
     heldReplies.add(new HeldReply(request, verifiedIndex));
   }
@@ -105,11 +99,6 @@ public final class FollowerState implements RoleState {
     return heldReplies;
   }
 
-  /**
-   * A deferred reply to an append that matched the log but whose entries are not durable yet.
-   *
-   * @param request the envelope of the append request
-   * @param verifiedIndex the index to acknowledge
-   */
+  /** A deferred reply to an append, which acknowledges {@code verifiedIndex} once that entry is durable. */
   record HeldReply(Envelope request, long verifiedIndex) {}
 }

@@ -3,8 +3,7 @@ package io.ottla.controller.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft's persistent state: the latest term that a voter has seen and its vote in that term. It must be durable before
- * the node sends any message that depends on it.
+ * Raft's persistent state, which must be durable before the node sends any message that depends on it.
  *
  * @param term the latest term seen, or 0 before the first term
  * @param votedFor the candidate that received this voter's vote in {@code term}, or null if the voter has not voted

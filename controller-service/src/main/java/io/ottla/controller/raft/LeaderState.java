@@ -31,12 +31,7 @@ public final class LeaderState implements RoleState {
     this.nextHeartbeatMs = nowMs;
   }
 
-  /**
-   * A node that replicates the log but does not vote.
-   *
-   * @param address the observer's address
-   * @param seenMs the time at which the observer last announced itself
-   */
+  /** A node that replicates the log but does not vote, with the time of its last request to receive the log. */
   record Observer(Voter address, long seenMs) {}
 
   /** A leadership transfer in progress. */
@@ -115,10 +110,7 @@ public final class LeaderState implements RoleState {
     return observers;
   }
 
-  /**
-   * Updates the tracked peers to match the current voters and observers. A peer keeps its progress when it changes
-   * between voter and observer.
-   */
+  /** Matches the tracked peers to the current voters and observers. A peer that changes role keeps its progress. */
   void syncPeers(VoterSet voters, long nextIndex, long nowMs) {
     progress.keySet().removeIf(key -> !voters.contains(key) && !observers.containsKey(key));
     for (ReplicaKey voter : voters.peersOf(self)) {
@@ -138,10 +130,7 @@ public final class LeaderState implements RoleState {
     return reads;
   }
 
-  /**
-   * Returns how many of the given voters have responded to the given request or a later one. This leader counts if it
-   * is one of the voters.
-   */
+  /** Counts the voters that have responded to the given request or a later one, including this leader if a voter. */
   int confirmations(long requestId, VoterSet voters) {
     int confirmations = voters.contains(self) ? 1 : 0;
     for (PeerProgress peer : peers) {
@@ -168,8 +157,8 @@ public final class LeaderState implements RoleState {
 
   /**
    * Returns how many of the given voters have responded to a request sent at or after the given time. This leader
-   * counts if it is one of the voters. Unlike in {@link #contactsSince}, the start of a term or a stall does not count
-   * as contact.
+   * counts if it is one of the voters. Unlike {@link #contactsSince}, this method does not assume a response at the
+   * start of a term or after a pause of this process.
    */
   int responsesSince(long sentMs, VoterSet voters) {
     int responses = voters.contains(self) ? 1 : 0;
@@ -182,8 +171,8 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * Returns whether the peer has responded, in this term and since the last stall, to a request sent at or after the
-   * given time.
+   * Returns whether the peer has responded to a request sent at or after the given time. Only requests sent in this
+   * term and after the last pause of this process count.
    */
   boolean hasRespondedSince(PeerProgress peer, long sentMs) {
     return peer.lastAckedSendTimeMs() >= sentMs && peer.lastAckedRequestId() >= Math.max(1, stallFloorRequestId);
@@ -210,8 +199,8 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * Records that this process has stalled. Leadership is unconfirmed until a majority has responded to the request
-   * {@code nextRequestId} or a later one. A stall restarts the check-quorum window, but only a few times without a
+   * Records that this process was paused. Leadership is unconfirmed until a majority has responded to the request
+   * {@code nextRequestId} or a later one. A pause restarts the check-quorum window, but only a few times without a
    * response from a majority, so that a leader whose ticks are all late still notices that it has lost its quorum.
    */
   void stalled(long nowMs, long nextRequestId, VoterSet voters) {

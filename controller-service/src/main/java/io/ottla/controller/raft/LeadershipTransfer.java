@@ -14,10 +14,7 @@ final class LeadershipTransfer {
     this.quorum = quorum;
   }
 
-  /**
-   * Starts a transfer to the given voter or, if it is null, to the most up-to-date responsive voter. Does nothing if
-   * there is no such voter.
-   */
+  /** Starts a transfer to the given voter or, if it is null, to the most up-to-date responsive voter, if any. */
   void start(LeaderState leader, @Nullable ReplicaKey wanted) {
     if (!leader.isActive() || leader.pendingTransfer() != null) {
       return;
@@ -31,9 +28,7 @@ final class LeadershipTransfer {
     advance(leader);
   }
 
-  /**
-   * Returns the responsive voter with the highest match index. A tie goes to the voter that has been connected longest.
-   */
+  /** Returns the responsive voter with the highest match index. The longest-connected voter wins a tie. */
   private @Nullable ReplicaKey mostUpToDateVoter(LeaderState leader) {
     long heardSinceMs = quorum.nowMs() - quorum.config().checkQuorumMs();
     PeerProgress best = null;
@@ -47,8 +42,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Returns whether the first peer has a higher match index, or the same index and an older connection. A process that
-   * has just started is slow.
+   * Returns whether the first peer has a higher match index, or the same index and an older connection. An older
+   * connection is preferred because a process that has just started is slow.
    */
   private static boolean isBetter(PeerProgress one, PeerProgress other) {
     return one.matchIndex() != other.matchIndex()
@@ -56,10 +51,7 @@ final class LeadershipTransfer {
         : one.connectedSinceMs() < other.connectedSinceMs();
   }
 
-  /**
-   * Sends a TimeoutNow request once the target has the whole log. The request may be lost, so it is repeated until the
-   * transfer ends.
-   */
+  /** Sends TimeoutNow once the target has the whole log, and repeats it until the transfer ends in case of loss. */
   void advance(LeaderState leader) {
     LeaderState.PendingTransfer running = leader.pendingTransfer();
     if (running == null || !running.requestIsDue(quorum.nowMs())) {
@@ -88,10 +80,7 @@ final class LeadershipTransfer {
     }
   }
 
-  /**
-   * Steps down after this leader's own removal is committed, and requests that the most up-to-date voter start an
-   * election immediately.
-   */
+  /** Steps down after this leader's removal is committed, and sends TimeoutNow to the most up-to-date voter. */
   void leaveAfterRemoval(LeaderState leader) {
     ReplicaKey successor = mostUpToDateVoter(leader);
     if (successor != null) {

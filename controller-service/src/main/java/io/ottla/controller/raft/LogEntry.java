@@ -3,18 +3,15 @@ package io.ottla.controller.raft;
 import java.util.Arrays;
 
 /**
- * An entry of the metadata log. The payload is shared, not copied, and must not be modified.
+ * An entry of the metadata log. The payload is opaque to Raft, is shared, and must not be modified.
  *
  * @param index the position in the log, starting at 1 and without gaps
  * @param term the term of the leader that created the entry
- * @param type the type of the payload
- * @param payload opaque bytes
  */
 public record LogEntry(long index, long term, EntryType type, byte[] payload) {
   /** The bytes added to each entry's payload size, so that empty entries also count towards size limits. */
   public static final int OVERHEAD_BYTES = 32;
 
-  /** Rejects an index or term below 1, which indicates a bug in the caller. */
   public LogEntry {
     if (index < 1 || term < 1) {
       throw new IllegalArgumentException("entry index=" + index + " term=" + term + ": both must be at least 1");

@@ -39,9 +39,7 @@ public final class LogView {
     }
   }
 
-  /**
-   * Returns the index known to be committed at startup: the last index of the newest snapshot, or 0 if there is none.
-   */
+  /** Returns the index known to be committed at startup: the newest snapshot's last index, or 0 without one. */
   long committedAtStart(@Nullable Snapshot newest) {
     if (newest == null) {
       if (firstIndex != 1) {
@@ -127,7 +125,7 @@ public final class LogView {
     return first;
   }
 
-  /** Appends an entry, which is written with this step's output. */
+  /** Appends an entry in memory. The driver writes it to disk after the current {@link RaftCore#step}. */
   void append(LogEntry entry) {
     if (entry.index() != lastIndex() + 1 || entry.term() < lastTerm()) {
       throw new RaftInvariantException("entry " + entry + " cannot follow " + lastIndex() + ":" + lastTerm());
@@ -136,10 +134,7 @@ public final class LogView {
     appended.add(entry);
   }
 
-  /**
-   * Removes the entry at the given index and all later entries. The truncation precedes any other write in this step's
-   * output.
-   */
+  /** Removes the entries from the given index on. Must precede any other write in the same {@link RaftCore#step}. */
   void truncateFrom(long index) {
     if (index < firstIndex || index > lastIndex() || truncateFrom != 0 || resetTo != null || !appended.isEmpty()) {
       throw new RaftInvariantException(
@@ -165,10 +160,7 @@ public final class LogView {
     durableIndex = snapshot.lastIndex();
   }
 
-  /**
-   * Discards the entries up to and including the given index, which a durable snapshot must cover. An index below the
-   * first index has no effect.
-   */
+  /** Discards any entries up to and including the given index. A durable snapshot must cover them. */
   void dropTo(long index) {
     if (index < firstIndex) {
       return;
@@ -181,7 +173,7 @@ public final class LogView {
     dropTo = index;
   }
 
-  /** Returns this step's log changes as one write and tracks it as pending, or returns null if there are no changes. */
+  /** Combines the current Raft step's log changes into one pending write. Returns null if there are none. */
   @Nullable
   LogWrite takeWrite() {
     if (resetTo == null && truncateFrom == 0 && appended.isEmpty() && dropTo == 0) {
@@ -210,9 +202,7 @@ public final class LogView {
     }
   }
 
-  /**
-   * A write that is not durable yet, and the last index that it makes durable unless a later write removes that entry.
-   */
+  /** A write in progress, and the last index that it makes durable unless a later write removes that entry. */
   private static final class PendingWrite {
     private final long writeId;
     private long lastIndex;

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogWrite(long writeId, @Nullable SnapshotId resetTo, long truncateFrom, List<LogEntry> entries,
     long dropTo) {
-  /** Rejects an empty write, which indicates a bug in the core. */
   public LogWrite {
     entries = List.copyOf(entries);
     if (resetTo == null && truncateFrom == 0 && entries.isEmpty() && dropTo == 0) {
@@ -22,7 +21,6 @@ public record LogWrite(long writeId, @Nullable SnapshotId resetTo, long truncate
     }
   }
 
-  /** Returns whether this write truncates the end of the log before appending. */
   public boolean truncates() {
     return truncateFrom != 0;
   }

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles Raft membership: changes the voter set one member at a time (Raft dissertation §4.1 to §4.2), and registers
- * observers.
- */
+/** Changes the Raft voter set one member at a time (Raft dissertation §4.1 to §4.2), and registers observers. */
 public final class Membership {
   private final QuorumState quorum;
   private final Replication replication;
@@ -66,10 +63,7 @@ public final class Membership {
     };
   }
 
-  /**
-   * Rejects a new voter set in which no majority is responsive, because the change itself would make the cluster
-   * unavailable.
-   */
+  /** Rejects a new voter set without a responsive majority, which would make the cluster unavailable. */
   private @Nullable RejectionReason checkMajorityResponsive(LeaderState leader, VoterSet changed) {
     int responsive = leader.responsesSince(quorum.nowMs() - quorum.config().checkQuorumMs(), changed);
     return responsive < changed.majority() ? RejectionReason.WOULD_LOSE_QUORUM : null;

@@ -91,7 +91,6 @@ final class PeerProgress {
     return lastAckedRequestId;
   }
 
-  /** Returns the snapshot transfer in progress, or null. */
   @Nullable
   Transfer transfer() {
     return transfer;
@@ -109,10 +108,7 @@ final class PeerProgress {
     transfer = null;
   }
 
-  /**
-   * Ends a transfer whose complete snapshot the follower rejected. The next transfer waits until {@code retryMs} to
-   * avoid a tight retry loop.
-   */
+  /** Ends a snapshot transfer that the follower rejected. The next waits until {@code retryMs} to avoid a busy loop. */
   void transferRejected(long retryMs) {
     transfer = null;
     nextTransferMs = retryMs;
@@ -127,9 +123,7 @@ final class PeerProgress {
     return bulkInFlight < window && (bulkInFlight == 0 || bytesInFlight < config.maxInFlightBytes());
   }
 
-  /**
-   * Returns whether a snapshot chunk may be sent now. A lost chunk is not resent immediately, to avoid a tight loop.
-   */
+  /** Returns whether a snapshot chunk may be sent now. A lost chunk is resent after a delay to avoid a busy loop. */
   boolean mayTransfer(long nowMs, int timeoutMs) {
     return !pausedUntilReply
         && (transfer == null ? nowMs >= nextTransferMs : transfer.maySend(nowMs, timeoutMs));
@@ -221,8 +215,7 @@ final class PeerProgress {
   /**
    * Records that the follower's log matches the leader's, and is durable, up to the given index.
    *
-   * @param nextRequestId the id of the next request to any peer; requests from this id on are sent after the match is
-   *     known
+   * @param nextRequestId the id of the next request to any peer; requests with lower ids were sent before this match
    */
   void matched(long index, boolean bulk, long nextRequestId) {
     if (index > matchIndex) {
@@ -260,10 +253,7 @@ final class PeerProgress {
     bytesInFlight = 0;
   }
 
-  /**
-   * Restarts the check-quorum window after this process has stalled, because missing replies during the stall do not
-   * indicate a failed peer.
-   */
+  /** Restarts the check-quorum window after this process was paused, because the silence was not the peer's fault. */
   void restartContact(long nowMs) {
     lastAckedSendTimeMs = nowMs;
   }
@@ -353,8 +343,6 @@ final class PeerProgress {
   /**
    * An append request that is waiting for its reply.
    *
-   * @param sentAtMs the time at which the request was sent
-   * @param prevIndex the request's previous log index
    * @param bulk whether the request carries entries
    * @param bytes the size of those entries
    */

@@ -27,10 +27,7 @@ final class PendingProposals {
     }
   }
 
-  /**
-   * Reports all pending proposals as indeterminate, because this node has lost leadership and cannot know their
-   * outcome.
-   */
+  /** Reports the outcome of all pending proposals as unknown, because this node has lost leadership. */
   void abandon(List<RaftNotice> notices) {
     queue.forEach(pending -> notices.add(new RaftNotice.ProposalIndeterminate(pending.proposalId)));
     queue.clear();

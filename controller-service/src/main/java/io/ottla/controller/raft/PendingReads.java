@@ -16,15 +16,12 @@ final class PendingReads {
     return queue.isEmpty();
   }
 
-  /** Adds a read that only replies to the request {@code firstRequestId} or later requests can confirm. */
+  /** Adds a read, for which only replies to request ids from {@code firstRequestId} on confirm leadership. */
   void add(long readId, long readIndex, long firstRequestId) {
     queue.add(new Pending(readId, readIndex, firstRequestId));
   }
 
-  /**
-   * Returns the id of the first request that can confirm the oldest read, or {@link Long#MAX_VALUE} if no read is
-   * pending.
-   */
+  /** Returns the lowest request id whose reply can confirm the oldest read, or {@link Long#MAX_VALUE} if none waits. */
   long oldestFirstRequestId() {
     Pending oldest = queue.peek();
     return oldest == null ? Long.MAX_VALUE : oldest.firstRequestId;

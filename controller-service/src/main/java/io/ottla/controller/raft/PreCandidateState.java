@@ -25,7 +25,7 @@ public final class PreCandidateState implements RoleState {
     return null;
   }
 
-  /** Starts a round; replies to requests before {@code firstRequestId} no longer count. */
+  /** Starts a round of pre-vote requests. Replies to requests before {@code firstRequestId} no longer count. */
   void startRound(long firstRequestId, long endsMs) {
     granted.clear();
     rejected.clear();
@@ -34,7 +34,7 @@ public final class PreCandidateState implements RoleState {
     deadlineMs = endsMs;
   }
 
-  /** Ends the round without success and schedules the next round for the given time. */
+  /** Ends the pre-vote round without success and schedules the next round for the given time. */
   void pauseUntil(long retryMs) {
     pausing = true;
     deadlineMs = retryMs;
@@ -44,7 +44,7 @@ public final class PreCandidateState implements RoleState {
     return pausing;
   }
 
-  /** Returns whether a reply to the given request belongs to the current round. */
+  /** Returns whether a reply to the given request belongs to the current round of pre-vote requests. */
   public boolean awaits(long requestId) {
     return !pausing && requestId >= roundFirstRequestId;
   }
@@ -63,7 +63,6 @@ public final class PreCandidateState implements RoleState {
     return granted.size();
   }
 
-  /** Returns the number of voters that rejected the pre-vote. */
   public int rejections() {
     return rejected.size();
   }

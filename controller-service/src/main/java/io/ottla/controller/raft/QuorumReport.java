@@ -4,27 +4,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable, point-in-time view of a node's Raft state, for status pages, metrics and tests. It is created on the
- * Raft thread.
+ * An immutable view of a node's Raft state, created on the Raft thread for status pages, metrics and tests.
  *
- * @param self this node
- * @param role this node's role
- * @param term the current term
- * @param leader the leader of the term, if known
- * @param votedFor this node's vote in the term
+ * @param leader the leader of the current term, if known
  * @param active whether this node is the leader and the first entry of its term is committed
- * @param confirmed whether this node is active and a majority has responded since the last process stall; no session
- *     may expire while this is false
+ * @param confirmed whether this node is active and a majority has responded since this process was last paused; no
+ *     broker session may expire while this is false
  * @param termStartIndex on a leader, the index of the first entry of its term; otherwise 0
- * @param commitIndex the commit index
- * @param firstIndex the first index in the log
  * @param lastIndex the last index in the log, durable or not
- * @param lastTerm the term of the last entry
  * @param durableIndex the last index flushed to disk
  * @param uncommittedBytes on a leader, the bytes waiting to be committed; otherwise 0
- * @param sinceLeaderContactMs milliseconds since a follower last heard from its leader; -1 if it never has, or on a
- *     leader
- * @param voters the effective voter set
+ * @param sinceLeaderContactMs the time since a follower last heard from its leader; -1 if never, or on a leader
+ * @param voters the latest voter set in the log, committed or not
  * @param votersIndex the index of the entry that contains that voter set, or the start of the log if no entry does
  * @param snapshot the newest snapshot, or null
  * @param transferring whether this node is transferring leadership
@@ -41,10 +32,7 @@ public record QuorumReport(ReplicaKey self, Role role, long term, @Nullable Repl
     peers = List.copyOf(peers);
   }
 
-  /**
-   * Returns whether the effective voter set comes from an entry that is not known to be committed. Truncating that
-   * entry would revert the voter set.
-   */
+  /** Returns whether the latest voter set is not known to be committed, so that a truncation could revert it. */
   public boolean votersPending() {
     return votersIndex > commitIndex;
   }
@@ -52,7 +40,6 @@ public record QuorumReport(ReplicaKey self, Role role, long term, @Nullable Repl
   /**
    * The leader's view of one follower or observer.
    *
-   * @param key the follower or observer
    * @param voter true for a voter, false for an observer
    * @param matchIndex the index up to which the peer's log is known to be durable and equal to the leader's
    * @param nextIndex the next entry to send

@@ -109,7 +109,7 @@ public final class QuorumState {
     return rules.effectiveVoters(voterHistory.newest(), voterHistory.at(commitIndex));
   }
 
-  /** Returns the index of the entry that contains the effective voter set. */
+  /** Returns the index of the entry that contains the latest voter set. */
   long votersIndex() {
     return voterHistory.newestIndex();
   }
@@ -129,9 +129,9 @@ public final class QuorumState {
   }
 
   /**
-   * Returns whether this node may start an election. A voter may. A removed voter also may, without counting its own
+   * Returns whether this node may start an election. A voter may. So may a removed voter, without counting its own
    * vote, until its removal is known to be committed, because the other voters may be unable to elect a leader until
-   * they have that entry (Raft dissertation §4.2.2).
+   * they have the removal entry (Raft dissertation §4.2.2).
    */
   boolean mayCampaign() {
     return isVoter() || voterHistory.namesSince(commitIndex, self());
@@ -141,7 +141,7 @@ public final class QuorumState {
     return snapshots;
   }
 
-  /** Adds a snapshot operation to this step's output. The storage thread runs it after the step's log write. */
+  /** Adds a snapshot operation to the {@link RaftOutput}. The storage thread runs it after that output's log write. */
   public void write(SnapshotWrite write) {
     snapshotWrites.add(write);
   }
@@ -175,12 +175,12 @@ public final class QuorumState {
     return commitIndex;
   }
 
-  /** Returns the monotonic time of this step in milliseconds. */
+  /** Returns the monotonic time passed to the current {@link RaftCore#step}. */
   public long nowMs() {
     return nowMs;
   }
 
-  /** Returns the mutable list of this step's notices. */
+  /** Returns the mutable list of the events that the current {@link RaftCore#step} reports to the runtime. */
   List<RaftNotice> notices() {
     return notices;
   }
@@ -189,12 +189,11 @@ public final class QuorumState {
     return nextRequestId;
   }
 
-  /** Adds a message to this step's output. */
+  /** Queues a message, which the driver sends after the current {@link RaftCore#step}. */
   public void send(RaftMessage message) {
     messages.add(message);
   }
 
-  /** Returns the envelope for a new request. */
   Envelope request(ReplicaKey to) {
     return requestFor(identity.self(), to);
   }
@@ -218,10 +217,7 @@ public final class QuorumState {
         || (role instanceof FollowerState follower && follower.hearsLeader(nowMs, config.electionMinMs()));
   }
 
-  /**
-   * Becomes a follower in a higher term, with no vote and no known leader. A node that is already a follower keeps its
-   * election deadline.
-   */
+  /** Becomes a follower in a higher term, without a vote or leader. A follower keeps its election deadline. */
   public void adoptTerm(long term) {
     if (term <= hardState.term()) {
       throw new RaftInvariantException("cannot adopt term " + term + " in term " + hardState.term());
@@ -325,8 +321,8 @@ public final class QuorumState {
   }
 
   /**
-   * Returns the additional nodes that an observer without a leader contacts: the voters that its directory was
-   * formatted with. The voters in its log may all have left the cluster.
+   * Returns the voters from when this node's directory was formatted that are no longer voters. An observer without a
+   * leader also contacts them, because the voters in its log may all have left the cluster.
    */
   List<Voter> formerVoters() {
     if (!leaderUnknown || isVoter()) {
@@ -353,9 +349,7 @@ public final class QuorumState {
     }
   }
 
-  /**
-   * Truncates entries that conflict with the leader's log. Throws if this node is the leader or an entry is committed.
-   */
+  /** Truncates entries that conflict with the leader's log. Throws on a leader or if an entry is committed. */
   public void truncateFrom(long index) {
     if (role instanceof LeaderState) {
       throw new RaftInvariantException("leader of term " + term() + " would truncate from " + index);
@@ -429,7 +423,6 @@ public final class QuorumState {
     return (long) config.retryMinMs() + random.nextInt(config.retryMaxMs() - config.retryMinMs());
   }
 
-  /** Returns the leader of the current term, or null if it is unknown. */
   @Nullable
   ReplicaKey leader() {
     return role.leader();

@@ -66,12 +66,12 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
     return appendTimeoutMs + appendTimeoutMs * (bytes / TIMEOUT_UNIT_BYTES);
   }
 
-  /** Returns how long a leader keeps replicating to an observer that has stopped announcing itself. */
+  /** Returns how long a leader keeps replicating to an observer that has stopped requesting the log. */
   int observerTimeoutMs() {
     return 10 * electionMinMs;
   }
 
-  /** Returns the interval at which an observer announces itself. */
+  /** Returns the interval at which an observer repeats its request to receive the log. */
   public int observeIntervalMs() {
     return electionMinMs;
   }

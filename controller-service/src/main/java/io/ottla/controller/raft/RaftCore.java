@@ -32,17 +32,14 @@ public final class RaftCore {
   private boolean stalledBefore;
 
   /**
-   * Creates a core that starts as a follower, or as an observer if the effective voter set does not include this
-   * directory.
+   * Creates a core that starts as a follower, or as an observer if this node's directory is not in the voter set.
    *
-   * @param identity this node, its directory, and the voters that the directory was formatted with
    * @param address the address that this node announces to leaders that do not know it as a voter; null if it never
-   *     observes
+   *     runs as an observer
    * @param hardState the last stored term and vote, or {@link HardState#INITIAL} for a newly formatted directory
-   * @param log the recovered log
-   * @param snapshots the recovered snapshots; the newest one must end inside the log or immediately before it
+   * @param snapshots the recovered snapshots; the newest one must end inside the recovered log or immediately before it
    * @param random the source of election timeouts and of the first request id
-   * @param nowMs the monotonic time in milliseconds
+   * @param nowMs the monotonic time
    */
   public RaftCore(RaftIdentity identity, @Nullable Voter address, RaftConfig config, HardState hardState, RaftLog log,
       SnapshotStore snapshots, RandomSource random, long nowMs) {
@@ -146,7 +143,7 @@ public final class RaftCore {
     }
   }
 
-  /** Replies to a request meant for another cluster, node or directory with the mismatch. Changes no state. */
+  /** Replies with an error to a request meant for another cluster, node or directory. Changes no state. */
   private void rejectMisaddressed(RaftMessage message) {
     if (message instanceof RaftMessage.Request) {
       Envelope envelope = message.envelope();
@@ -222,11 +219,9 @@ public final class RaftCore {
   }
 
   /**
-   * Returns committed entries starting at {@code fromIndex}, for the caller to apply. Must be called on the Raft
-   * thread.
+   * Returns committed entries for the caller to apply. Must be called on the Raft thread.
    *
    * @param fromIndex at least the log's first index and at most commit index + 1
-   * @param maxEntries the maximum number of entries
    * @param maxBytes the maximum total size; at least one entry is returned if any exists
    */
   public List<LogEntry> readCommitted(long fromIndex, int maxEntries, int maxBytes) {
@@ -234,10 +229,7 @@ public final class RaftCore {
     return committed <= 0 ? List.of() : quorum.log().read(fromIndex, (int) Math.min(maxEntries, committed), maxBytes);
   }
 
-  /**
-   * Returns the voter set in effect at the given index, for a snapshot taken at that index. Must be called on the Raft
-   * thread.
-   */
+  /** Returns the voter set in effect at the given index, for a snapshot. Must be called on the Raft thread. */
   public VoterSet votersAt(long index) {
     return quorum.votersAt(index);
   }

@@ -11,6 +11,6 @@ public sealed interface RaftEffect {
   /** Sends a message without blocking. */
   record Send(RaftMessage message) implements RaftEffect {}
 
-  /** Delivers a notice to the runtime. */
+  /** Delivers a Raft event, such as a role change or a commit, to the controller. */
   record Notify(RaftNotice notice) implements RaftEffect {}
 }

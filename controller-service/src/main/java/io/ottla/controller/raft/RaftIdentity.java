@@ -1,10 +1,8 @@
 package io.ottla.controller.raft;
 
 /**
- * The identity of a controller's directory, and the voters that it was formatted with.
+ * The identity of a controller's directory, and the cluster and voters that it was formatted for.
  *
- * @param clusterId the id of the cluster that the directory was formatted for
- * @param self the node id and directory id
  * @param voters the voter set at the time of formatting, which applies until a snapshot or a log entry replaces it. If
  *     it does not include {@code self}, the controller started as an observer
  */

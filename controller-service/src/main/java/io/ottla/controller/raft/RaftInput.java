@@ -14,9 +14,6 @@ public sealed interface RaftInput {
   /**
    * Reports that a request will never get a reply, for example after a refused connection or a timeout. This input is
    * optional, because the core also times out requests.
-   *
-   * @param to the peer that the request was sent to
-   * @param requestId the id of the request
    */
   record TransportFailed(ReplicaKey to, long requestId) implements RaftInput {}
 
@@ -40,11 +37,7 @@ public sealed interface RaftInput {
     }
   }
 
-  /**
-   * Reports that the storage thread has made a log write and all earlier writes durable.
-   *
-   * @param writeId the {@link LogWrite#writeId()} of the latest durable write
-   */
+  /** Reports that the storage thread has made the given {@link LogWrite} and all earlier writes durable. */
   record Persisted(long writeId) implements RaftInput {}
 
   /**
@@ -77,31 +70,19 @@ public sealed interface RaftInput {
    */
   record PeerGone(ReplicaKey peer) implements RaftInput {}
 
-  /**
-   * Reports that this node has written a durable snapshot of its state, so the log entries that it covers may be
-   * dropped.
-   */
+  /** Reports that this node has written a durable snapshot, so the log entries that it covers may be dropped. */
   record SnapshotWritten(Snapshot snapshot) implements RaftInput {}
 
-  /**
-   * Reports that a chunk of an incoming snapshot has been written, but not flushed, so the next chunk can be accepted.
-   *
-   * @param id the snapshot
-   * @param endPosition the position at which the next chunk starts
-   */
+  /** Reports that an incoming snapshot is written, but not flushed, up to the position where the next chunk starts. */
   record SnapshotChunkStored(SnapshotId id, long endPosition) implements RaftInput {}
 
   /**
    * Reports the result of verifying a completely received snapshot.
    *
-   * @param id the snapshot
    * @param snapshot the verified, durable snapshot, or null if it was corrupt and has been deleted
    */
   record SnapshotReceived(SnapshotId id, @Nullable Snapshot snapshot) implements RaftInput {}
 
-  /**
-   * Prepares a graceful shutdown: the node steps down if it is the leader, and lets the other voters start elections
-   * first.
-   */
+  /** Prepares a graceful shutdown: a leader steps down, and the node lets other voters start elections first. */
   record Resign() implements RaftInput {}
 }

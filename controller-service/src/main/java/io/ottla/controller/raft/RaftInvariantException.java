@@ -5,9 +5,6 @@ package io.ottla.controller.raft;
  * node reports the error and stops immediately.
  */
 public final class RaftInvariantException extends IllegalStateException {
-  /**
-   * @param message the expected state and the actual state
-   */
   public RaftInvariantException(String message) {
     super(message);
   }

@@ -7,7 +7,6 @@ import java.util.List;
  * other lost message. Messages may be lost, duplicated, delayed or reordered.
  */
 public sealed interface RaftMessage {
-  /** Returns the header with the sender, receiver, term and request id. */
   Envelope envelope();
 
   /** A message that expects a reply. */
@@ -17,48 +16,34 @@ public sealed interface RaftMessage {
   sealed interface Reply extends RaftMessage {}
 
   /**
-   * A pre-vote request, which checks whether the receiver would vote for the sender. The receiver does not adopt a term
-   * from it.
+   * Checks whether the receiver would vote for the sender. The receiver does not adopt a term from this request.
    *
    * @param proposedTerm the term in which the sender would run for election
-   * @param lastLogIndex the index of the sender's last entry
-   * @param lastLogTerm the term of the sender's last entry
    */
   record PreVoteRequest(Envelope envelope, long proposedTerm, long lastLogIndex, long lastLogTerm) implements Request {}
 
   /**
-   * The reply to a pre-vote request. The envelope carries the voter's actual term, which lets a lagging pre-candidate
-   * catch up.
-   *
-   * @param granted whether the voter would grant its vote
+   * Reports whether the voter would grant its vote. The envelope carries the voter's actual term, which lets a lagging
+   * pre-candidate catch up.
    */
   record PreVoteReply(Envelope envelope, boolean granted) implements Reply {}
 
   /**
    * A request for a binding vote in the envelope's term (Raft's RequestVote).
    *
-   * @param lastLogIndex the index of the candidate's last entry
-   * @param lastLogTerm the term of the candidate's last entry
    * @param transfer whether the leader requested this election, in which case voters consider the request even though
    *     they have a live leader
    */
   record VoteRequest(Envelope envelope, long lastLogIndex, long lastLogTerm, boolean transfer) implements Request {}
 
-  /**
-   * The reply to a vote request. If the voter disregarded the request, the reply carries the voter's own, lower term.
-   *
-   * @param result whether the request was granted, rejected or disregarded
-   */
+  /** The reply to a vote request. A voter that ignores the request in favor of a live leader sends its lower term. */
   record VoteReply(Envelope envelope, VoteResult result) implements Reply {}
 
   /**
-   * A request to append entries after {@code prevIndex} (Raft's AppendEntries). A request without entries is a
-   * heartbeat.
+   * Raft's AppendEntries request. A request without entries is a heartbeat.
    *
-   * @param prevIndex the index before the first entry
    * @param prevTerm the term at {@code prevIndex}
    * @param entries contiguous entries starting at {@code prevIndex + 1}
-   * @param leaderCommit the leader's commit index
    */
   record AppendRequest(Envelope envelope, long prevIndex, long prevTerm, List<LogEntry> entries, long leaderCommit)
       implements
@@ -108,9 +93,7 @@ public sealed interface RaftMessage {
   /**
    * A chunk of a snapshot (Raft's InstallSnapshot), for a follower that needs entries the leader no longer has.
    *
-   * @param id the snapshot
    * @param position the chunk's position in the snapshot file; 0 starts the transfer
-   * @param bytes the chunk
    * @param totalBytes the size of the whole file
    */
   record SnapshotRequest(Envelope envelope, SnapshotId id, long position, byte[] bytes, long totalBytes)
@@ -125,7 +108,6 @@ public sealed interface RaftMessage {
       }
     }
 
-    /** Returns whether this is the last chunk of the snapshot. */
     public boolean isLast() {
       return position + bytes.length == totalBytes;
     }
@@ -139,8 +121,7 @@ public sealed interface RaftMessage {
   /**
    * The reply to a snapshot chunk.
    *
-   * @param id the snapshot
-   * @param nextPosition the position that the follower expects next; also 0 if the received snapshot was corrupt
+   * @param nextPosition the position that the follower expects next; 0 if the received snapshot was corrupt
    * @param installed whether the follower durably holds everything that the snapshot covers
    */
   record SnapshotReply(Envelope envelope, SnapshotId id, long nextPosition, boolean installed) implements Reply {}
@@ -148,32 +129,18 @@ public sealed interface RaftMessage {
   /** A request to start an election immediately, sent by a leader that is transferring leadership. */
   record TimeoutNowRequest(Envelope envelope) implements Request {}
 
-  /**
-   * The reply to a {@link TimeoutNowRequest}.
-   *
-   * @param campaigning whether the target has started an election
-   */
+  /** Reports whether the target of a leadership transfer has started an election. */
   record TimeoutNowReply(Envelope envelope, boolean campaigning) implements Reply {}
 
   /**
    * A request to receive the log as an observer, sent by a node that is not a voter or does not know that it is one.
-   *
-   * @param host the host of the sender's internal listener
-   * @param port the port of the sender's internal listener
+   * The host and port are those of the sender's internal listener.
    */
   record ObserveRequest(Envelope envelope, String host, int port) implements Request {}
 
-  /**
-   * The reply to an {@link ObserveRequest}.
-   *
-   * @param accepted whether the replying node is the leader and now replicates the log to the observer
-   */
+  /** Reports whether the replying node is the leader and now replicates the log to the observer. */
   record ObserveReply(Envelope envelope, boolean accepted) implements Reply {}
 
-  /**
-   * The reply to a request that was addressed to another cluster, node or directory. The request had no effect.
-   *
-   * @param reason a description of the mismatch, for logging
-   */
+  /** Rejects a request meant for another cluster, node or directory, without effect. The reason is for logging. */
   record MisaddressedReply(Envelope envelope, String reason) implements Reply {}
 }

@@ -8,104 +8,54 @@ import org.jspecify.annotations.Nullable;
  * output are in the order in which the events occurred.
  */
 public sealed interface RaftNotice {
-  /**
-   * The role, the term or the known leader changed.
-   *
-   * @param role the role from now on
-   * @param term the current term
-   * @param leader the leader of the term if known
-   */
+  /** The role, the term or the known leader has changed to the given values. */
   record RoleChanged(Role role, long term, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
-   * This node is the leader of {@code term}, and the term's first entry is committed. The controller may become active
-   * once it has applied the log up to {@code index}.
-   *
-   * @param term the leader's term
-   * @param index the index of the term's first entry
+   * This node is the leader of {@code term}, and the term's first entry, at {@code index}, is committed. The controller
+   * may become active once it has applied that entry.
    */
   record LeaderActivated(long term, long index) implements RaftNotice {}
 
-  /**
-   * The commit index has advanced. {@link RaftCore#readCommitted} returns the newly committed entries.
-   *
-   * @param commitIndex the new commit index
-   */
+  /** The commit index has advanced. {@link RaftCore#readCommitted} returns the newly committed entries. */
   record CommitAdvanced(long commitIndex) implements RaftNotice {}
 
   /**
    * A follower no longer has entries that it acknowledged, so its disk has lost flushed writes. The leader resends the
    * entries, and the operator must check that disk.
    *
-   * @param peer the follower
    * @param confirmed the index up to which the follower had acknowledged entries
    * @param missing the index from which the follower needs entries
    */
   record ConfirmedEntriesLost(ReplicaKey peer, long confirmed, long missing) implements RaftNotice {}
 
   /**
-   * A follower rejected a completely transferred snapshot. The local file is probably corrupt, which this node would
-   * not detect before its next start.
-   *
-   * @param peer the follower
-   * @param id the snapshot
+   * A follower rejected a completely transferred snapshot. This node's copy is probably corrupt, which it would
+   * otherwise not detect before its next start.
    */
   record SnapshotRejected(ReplicaKey peer, SnapshotId id) implements RaftNotice {}
 
-  /**
-   * The proposal is in the log, not yet committed.
-   *
-   * @param proposalId the caller's id
-   * @param firstIndex index of its first entry
-   * @param lastIndex index of its last entry
-   * @param term term of its entries
-   */
+  /** The proposal's entries are in the log at the given indexes and term, but are not committed yet. */
   record ProposalAppended(long proposalId, long firstIndex, long lastIndex, long term) implements RaftNotice {}
 
-  /**
-   * The proposal is committed. The runtime responds to the caller after it has applied {@code lastIndex}.
-   *
-   * @param proposalId the caller's id
-   * @param lastIndex the index of the proposal's last entry
-   */
+  /** The proposal is committed. The controller responds once it has applied the last entry, at {@code lastIndex}. */
   record ProposalCommitted(long proposalId, long lastIndex) implements RaftNotice {}
 
-  /**
-   * The proposal was rejected without being appended, so a retry is safe.
-   *
-   * @param proposalId the caller's id
-   * @param reason the reason for the rejection
-   * @param leader the node to retry at, if known
-   */
+  /** The proposal was rejected without being appended, so it is safe to retry at {@code leader}, if known. */
   record ProposalRejected(long proposalId, RejectionReason reason, @Nullable ReplicaKey leader) implements RaftNotice {}
 
-  /**
-   * The proposal was appended, then leadership was lost: it may or may not take effect.
-   *
-   * @param proposalId the caller's id
-   */
+  /** The proposal was appended, but this node then lost leadership, so the proposal may or may not take effect. */
   record ProposalIndeterminate(long proposalId) implements RaftNotice {}
 
-  /**
-   * Leadership was confirmed after the read arrived. The runtime serves the read once it has applied {@code readIndex}.
-   *
-   * @param readId the caller's id
-   * @param readIndex the minimum index of the state that the read must see
-   */
+  /** Leadership was confirmed after a read arrived. The read may be served once {@code readIndex} is applied. */
   record ReadReady(long readId, long readIndex) implements RaftNotice {}
 
-  /**
-   * This node cannot serve the read. The request had no effect.
-   *
-   * @param readId the caller's id
-   * @param leader the node to retry at, if known
-   */
+  /** This node cannot serve the read. The request had no effect and may be retried at {@code leader}, if known. */
   record ReadRejected(long readId, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
    * The set of peers that this node may send messages to, or one of their addresses, has changed.
    *
-   * @param voters the effective voter set
    * @param observers on a leader, the observers that it replicates to, sorted by key; on an observer without a leader,
    *     former voters that may know the current ones
    */
@@ -116,14 +66,11 @@ public sealed interface RaftNotice {
   }
 
   /**
-   * A received snapshot has replaced the log up to the snapshot's last entry. The runtime must load the state from the
-   * snapshot and then apply the later entries.
-   *
-   * @param snapshot the newest snapshot in the store
+   * A received snapshot, now the newest in the store, has replaced the log up to its last entry. The controller must
+   * load its state from the snapshot and then apply the later entries.
    */
   record SnapshotInstalled(Snapshot snapshot) implements RaftNotice {}
 
-  /** The reason why a proposal was rejected. */
   enum RejectionReason {
     /** This node is not the active leader, or the proposal belongs to another term. */
     NOT_LEADER,

@@ -20,10 +20,7 @@ public class RaftRules {
     return candidateTerm > ownTerm || (candidateTerm == ownTerm && candidateIndex >= ownIndex);
   }
 
-  /**
-   * Returns whether this voter has not voted in this term, or has voted for this candidate. A voter has one vote per
-   * term (Raft paper §5.2).
-   */
+  /** Returns whether this voter's single vote per term is unused or went to this candidate (Raft paper §5.2). */
   public boolean canVoteFor(HardState state, ReplicaKey candidate) {
     return state.votedFor() == null || candidate.equals(state.votedFor());
   }
@@ -33,17 +30,12 @@ public class RaftRules {
     return new HardState(state.term(), candidate);
   }
 
-  /**
-   * Returns a node's term after it receives a pre-vote request. The term is unchanged, whatever the request proposes.
-   */
+  /** Returns a node's term after a pre-vote request. The term is unchanged, whatever the request proposes. */
   public long termAfterPreVote(long ownTerm, RaftMessage.PreVoteRequest request) {
     return ownTerm;
   }
 
-  /**
-   * Returns whether a voter runs a pre-vote before it increments its term. It always does, even if its leader's process
-   * has exited.
-   */
+  /** Returns whether a pre-vote must precede an election. Always true, even if the leader's process has exited. */
   public boolean requiresPreVote(boolean leaderIsGone) {
     return true;
   }
@@ -84,10 +76,7 @@ public class RaftRules {
     return index;
   }
 
-  /**
-   * Returns the index up to which a successful append has verified the follower's log, which is the request's last
-   * index and never more.
-   */
+  /** Returns how far a successful append proves that the logs match: to the request's last index, never further. */
   public long verifiedIndex(RaftMessage.AppendRequest request, long lastIndex) {
     return request.lastIndex();
   }
@@ -97,15 +86,12 @@ public class RaftRules {
     return Math.max(ownCommit, Math.min(leaderCommit, verifiedIndex));
   }
 
-  /** Returns the highest index that a follower may acknowledge. It must be both verified and durable. */
+  /** Returns the highest index that a follower may acknowledge: it must match the leader's log and be durable. */
   public long acknowledgedIndex(long verifiedIndex, long durableIndex) {
     return Math.min(verifiedIndex, durableIndex);
   }
 
-  /**
-   * Returns the effective voter set, which is the latest one in the log, whether or not it is committed (Raft
-   * dissertation §4.1).
-   */
+  /** Returns the voter set to use: the latest one in the log, committed or not (Raft dissertation §4.1). */
   public VoterSet effectiveVoters(VoterSet newest, VoterSet committed) {
     return newest;
   }
@@ -115,10 +101,7 @@ public class RaftRules {
     return true;
   }
 
-  /**
-   * Returns whether a leader may change the voters: it has committed an entry in its term, and no other change is
-   * pending.
-   */
+  /** Returns whether a leader may change the voters: it has committed in its term and no change is pending. */
   public boolean mayChangeVoters(boolean termHasCommitted, boolean changeIsPending) {
     return termHasCommitted && !changeIsPending;
   }
@@ -133,25 +116,19 @@ public class RaftRules {
     return voters.majority();
   }
 
-  /**
-   * Returns whether a vote request is ignored because there is a live leader. An election that the leader itself
-   * requested is exempt.
-   */
+  /** Returns whether to ignore a vote request in favor of a live leader. Leadership transfers are exempt. */
   public boolean disregards(RaftMessage.VoteRequest request, boolean protectsLeader) {
     return protectsLeader && !request.transfer();
   }
 
-  /**
-   * Returns whether a node obeys a TimeoutNow request. The node must be a voter, and the request must come from the
-   * leader of the current term.
-   */
+  /** Returns whether a node obeys TimeoutNow: it must be a voter, and the sender the current term's leader. */
   public boolean obeysTimeoutNow(long requestTerm, long ownTerm, boolean isVoter) {
     return requestTerm == ownTerm && isVoter;
   }
 
   /**
-   * Returns whether the log is kept when a snapshot is installed, which is the case if the log contains the snapshot's
-   * last entry (Raft paper §7).
+   * Returns whether installing a snapshot keeps the log, which it does if the log contains the snapshot's last entry
+   * (Raft paper §7).
    */
   public boolean snapshotKeepsLog(SnapshotId snapshot, LogView log) {
     return snapshot.lastIndex() <= log.lastIndex() && log.matches(snapshot.lastIndex(), snapshot.lastTerm());

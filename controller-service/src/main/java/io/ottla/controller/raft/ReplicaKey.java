@@ -8,15 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Identifies a replica of the metadata log by its node id and by the random id that its directory received when it was
  * formatted. A wiped disk gets a new directory id, so it cannot be mistaken for the voter that voted and acknowledged
  * entries with the old directory.
- *
- * @param nodeId the configured node id, not negative
- * @param directoryId the id of the formatted directory
  */
 public record ReplicaKey(int nodeId, UUID directoryId) implements Comparable<ReplicaKey> {
   private static final Comparator<ReplicaKey> ORDER = Comparator.comparingInt(ReplicaKey::nodeId)
       .thenComparing(ReplicaKey::directoryId);
 
-  /** Rejects a negative node id, which indicates a bug in the caller rather than invalid input. */
   public ReplicaKey {
     if (nodeId < 0) {
       throw new IllegalArgumentException("node id " + nodeId + " is negative");
@@ -28,10 +24,7 @@ public record ReplicaKey(int nodeId, UUID directoryId) implements Comparable<Rep
     return ORDER.compare(this, other);
   }
 
-  /**
-   * Implemented explicitly, because every tick looks up voters by key, and a record's generated method is slow without
-   * the optimizing compiler.
-   */
+  /** Every tick looks up voters by key, and the generated method is slow without the optimizing JIT compiler. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ReplicaKey that && nodeId == that.nodeId && directoryId.equals(that.directoryId);

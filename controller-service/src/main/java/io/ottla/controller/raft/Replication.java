@@ -104,7 +104,7 @@ public final class Replication {
     advanceCommit(leader);
   }
 
-  /** Registers a read, which completes once a majority has replied to requests sent after this call. */
+  /** Registers a linearizable read, which completes once a majority has replied to requests sent after this call. */
   void read(long readId) {
     if (!(quorum.role() instanceof LeaderState leader) || !leader.isActive()) {
       quorum.notices().add(new RaftNotice.ReadRejected(readId, quorum.leader()));
@@ -118,7 +118,6 @@ public final class Replication {
     completeReads(leader);
   }
 
-  /** Handles a follower's reply to an append in the current term. */
   public void onReply(LeaderState leader, RaftMessage.AppendReply reply) {
     PeerProgress peer = leader.peer(reply.envelope().from());
     if (peer == null) {
@@ -152,7 +151,6 @@ public final class Replication {
     completeReads(leader);
   }
 
-  /** Handles a follower's reply to a snapshot chunk. */
   public void onReply(LeaderState leader, RaftMessage.SnapshotReply reply) {
     PeerProgress peer = leader.peer(reply.envelope().from());
     if (peer == null) {
@@ -180,10 +178,7 @@ public final class Replication {
     return index >= log.firstIndex() && log.termAt(index) == reply.conflictTerm() ? index + 1 : hinted;
   }
 
-  /**
-   * Commits the entries that are durable on a majority. Called when more of the leader's or a follower's log is
-   * durable.
-   */
+  /** Commits the entries that are durable on a majority. Called whenever more of any replica's log is durable. */
   void advanceCommit(LeaderState leader) {
     LogView log = quorum.log();
     VoterSet voters = quorum.voters();
@@ -281,9 +276,7 @@ public final class Replication {
     quorum.send(request);
   }
 
-  /**
-   * Completes the reads that a heartbeat round has confirmed, and starts another round for reads that arrived later.
-   */
+  /** Completes the reads for which heartbeats have confirmed leadership, and sends new heartbeats for later reads. */
   private void completeReads(LeaderState leader) {
     PendingReads reads = leader.reads();
     while (!reads.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.ottla.controller.raft;
 
-/** The Raft role of a controller. A quarantined controller has no role, because it never starts a Raft core. */
+/** The Raft role of a controller. A controller that does not start Raft because of corrupt data has no role. */
 public enum Role {
   /** Replicates the log without voting: a follower that is not in the effective voter set. */
   OBSERVER,

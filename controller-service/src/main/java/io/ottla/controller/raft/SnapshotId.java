@@ -5,9 +5,6 @@ import java.util.Comparator;
 /**
  * Identifies a snapshot by the last log entry that it covers. Committed entries are identical on all nodes, so two
  * snapshots with the same id hold the same state.
- *
- * @param lastIndex the index of the last entry that the snapshot covers
- * @param lastTerm the term of that entry
  */
 public record SnapshotId(long lastIndex, long lastTerm) implements Comparable<SnapshotId> {
   private static final Comparator<SnapshotId> ORDER = Comparator.comparingLong(SnapshotId::lastIndex)

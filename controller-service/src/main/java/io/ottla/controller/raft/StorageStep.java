@@ -11,7 +11,6 @@ public sealed interface StorageStep {
   /** Removes the entry at the given index and all later entries. */
   record Truncate(long fromIndex) implements StorageStep {}
 
-  /** Appends entries to the end of the log. */
   record Append(List<LogEntry> entries) implements StorageStep {}
 
   /** Flushes all previous log writes to disk. A failure is fatal. */
@@ -23,9 +22,7 @@ public sealed interface StorageStep {
   /** Writes a chunk of an incoming snapshot. */
   record ReceiveSnapshot(SnapshotId id, long position, byte[] bytes) implements StorageStep {}
 
-  /**
-   * Verifies a received snapshot, makes it durable, and passes {@link RaftInput.SnapshotReceived} to the Raft thread.
-   */
+  /** Verifies and flushes a received snapshot, and passes {@link RaftInput.SnapshotReceived} to the Raft thread. */
   record CompleteSnapshot(SnapshotId id, long totalBytes) implements StorageStep {}
 
   /** Deletes old snapshots that are not in use and not newer than {@code upTo}. */

@@ -2,18 +2,9 @@ package io.ottla.controller.raft;
 
 import java.util.UUID;
 
-/**
- * A current or prospective member of the quorum, with the address of its internal listener.
- *
- * @param key the node id and directory id
- * @param host the host of the internal listener
- * @param port the port of the internal listener
- */
+/** A current or prospective member of the quorum, with the host and port of its internal listener. */
 public record Voter(ReplicaKey key, String host, int port) {
-  /**
-   * Rejects an invalid port, and a host with characters that would break the encoded form. No valid host name or
-   * address contains those characters.
-   */
+  /** Rejects an invalid port, and characters that would break {@link #encode} and occur in no valid host. */
   public Voter {
     if (host.isEmpty()
         || host.chars().anyMatch(c -> c <= ' ' || c == '"' || c == '\\' || c == '/' || c == '@' || c == ',')) {

@@ -42,7 +42,6 @@ final class VoterHistory {
     return changes.getLast().index();
   }
 
-  /** Returns the voter set in effect at the given index. */
   VoterSet at(long index) {
     for (int i = changes.size() - 1; i > 0; i--) {
       if (changes.get(i).index() <= index) {
@@ -69,7 +68,7 @@ final class VoterHistory {
     changes.add(new Change(index, voters));
   }
 
-  /** Removes the voter sets at or after the given index. Returns true if the effective set was among them. */
+  /** Removes the voter sets at or after the given index. Returns whether any set was removed. */
   boolean truncatedFrom(long index) {
     boolean changed = false;
     while (changes.size() > 1 && changes.getLast().index() >= index) {

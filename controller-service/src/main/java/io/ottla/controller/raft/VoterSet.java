@@ -65,7 +65,6 @@ public record VoterSet(List<Voter> voters) {
     return List.copyOf(peers);
   }
 
-  /** Returns a copy of this set with the given voter added. */
   public VoterSet with(Voter voter) {
     var more = new ArrayList<>(voters);
     more.add(voter);

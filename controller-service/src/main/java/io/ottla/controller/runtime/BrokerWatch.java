@@ -12,7 +12,7 @@ import java.util.List;
  */
 public final class BrokerWatch implements AutoCloseable {
   /**
-   * The divisor of the session timeout that gives two heartbeat intervals. A broker that this controller has never
+   * The session timeout divided by this value is two heartbeat intervals. A broker that this controller has never
    * connected to must refuse connections for that long before it is considered to have exited.
    */
   private static final int UNPROVEN_SHARE_OF_SESSION = 5;
@@ -44,7 +44,6 @@ public final class BrokerWatch implements AutoCloseable {
 
   /**
    * @param selfId this node's id; a broker in the same process is not watched
-   * @param sessionMs the broker session timeout
    */
   public BrokerWatch(int selfId, long sessionMs, ProcessWatcher.Factory watchers, Listener listener) {
     this.selfId = selfId;

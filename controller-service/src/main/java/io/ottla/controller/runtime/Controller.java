@@ -130,7 +130,6 @@ public final class Controller implements AutoCloseable {
     return identity;
   }
 
-  /** Returns the timeouts and limits of the quorum. */
   public RaftConfig timings() {
     return timings;
   }
@@ -157,7 +156,7 @@ public final class Controller implements AutoCloseable {
     return beats;
   }
 
-  /** Returns the most recent committed images, by index. */
+  /** Returns the most recent committed metadata images, by log index. */
   public RecentImages recentImages() {
     return loop.recentImages();
   }
@@ -189,17 +188,12 @@ public final class Controller implements AutoCloseable {
     driver.post(new RaftInput.TransferLeadership(target));
   }
 
-  /** Writes a snapshot now. */
   public CompletableFuture<WrittenSnapshot> snapshot() {
     CompletableFuture<WrittenSnapshot> future = new CompletableFuture<>();
     return submit(future, raft -> loop.snapshot(raft, future));
   }
 
-  /**
-   * The result of writing a snapshot.
-   *
-   * @param millis the time that the write took
-   */
+  /** A snapshot and the time that it took to write. */
   public record WrittenSnapshot(Snapshot snapshot, long millis) {}
 
   /** Reports that a peer's process appears to have exited; see {@link RaftInput.PeerGone}. */
@@ -207,7 +201,6 @@ public final class Controller implements AutoCloseable {
     driver.post(new RaftInput.PeerGone(peer));
   }
 
-  /** Handles a broker's registration request. */
   public CompletableFuture<RegisterBrokerCommand.Registered> register(RegisterBrokerCommand command) {
     return submit((control, nowMs) -> control.register(command, nowMs));
   }
@@ -247,7 +240,6 @@ public final class Controller implements AutoCloseable {
     return submit((control, _) -> control.alterPartitions(command));
   }
 
-  /** Allocates a block of producer ids to a broker. */
   public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
     return submit((control, _) -> control.allocateProducerIds(request));
   }
@@ -291,10 +283,7 @@ public final class Controller implements AutoCloseable {
     return future;
   }
 
-  /**
-   * Returns the error that sends a caller to another controller. A stopping controller has transferred leadership or
-   * will not act again.
-   */
+  /** Returns the error that redirects a caller. A stopping controller has given up leadership or will not act again. */
   private static OttlaException stopping() {
     return new OttlaException(ErrorCode.NOT_CONTROLLER,
         "this controller is shutting down and is no longer the active controller");

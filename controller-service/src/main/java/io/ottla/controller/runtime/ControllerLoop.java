@@ -96,7 +96,7 @@ final class ControllerLoop implements RaftListener {
     return recent;
   }
 
-  /** A command that computes a {@link Decision} from the metadata. It runs on the Raft thread. */
+  /** A command that derives the records to append, and the response, from the metadata. Runs on the Raft thread. */
   @FunctionalInterface
   interface Call<R> {
     Decision<R> decide(ClusterControl control, long nowMs);
@@ -221,9 +221,7 @@ final class ControllerLoop implements RaftListener {
     raft.readIndex(reads.begin(future));
   }
 
-  /**
-   * Writes a snapshot of the applied state. If a snapshot is already being written, the future completes with that one.
-   */
+  /** Writes a snapshot of the applied state. If a write is already in progress, the future gets its result. */
   void snapshot(RaftAccess raft, CompletableFuture<WrittenSnapshot> future) {
     snapshots.write(raft, future);
   }
@@ -359,8 +357,8 @@ final class ControllerLoop implements RaftListener {
   }
 
   /**
-   * Appends the changes that periodic tasks produce, such as fencing and partition leader elections. After a process
-   * stall, these tasks wait until a majority has confirmed this controller's leadership.
+   * Appends the changes that periodic tasks produce, such as fencing and partition leader elections. After this process
+   * was paused, these tasks wait until a majority has confirmed this controller's leadership.
    */
   private void runPeriodicTasks(RaftAccess raft) {
     if (activeTerm == 0 || !raft.report().confirmed()) {

@@ -58,14 +58,12 @@ final class ControllerSnapshots {
     return loading > 0;
   }
 
-  /** Records that an entry of the given size was applied. */
+  /** Counts an applied entry's size towards the threshold for the next snapshot. */
   void applied(int bytes) {
     bytesSince += bytes;
   }
 
-  /**
-   * Writes a snapshot of the applied state. If a snapshot is already being written, the future completes with that one.
-   */
+  /** Writes a snapshot of the applied state. If a write is already in progress, the future gets its result. */
   void write(RaftAccess raft, CompletableFuture<WrittenSnapshot> future) {
     if (control.committed().index() == 0 || isLoading()) {
       future.completeExceptionally(

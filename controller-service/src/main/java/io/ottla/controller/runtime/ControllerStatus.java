@@ -7,10 +7,8 @@ import io.ottla.controller.raft.ReplicaKey;
 import java.util.Optional;
 
 /**
- * An immutable, point-in-time view of a controller, at most one tick old.
+ * An immutable view of a controller's Raft state and applied metadata, at most one Raft timer tick old.
  *
- * @param quorum the state of the Raft core
- * @param image the committed metadata, applied up to {@link MetadataImage#index}
  * @param active whether this controller is the active controller
  */
 public record ControllerStatus(QuorumReport quorum, MetadataImage image, boolean active) {
@@ -23,7 +21,6 @@ public record ControllerStatus(QuorumReport quorum, MetadataImage image, boolean
             .map(voter -> new LeaderAddress(leader.nodeId(), quorum.term(), voter.host(), voter.port()));
   }
 
-  /** Returns the index of the last applied entry. */
   public long appliedIndex() {
     return image.index();
   }

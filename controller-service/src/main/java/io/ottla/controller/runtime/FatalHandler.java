@@ -6,8 +6,6 @@ package io.ottla.controller.runtime;
  */
 @FunctionalInterface
 public interface FatalHandler {
-  /**
-   * @param thread the name of the thread that detected the failure
-   */
+  /** Stops the node because of a failure that the named thread detected. */
   void fatal(String thread, Throwable cause);
 }

@@ -40,10 +40,8 @@ public final class FormationRunner implements AutoCloseable {
   private final AtomicBoolean failed = new AtomicBoolean();
 
   /**
-   * Creates a runner; {@link #run} performs the bootstrap.
-   *
-   * @param fatal called at most once, before any response is sent, if an accepted or committed proposal could not be
-   *     persisted
+   * @param fatal called at most once, before any response is sent, if a cluster bootstrap proposal or its commit could
+   *     not be persisted
    */
   public FormationRunner(Formation formation, FormationPeers peers, FatalHandler fatal) {
     this.formation = formation;
@@ -140,10 +138,7 @@ public final class FormationRunner implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs an action and stops the node if it fails. This runs on the disk thread, so that the node stops even if the
-   * caller is no longer waiting for the result.
-   */
+  /** Stops the node if the action fails. Runs on the disk thread, because the caller may no longer be waiting. */
   private <T> T callOrStopNode(Callable<T> action) throws Exception {
     try {
       return action.call();

@@ -31,9 +31,8 @@ final class Mailbox {
   }
 
   /**
-   * A task whose caller is waiting for a response.
+   * A task for the Raft thread whose caller is waiting for a response.
    *
-   * @param work the task to run on the Raft thread
    * @param onRejected called instead, on any thread, if the task will never run
    */
   record Command(Work work, Runnable onRejected) {}

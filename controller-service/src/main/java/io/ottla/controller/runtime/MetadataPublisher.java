@@ -31,9 +31,8 @@ public final class MetadataPublisher {
   public record Entry(long index, long term, byte[] json) {}
 
   /**
-   * The result of a read: zero or more entries starting at the requested index.
+   * The result of a read: zero or more entries starting at the requested {@code fromIndex}.
    *
-   * @param fromIndex the requested index
    * @param endIndex the last committed and applied index
    * @param logStartIndex the first index that is still available
    */

@@ -3,11 +3,9 @@ package io.ottla.controller.runtime;
 /**
  * The lifecycle state of a controller.
  *
- * @param stage the current stage
  * @param detail the reason for waiting or the problem, with its remedy; empty if there is none
  */
 public record NodeState(Stage stage, String detail) {
-  /** The lifecycle stages. */
   public enum Stage {
     /** The controller is opening its directory. */
     STARTING,
@@ -21,7 +19,6 @@ public record NodeState(Stage stage, String detail) {
     RUNNING,
     /** The directory may have lost acknowledged data. The controller reports this state and does nothing else. */
     QUARANTINED,
-    /** The controller is shutting down. */
     STOPPING,
     /** The controller has stopped because of an error. */
     FAILED

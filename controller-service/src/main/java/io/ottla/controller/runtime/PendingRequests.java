@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Tracks peers' requests that are waiting for the core's reply, which may come later or never. Used only on the Raft
- * thread.
- */
+/** Tracks peers' requests that await the Raft core's reply, which may never come. Used only on the Raft thread. */
 final class PendingRequests {
   private final long timeoutMs;
   private final Map<Key, Exchange> open = new LinkedHashMap<>();

@@ -49,8 +49,8 @@ final class PendingWrites {
   }
 
   /**
-   * Registers a caller whose decision appends nothing but may be based on uncommitted metadata, to be completed when
-   * the given index is applied.
+   * Registers a caller whose request appends no records but whose result may depend on uncommitted metadata. The future
+   * completes when the given index is applied.
    */
   <R> void awaitSpeculative(long index, Decision.Result<R> result, CompletableFuture<R> future) {
     speculative.add(new AtIndex(index, new Waiting<>(result, future, System.nanoTime())));
@@ -90,7 +90,7 @@ final class PendingWrites {
     }
   }
 
-  /** Fails the decisions that were based on uncommitted entries, because this controller has lost leadership. */
+  /** Fails the requests whose results depend on uncommitted entries, because this controller has lost leadership. */
   void resigned() {
     List<AtIndex> all = new ArrayList<>(speculative);
     speculative.clear();

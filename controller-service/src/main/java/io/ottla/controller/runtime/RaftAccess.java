@@ -8,10 +8,7 @@ import io.ottla.controller.raft.VoterChange;
 import io.ottla.controller.raft.VoterSet;
 import java.util.List;
 
-/**
- * The operations of the Raft core that are available to code on the Raft thread. An instance is valid only during a
- * call on that thread.
- */
+/** The Raft core's operations for code on the Raft thread. An instance is valid only during a call on that thread. */
 interface RaftAccess {
   /** Returns the monotonic time in milliseconds. */
   long nowMs();
@@ -22,7 +19,7 @@ interface RaftAccess {
   /** Proposes a voter change and immediately returns whether it was appended. */
   Proposed changeVoters(VoterChange change);
 
-  /** Requests the index for a linearizable read. The result arrives as a notice with the given id. */
+  /** Requests the index for a linearizable read. The result arrives as a {@link RaftNotice} with the given id. */
   void readIndex(long readId);
 
   /** Notifies the core that a snapshot of this node's state is durable. */
@@ -34,12 +31,10 @@ interface RaftAccess {
   /** Returns committed entries; see {@code RaftCore.readCommitted}. */
   List<LogEntry> readCommitted(long fromIndex, int maxEntries, int maxBytes);
 
-  /** Returns the core's current state. */
   QuorumReport report();
 
   /** The immediate outcome of a proposal. */
   sealed interface Proposed {
-    /** The proposal was appended to the log. */
     record Appended(long proposalId, long index) implements Proposed {}
 
     /** The proposal was rejected, and nothing was appended. */

@@ -65,7 +65,6 @@ public final class RaftDriver implements AutoCloseable {
   /**
    * @param requestTimeoutMs how long a peer's request may wait for the core's reply
    * @param housekeeping a task that the storage thread runs about once a second
-   * @param fatal the handler that stops the node
    */
   RaftDriver(RaftCore core, long requestTimeoutMs, RaftLog log, SnapshotStore snapshots,
       Runnable housekeeping, QuorumStateStore hardStates, RaftTransport transport, RaftListener listener,
@@ -99,10 +98,7 @@ public final class RaftDriver implements AutoCloseable {
     nextTickMs = clock.millis(); // tick immediately, because the first tick publishes this controller's status
   }
 
-  /**
-   * Handles a peer's request. The future completes with the reply, or empty if there is none, in which case the message
-   * counts as lost. Thread-safe.
-   */
+  /** Handles a peer's request. The future yields the reply, or empty if the request counts as lost. Thread-safe. */
   public CompletableFuture<Optional<RaftMessage.Reply>> receive(RaftMessage.Request request) {
     CompletableFuture<Optional<RaftMessage.Reply>> future = new CompletableFuture<>();
     if (stopping || failed.get()) {
@@ -225,8 +221,8 @@ public final class RaftDriver implements AutoCloseable {
   }
 
   /**
-   * Queues a notice, which the listener receives after the step. Peer changes are passed to the transport immediately,
-   * because it needs the addresses before the next message is sent.
+   * Queues a Raft event for the listener. Peer changes are also passed to the transport immediately, because it needs
+   * the addresses before the next message is sent.
    */
   private void notice(RaftNotice notice) {
     if (notice instanceof RaftNotice.PeersChanged(var voters, var observers)) {
@@ -243,10 +239,7 @@ public final class RaftDriver implements AutoCloseable {
     notices.addLast(notice);
   }
 
-  /**
-   * Delivers the queued notices to the listener. This happens after the step, because the listener may start another
-   * step.
-   */
+  /** Delivers queued Raft events. Runs after {@link RaftCore#step}, because the listener may start another step. */
   private void deliverNotices() {
     RaftNotice notice = notices.pollFirst();
     while (notice != null) {
@@ -431,10 +424,10 @@ public final class RaftDriver implements AutoCloseable {
 
   /** The callbacks through which the rest of the controller runs on the Raft thread. */
   interface RaftListener {
-    /** Handles a notice from the core. Notices are delivered in order, after the step's effects have been executed. */
+    /** Handles a Raft event. Events arrive in order, after the effects of their {@link RaftCore#step} have run. */
     void onNotice(RaftAccess raft, RaftNotice notice);
 
-    /** Called after every tick of the core. */
+    /** Called each time after the Raft core has checked its timers. */
     void onTick(RaftAccess raft);
 
     /** Does a bounded amount of pending work. Returns true if more work remains. */

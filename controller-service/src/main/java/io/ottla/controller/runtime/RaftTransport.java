@@ -21,9 +21,7 @@ public interface RaftTransport extends AutoCloseable {
   @Override
   void close();
 
-  /** The callback for the outcome of a request. */
   interface ReplyHandler {
-    /** Called when the peer's reply arrives. */
     void onReply(RaftMessage.Reply reply);
 
     /** Called when it is certain that no reply will arrive. */

@@ -5,14 +5,10 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
 import java.util.List;
 
-/**
- * Receives runtime events for metrics. The methods run on the controller's threads, so they must return quickly and
- * must not throw.
- */
+/** Receives events for metrics on the controller's threads. The methods must return quickly and must not throw. */
 public interface RuntimeObserver {
   RuntimeObserver NONE = new RuntimeObserver() {};
 
-  /** Called after the log was flushed, with the duration of the flush. */
   default void flushed(long nanos) {
   }
 
@@ -23,7 +19,6 @@ public interface RuntimeObserver {
   default void peers(VoterSet voters, List<Voter> observers) {
   }
 
-  /** Called after a snapshot was written, with the duration of the write. */
   default void snapshotWritten(long millis) {
   }
 
@@ -35,7 +30,7 @@ public interface RuntimeObserver {
   default void executed(long waitedNanos, long tookNanos) {
   }
 
-  /** Called after a proposed decision was committed and applied, with the time since the proposal. */
+  /** Called after a metadata change was committed and applied, with the time since it was proposed. */
   default void committed(long nanos) {
   }
 }

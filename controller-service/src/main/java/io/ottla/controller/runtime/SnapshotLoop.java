@@ -56,10 +56,7 @@ final class SnapshotLoop implements Runnable {
     });
   }
 
-  /**
-   * Enqueues the loading of the snapshot that is the newest when the task runs. The callback runs on the snapshot
-   * thread.
-   */
+  /** Enqueues a task that loads the newest snapshot at that time. The callback runs on the snapshot thread. */
   void load(Consumer<MetadataImage> loaded) {
     waiting.add(() -> loaded.accept(load(store, store.newest().orElseThrow())));
   }

@@ -17,20 +17,13 @@ final class WaitingCommands {
   private final long maxWaitMs;
   private Queue<Command<?>> waiting = new ArrayDeque<>();
 
-  /**
-   * A command and the future that its caller is waiting on.
-   *
-   * @param deadlineMs the time until which the command may wait for a leader
-   */
+  /** A command, the future that its caller waits on, and the time until which it may wait for a leader. */
   record Command<R>(ControllerLoop.Call<R> call, CompletableFuture<R> future, long deadlineMs) {
     void reject() {
       future.completeExceptionally(ControllerLoop.notController());
     }
   }
 
-  /**
-   * @param maxWaitMs the maximum time that a command waits
-   */
   WaitingCommands(long maxWaitMs) {
     this.maxWaitMs = maxWaitMs;
   }

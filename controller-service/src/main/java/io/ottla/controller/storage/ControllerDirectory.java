@@ -43,7 +43,6 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
    *
    * @param configuredClusterId the {@code cluster.id} setting, or null
    * @param segmentBytes the size at which the log rolls to a new segment
-   * @param faults the disk faults to inject
    * @throws ConfigException if another process has locked the directory, or it belongs to another node or cluster
    * @throws StorageCorruptionException if the directory's files are corrupt or incomplete
    */
@@ -97,9 +96,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     }
   }
 
-  /**
-   * Verifies that the directory belongs to this node and cluster, and that its identity and vote have not been deleted.
-   */
+  /** Verifies that the directory belongs to this node and cluster and still has its identity and vote files. */
   void check(@Nullable String configuredClusterId) {
     // After a process crash, directory entries may be visible that a power failure would still lose. Make them durable,
     // because the node must not rely on a vote that could disappear.
@@ -143,8 +140,8 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
   }
 
   /**
-   * Verifies that a directory without an identity has never been used. Formatting writes the identity last, so a used
-   * directory without one has lost its identity as a voter.
+   * Verifies that a directory without {@code meta.properties} has never been used. Formatting writes that file last, so
+   * a used directory without it has lost its identity as a voter.
    */
   private void checkUnformatted() {
     Optional<HardState> state = quorumState().load();

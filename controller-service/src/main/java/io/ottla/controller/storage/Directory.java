@@ -8,10 +8,7 @@ import java.util.List;
  * deleting files is durable only after {@link #flush}.
  */
 interface Directory {
-  /**
-   * The name suffix of a temporary file, which is renamed when it is complete. Startup deletes leftover temporary
-   * files.
-   */
+  /** The suffix of a temporary file, which is renamed when complete. Startup deletes leftover temporary files. */
   String TEMPORARY = ".tmp";
 
   /** Returns the directory's path, for use in messages. */
@@ -77,7 +74,6 @@ interface Directory {
     }
   }
 
-  /** Returns the whole content of a file. */
   default byte[] read(String name) {
     try (DiskFile file = open(name)) {
       return file.readAll();

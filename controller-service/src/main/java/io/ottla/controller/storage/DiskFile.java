@@ -12,10 +12,7 @@ interface DiskFile extends AutoCloseable {
   /** Writes all remaining bytes at a position, extending the file as needed. */
   void write(ByteBuffer bytes, long position);
 
-  /**
-   * Fills the buffer from the given position and returns the number of bytes read. It reads fewer bytes only at the end
-   * of the file.
-   */
+  /** Fills the buffer from the given position, unless the file ends first, and returns the number of bytes read. */
   int read(ByteBuffer into, long position);
 
   void truncate(long size);
@@ -38,7 +35,6 @@ interface DiskFile extends AutoCloseable {
     }
   }
 
-  /** Returns the whole content of the file. */
   default byte[] readAll() {
     ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(size()));
     int count = read(all, 0);

@@ -38,18 +38,12 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     recoveryPoint.advance(durableIndex, index.lastSegment().baseIndex());
   }
 
-  /**
-   * Durably creates an empty log in a directory for which {@link #isUnwritten} is true. Also completes an interrupted
-   * earlier attempt.
-   */
+  /** Durably creates an empty log, or completes an interrupted attempt. {@link #isUnwritten} must be true. */
   static void create(Directory directory) {
     Segment.create(directory, Segment.name(FIRST_INDEX), new SegmentHeader(FIRST_INDEX, 0, 0)).file().close();
   }
 
-  /**
-   * Returns whether the directory has never held log entries: it has no segments, or only the result of a complete or
-   * interrupted {@link #create}.
-   */
+  /** Returns whether the directory has never held entries: at most {@link #create} has run, fully or in part. */
   static boolean isUnwritten(Directory directory) {
     String first = Segment.name(FIRST_INDEX);
     return directory.names().stream().filter(name -> Segment.isName(name) || Segment.isReplacement(name))
@@ -242,7 +236,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     failed = false;
   }
 
-  /** Updates the recovery point; the storage thread calls it about once a second. */
+  /** Records the flushed index in the checkpoint file. The storage thread calls this method about once a second. */
   public void updateRecoveryPoint() {
     begin();
     recoveryPoint.advance(durableIndex, index.lastSegment().baseIndex());

@@ -113,10 +113,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
   }
 
-  /**
-   * Deletes the partial file of a failed write. The store remains usable if the state writer failed rather than the
-   * disk.
-   */
+  /** Deletes a failed write's partial file. The store stays usable if serialization failed rather than the disk. */
   private RuntimeException abandoned(String temporary, SnapshotOutput out, DiskFile file, RuntimeException cause) {
     if (out.failed()) {
       failed = true;

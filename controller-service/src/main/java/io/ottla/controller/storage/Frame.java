@@ -20,9 +20,7 @@ record Frame(LogEntry entry, int crc, int prevCrc, long durableAtWrite) {
     return HEADER_BYTES + entry.payload().length;
   }
 
-  /**
-   * Encodes an entry at the buffer's position and returns the frame's crc, which the next frame stores as its prevCrc.
-   */
+  /** Encodes an entry at the buffer's position and returns its crc, which the next frame stores as prevCrc. */
   static int encode(LogEntry entry, int prevCrc, long durableAtWrite, ByteBuffer into) {
     int start = into.position();
     int length = HEADER_BYTES + entry.payload().length;

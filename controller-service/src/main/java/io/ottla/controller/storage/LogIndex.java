@@ -107,10 +107,7 @@ final class LogIndex {
     }
   }
 
-  /**
-   * Removes the given entry and all later entries. Returns the removed segments, which start after that entry, newest
-   * first.
-   */
+  /** Removes the entries from the given index on. Returns the segments that started after it, newest first. */
   synchronized List<Segment> truncateFrom(long index) {
     int slot = slot(index);
     uncache(slot, count);
@@ -169,10 +166,7 @@ final class LogIndex {
     return segments.get(slotOfSegment(index));
   }
 
-  /**
-   * Returns the locations of the entries starting at {@code fromIndex}, within both limits, including any cached
-   * entries.
-   */
+  /** Returns the locations of the entries from {@code fromIndex} that fit both limits, with the entry if cached. */
   synchronized List<Located> locate(long fromIndex, int maxEntries, int maxBytes) {
     if (fromIndex < firstIndex || fromIndex > lastIndex() + 1) {
       throw new IndexOutOfBoundsException("index " + fromIndex + " outside " + firstIndex + ".." + lastIndex());
@@ -218,11 +212,8 @@ final class LogIndex {
   }
 
   /**
-   * The location of an entry.
+   * The position and size of an encoded entry in a segment file.
    *
-   * @param segment the segment that contains the entry's frame
-   * @param position the frame's position in the segment file
-   * @param size the frame's size
    * @param entry the entry if it is still cached, otherwise null
    */
   record Located(long index, Segment segment, long position, int size, @Nullable LogEntry entry) {}

@@ -32,10 +32,7 @@ final class LogRecovery {
     this.hasValidSnapshot = hasValidSnapshot;
   }
 
-  /**
-   * Recovers the log and populates the index with its segments and entries. All remaining entries are durable on
-   * return.
-   */
+  /** Recovers the log and fills the in-memory index. All remaining entries are durable on return. */
   void recover() {
     directory.names().stream().filter(Segment::isReplacement).forEach(this::finishReset);
     removeTruncatedSegments();
@@ -59,7 +56,7 @@ final class LogRecovery {
   }
 
   /**
-   * Rewrites the last segment, because its readable content may not be on disk. Earlier segments were flushed before
+   * Rewrites the last segment, because its content may be only in the page cache. Earlier segments were flushed before
    * the last one was created.
    */
   private void rewriteLastSegment() {
@@ -232,8 +229,9 @@ final class LogRecovery {
   }
 
   /**
-   * Returns whether a later frame proves that the torn entry had been flushed. Terms never decrease along the log, so a
-   * frame with an older term than the last valid entry predates a truncation and proves nothing.
+   * Returns whether a later entry on disk proves that the partially written entry had been flushed. Terms never
+   * decrease along the log, so an entry with an older term than the last valid one predates a truncation and proves
+   * nothing.
    */
   private boolean provesFlushed(Frame later, long torn) {
     return later.durableAtWrite() >= torn && later.entry().term() >= index.termAt(index.lastIndex());

@@ -55,10 +55,7 @@ final class RecoveryPoint implements AutoCloseable {
         whole ? new Content(bytes.getLong(0), bytes.getLong(8), bytes.getLong(16)) : NOTHING);
   }
 
-  /**
-   * Returns the flushed index recorded in the directory, or 0 if it has no checkpoint file. Does not create the file or
-   * change its content.
-   */
+  /** Returns the flushed index in the directory's checkpoint file, or 0 without one. Does not create or change it. */
   static long indexIn(Directory directory) {
     if (!directory.exists(NAME)) {
       return 0;
@@ -83,10 +80,7 @@ final class RecoveryPoint implements AutoCloseable {
     return content.kept() == Content.NO_TRUNCATION ? Long.MAX_VALUE : content.kept();
   }
 
-  /**
-   * Records the flushed index and the newest segment. The file itself is not flushed, because its older content remains
-   * true.
-   */
+  /** Records the flushed index and the newest segment. Needs no fsync, because the older content remains true. */
   void advance(long durableIndex, long segment) {
     if (durableIndex > content.index() || segment > content.segment()) {
       write(new Content(Math.max(durableIndex, content.index()), Content.NO_TRUNCATION,
@@ -109,19 +103,13 @@ final class RecoveryPoint implements AutoCloseable {
     file.flush();
   }
 
-  /**
-   * Durably records that the entries after {@code keep}, and all segments after the given one, are about to be
-   * truncated.
-   */
+  /** Durably records that the entries after {@code keep} and the segments after the given one will be truncated. */
   void beginTruncation(long keep, long segment) {
     write(new Content(Math.min(content.index(), keep), keep, Math.min(content.segment(), segment)));
     file.flush();
   }
 
-  /**
-   * Durably clears the truncation record. Must be called after the truncation is durable and before new entries are
-   * written.
-   */
+  /** Durably clears the truncation record. Must be called after the truncation is durable and before any append. */
   void endTruncation() {
     if (content.kept() != Content.NO_TRUNCATION) {
       write(new Content(content.index(), Content.NO_TRUNCATION, content.segment()));

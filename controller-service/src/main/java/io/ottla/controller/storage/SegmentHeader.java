@@ -43,10 +43,8 @@ record SegmentHeader(long baseIndex, long termBefore, int crcBefore) {
   }
 
   /**
-   * Converts the content of a version 1 segment to the current format by replacing its header. Returns null if the
-   * content is not a valid version 1 segment with the expected base index.
-   *
-   * @param header the new header
+   * Converts the content of a version 1 segment to the current format by giving it the new header. Returns null if the
+   * content is not a valid version 1 segment with the same base index.
    */
   static byte @Nullable [] upgrade(byte[] content, SegmentHeader header) {
     if (content.length < BYTES_1 || !Arrays.equals(content, 0, MAGIC_1.length, MAGIC_1, 0, MAGIC_1.length)) {

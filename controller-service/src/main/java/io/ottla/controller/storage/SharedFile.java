@@ -20,10 +20,7 @@ final class SharedFile {
     return file;
   }
 
-  /**
-   * Acquires a reference, which keeps the file open until {@link #release}. Returns false if the file is already
-   * closed.
-   */
+  /** Keeps the file open until {@link #release} is called. Returns false if the file is already closed. */
   synchronized boolean acquire() {
     if (users == 0) {
       return false;

@@ -105,10 +105,7 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     }
   }
 
-  /**
-   * Thrown if a snapshot file is incomplete or corrupt. The message continues a sentence that starts with the file's
-   * name.
-   */
+  /** Thrown if a snapshot file is incomplete or corrupt. The message is worded to follow the file's name. */
   static final class CorruptSnapshotException extends Exception {
     private static final long serialVersionUID = 1L;
 

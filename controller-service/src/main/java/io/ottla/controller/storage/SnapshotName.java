@@ -5,10 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Builds and parses the names of snapshot files, which consist of the last index and the last term, and defines the
- * suffixes of temporary and corrupt files.
- */
+/** Builds and parses snapshot file names (last index and term), and defines the temporary and corrupt suffixes. */
 final class SnapshotName {
   /** The suffix of a snapshot that this node is writing. */
   static final String WRITING = Directory.TEMPORARY;

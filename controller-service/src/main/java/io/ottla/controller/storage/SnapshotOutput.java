@@ -70,7 +70,7 @@ final class SnapshotOutput extends OutputStream {
     buffer.clear();
   }
 
-  /** Returns whether a disk operation has failed, as opposed to the state writer. */
+  /** Returns whether a disk operation has failed, as opposed to the code that serializes the metadata. */
   boolean failed() {
     return failed;
   }

@@ -38,16 +38,11 @@ final class SnapshotScan {
   /**
    * A file that has a snapshot's name but fails validation.
    *
-   * @param id the snapshot id in the file's name
-   * @param found a description of the problem, which continues a sentence that starts with the file's name
+   * @param found a description of the problem, worded to follow the file's name
    */
   record Corrupt(SnapshotId id, String found) {}
 
-  /**
-   * Scans the directory.
-   *
-   * @throws StorageCorruptionException if a snapshot belongs to another cluster
-   */
+  /** Scans the directory. Throws {@link StorageCorruptionException} if a snapshot belongs to another cluster. */
   static SnapshotScan of(Directory directory, String clusterId) {
     SnapshotScan scan = new SnapshotScan(directory, clusterId);
     scan.removeUnfinished();

@@ -19,10 +19,8 @@ public final class StorageCorruptionException extends RuntimeException {
           + " (see docs/guides/recovery.md).";
 
   /**
-   * Creates an exception that describes the problem and appends the remedy.
-   *
-   * @param file the path of the corrupt file or of the directory, which starts the sentence
-   * @param found the rest of the sentence, without the full stop
+   * @param file the path of the corrupt file or of the directory, which starts the message
+   * @param found the rest of the first sentence, without the full stop; the remedy is appended
    */
   StorageCorruptionException(String file, String found) {
     super(file + " " + found + "." + REPAIR);

@@ -18,7 +18,6 @@ final class UnflushedPages {
   /** The length of the on-disk prefix that is still valid. Bytes on disk beyond it have been logically truncated. */
   private long kept;
 
-  /** Creates a cache without dirty pages for a file of the given size. */
   UnflushedPages(long fileSize) {
     this.size = fileSize;
     this.kept = fileSize;

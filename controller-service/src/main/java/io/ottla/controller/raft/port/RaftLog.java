@@ -15,10 +15,7 @@ import java.util.List;
  * Immediately after opening, {@code durableIndex() == lastIndex()}.
  */
 public interface RaftLog {
-  /**
-   * Returns the index of the first entry or, if the log is empty, of the next entry to be appended. It is 1 until a
-   * prefix has been dropped.
-   */
+  /** Returns the index of the first entry, or the next index if the log is empty. It is 1 until a prefix is dropped. */
   long firstIndex();
 
   /** Returns the index of the last entry, or {@code firstIndex() - 1} if the log is empty. */

@@ -20,10 +20,7 @@ public final class AppendHandler {
     this.replication = replication;
   }
 
-  /**
-   * Handles an append on a follower: updates the log to match the leader's, and acknowledges the entries that are
-   * verified and durable.
-   */
+  /** Updates a follower's log to match the leader's, and acknowledges the matching entries that are durable. */
   public void onRequest(AppendRequest request) {
     long term = request.envelope().term();
     LogView log = quorum.log();
@@ -73,9 +70,7 @@ public final class AppendHandler {
     quorum.send(new AppendReply(quorum.reply(request.envelope()), false, 0, conflictTerm, conflictIndex));
   }
 
-  /**
-   * Keeps the matching entries, truncates the log at the first conflict, and appends the request's remaining entries.
-   */
+  /** Keeps the matching entries, truncates at the first conflict, and appends the request's remaining entries. */
   private void appendMissing(AppendRequest request) {
     LogView log = quorum.log();
     long difference = quorum.rules().firstDifference(request, log);
@@ -91,10 +86,7 @@ public final class AppendHandler {
     }
   }
 
-  /**
-   * Processes a follower's reply if this node is the leader of the reply's term. A higher term is adopted, and other
-   * replies are ignored.
-   */
+  /** Processes a follower's reply if this node leads its term, adopts a higher term, and ignores other replies. */
   public void onReply(AppendReply reply) {
     long term = reply.envelope().term();
     if (term > quorum.term()) {

@@ -29,10 +29,7 @@ public final class SnapshotHandler {
     this.replication = replication;
   }
 
-  /**
-   * The state of an incoming snapshot: the bytes received, whether the storage thread is still working on it, and the
-   * request to reply to.
-   */
+  /** An incoming snapshot: the bytes received, whether a write is in progress, and the request to reply to. */
   private static final class Incoming {
     private final SnapshotId id;
     private long received;
@@ -45,10 +42,7 @@ public final class SnapshotHandler {
     }
   }
 
-  /**
-   * Handles a chunk on a follower: stores the chunk if it is at the expected position, and replies with the next
-   * expected position.
-   */
+  /** Stores a snapshot chunk if it is at the expected position, and replies with the next expected position. */
   public void onRequest(SnapshotRequest request) {
     long term = request.envelope().term();
     if (term < quorum.term()) {
@@ -111,10 +105,7 @@ public final class SnapshotHandler {
     }
   }
 
-  /**
-   * Installs a snapshot that the storage thread has verified, unless it was corrupt, and reports the result to the
-   * leader.
-   */
+  /** Installs a received snapshot if the storage thread found it valid, and reports the result to the leader. */
   public void received(SnapshotReceived result) {
     Snapshot snapshot = result.snapshot();
     if (snapshot != null) {
@@ -140,10 +131,7 @@ public final class SnapshotHandler {
     quorum.send(new SnapshotReply(quorum.reply(request), id, nextPosition, installed));
   }
 
-  /**
-   * Processes a follower's reply if this node is the leader of the reply's term. A higher term is adopted, and other
-   * replies are ignored.
-   */
+  /** Processes a follower's reply if this node leads its term, adopts a higher term, and ignores other replies. */
   public void onReply(SnapshotReply reply) {
     long term = reply.envelope().term();
     if (term > quorum.term()) {

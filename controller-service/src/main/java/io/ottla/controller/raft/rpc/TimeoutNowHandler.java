@@ -16,10 +16,7 @@ public final class TimeoutNowHandler {
     this.election = election;
   }
 
-  /**
-   * Starts an election immediately if the request comes from the leader of the current term. A request from an earlier
-   * term is stale and starts no election.
-   */
+  /** Starts an election immediately if the current term's leader sent the request, but not for an earlier term. */
   public void onRequest(TimeoutNowRequest request) {
     long term = request.envelope().term();
     if (term > quorum.term()) {
@@ -33,10 +30,7 @@ public final class TimeoutNowHandler {
     }
   }
 
-  /**
-   * Adopts the reply's term if it is higher. Nothing else is needed, because the target's election completes the
-   * transfer.
-   */
+  /** Only adopts the reply's term if it is higher, because the target's election completes the transfer. */
   public void onReply(TimeoutNowReply reply) {
     if (reply.envelope().term() > quorum.term()) {
       quorum.adoptTerm(reply.envelope().term());

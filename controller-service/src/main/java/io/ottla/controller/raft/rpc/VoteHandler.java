@@ -46,8 +46,8 @@ public final class VoteHandler {
   }
 
   /**
-   * Counts a vote of the current term. The reply to a disregarded request has a lower term, so it counts as neither a
-   * grant nor a rejection.
+   * Counts a vote of the current term. A voter that ignored the request because it has a live leader replies with a
+   * lower term, which counts as neither a grant nor a rejection.
    */
   public void onReply(VoteReply reply) {
     long term = reply.envelope().term();
