@@ -22,7 +22,7 @@ class DiskTroubleTest {
   private Path directory;
 
   @ParameterizedTest
-  @CsvSource({"No space left on device, NO_ROOM", "Disk quota exceeded, NO_ROOM", "Too many open files, NO_RESOURCES",
+  @CsvSource({"No space left on device, NO_SPACE", "Disk quota exceeded, NO_SPACE", "Too many open files, NO_RESOURCES",
       "Too many open files in system, NO_RESOURCES", "Cannot allocate memory, NO_RESOURCES",
       "Resource temporarily unavailable, NO_RESOURCES", "Input/output error, BROKEN", "Read-only file system, BROKEN"})
   void whatTheSystemSaysIsSortedWhereverTheJvmPutsIt(String words, DiskTrouble trouble) {

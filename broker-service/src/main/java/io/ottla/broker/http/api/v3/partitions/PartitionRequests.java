@@ -33,7 +33,7 @@ final class PartitionRequests {
 
   @Schema(name = "ReassignPartitionsRequest")
   record ReassignMany(
-      @NotEmpty(message = "'reassignments' is missing or empty: there is nothing to reassign.", payload = Incomplete.class)
+      @NotEmpty(message = "'reassignments' is missing or empty.", payload = Incomplete.class)
       List<@NotNull(message = "An element of 'reassignments' must be an object.") @Valid Reassignment> reassignments) {
 
     List<Target> toTargets() {
