@@ -15,7 +15,7 @@
     <!-- The tests log megabytes. Their output is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <check.excludes>
-      **/*ArchitectureTest.java, **/boot/**, **/http/**, **/runtime/**, **/storage/**, **/access/**, **/security/**,
+      **/*ArchitectureTest.java, **/boot/**, **/http/**, **/runtime/**, **/storage/**, **/security/**,
       **/*PowerCutTest.java, **/CompactionTest.java, **/JournalCorruptionTest.java
     </check.excludes>
   </properties>

@@ -103,7 +103,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: More than 1% of requests fail with a server error.
-          remedy: Check the panel "Errors by code" and look up the [error codes](../reference/rest-api.md#errors).
+          remedy: Check the panel "Errors by code" and look up the [error codes](../reference/rest-api.md#errors-and-retries).
       - alert: BrokerOverloaded
         expr: sum by (cluster, instance) (rate(ottla_errors_total{code="42902"}[5m])) > 0.1
         for: 10m

@@ -52,7 +52,7 @@ public final class Distribution {
     }
   }
 
-  /** Returns the application of the current build, and unpacks it first if necessary. */
+  /** Returns the paths of the runnable jar and the AOT cache of {@code app}. Unpacks the jar first if necessary. */
   public Packaged unpacked(App app) {
     boolean isArchive = installation.isArchive();
     Path source = isArchive ? installation.application(app) : executableJar(app);

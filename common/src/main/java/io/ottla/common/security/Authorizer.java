@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates ACLs with Kafka's rules: a DENY entry overrides all ALLOW entries, and an operation that no entry allows is
- * denied. Super users may perform every operation. Instances are immutable, and a new one is built when the ACLs
- * change.
+ * denied. If {@code allow.everyone.if.no.acl.found} is true, every principal may access a resource that no entry
+ * covers. Super users may perform every operation. Instances are immutable, and a new one is built when ACLs change.
  */
 public final class Authorizer {
   private static final Set<AclOperation> DESCRIBERS = EnumSet.of(AclOperation.DESCRIBE, AclOperation.READ,
