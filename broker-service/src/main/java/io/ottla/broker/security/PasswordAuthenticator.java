@@ -104,7 +104,8 @@ final class PasswordAuthenticator implements AutoCloseable {
         return correct;
       });
     } catch (OttlaException busy) {
-      // The cached password would have been accepted without queueing, so this response reveals a wrong guess.
+      // The verification queue is full. A correct password that is cached bypasses the queue, so BUSY reveals that the
+      // guess was wrong. Count the attempt as a failure, so that the back-off applies.
       if (user != null && user.equals(verified.get(name))) {
         failures.failed(name, host, clock.millis());
       }

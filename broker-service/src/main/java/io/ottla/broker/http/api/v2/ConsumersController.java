@@ -173,8 +173,9 @@ public final class ConsumersController {
   }
 
   /**
-   * Subscribes the consumer and initializes its position in each assigned partition, so that the consumer receives
-   * every record that is produced afterwards.
+   * Subscribes the consumer and, unless the offset reset policy is {@code none}, initializes its position in each
+   * assigned partition. The consumer then receives every record that is produced to those partitions afterwards. If a
+   * partition has no leader, a later poll initializes its position, and the response has a warning.
    */
   private ResponseEntity<Void> join(RequestContext context, String group, String instance, Subscription subscription,
       List<String> bodyWarnings) {
