@@ -93,7 +93,8 @@ public final class LeaderEpochCache {
 
   /**
    * Returns the entries that result from appending records of {@code epoch} at {@code offset}, the log end offset.
-   * Later epochs that start at that offset have no records and conflict with the new records, so they are removed.
+   * If the epoch is not the last entry, the entries that start at or after that offset, which have no records, and the
+   * entries with a higher epoch are removed.
    */
   static List<EpochEntry> with(List<EpochEntry> entries, int epoch, long offset) {
     if (!entries.isEmpty() && entries.getLast().epoch() == epoch) {

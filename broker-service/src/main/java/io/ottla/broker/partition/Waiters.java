@@ -55,7 +55,10 @@ final class Waiters {
     fetches.remove(fetch);
   }
 
-  /** Records that the waiting followers were caught up at their last request. Must be called before the log grows. */
+  /**
+   * Sets the last-caught-up time of each waiting follower that has the whole log to the time of its latest fetch. Must
+   * be called before an append, because afterwards no follower has the whole log and the wait would count as lag.
+   */
   void beforeAppend() {
     for (DelayedFetch fetch : fetches) {
       fetch.recordWait(replica.leader());
