@@ -93,8 +93,8 @@ public final class LeaderEpochCache {
 
   /**
    * Returns the entries that result from appending records of {@code epoch} at {@code offset}, the log end offset.
-   * If the epoch is not the last entry, the entries that start at or after that offset, which have no records, and the
-   * entries with a higher epoch are removed.
+   * If {@code epoch} is already the last entry, nothing changes. Otherwise, the result omits the entries that have a
+   * higher epoch, and the entries that start at or after {@code offset} and therefore have no records.
    */
   static List<EpochEntry> with(List<EpochEntry> entries, int epoch, long offset) {
     if (!entries.isEmpty() && entries.getLast().epoch() == epoch) {

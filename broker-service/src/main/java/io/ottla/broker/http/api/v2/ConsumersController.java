@@ -175,7 +175,7 @@ public final class ConsumersController {
   /**
    * Subscribes the consumer and, unless the offset reset policy is {@code none}, initializes its position in each
    * assigned partition. The consumer then receives every record that is produced to those partitions afterwards. If a
-   * partition has no leader, a later poll initializes its position, and the response has a warning.
+   * partition has no leader, a later poll initializes its position; with {@code latest}, the response warns of this.
    */
   private ResponseEntity<Void> join(RequestContext context, String group, String instance, Subscription subscription,
       List<String> bodyWarnings) {
