@@ -95,8 +95,15 @@ class PackageRulesTest {
   }
 
   @Test
-  void theRestApiReachesPartitionsOnlyThroughTheApplicationLayer() {
-    noClasses().that().resideInAnyPackage("io.ottla.broker.http.api..", "io.ottla.broker.admin..").should()
+  void onlyTheKafkaListenerUsesKafkasClasses() {
+    noClasses().that().resideOutsideOfPackage("io.ottla.broker.kafka..").should().dependOnClassesThat()
+        .resideInAPackage("org.apache.kafka..").check(CLASSES);
+  }
+
+  @Test
+  void theClientProtocolsReachPartitionsOnlyThroughTheApplicationLayer() {
+    noClasses().that()
+        .resideInAnyPackage("io.ottla.broker.http.api..", "io.ottla.broker.kafka..", "io.ottla.broker.admin..").should()
         .dependOnClassesThat().haveNameMatching("io\\.ottla\\.broker\\.(log\\..*|replica\\..*|storage\\..*"
             + "|partition\\.(PartitionService|Partition)|runtime\\.ReplicaManager)")
         .check(CLASSES);

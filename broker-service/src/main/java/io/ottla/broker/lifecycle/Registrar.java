@@ -12,6 +12,7 @@ import io.ottla.common.wire.broker.EndpointWire;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.RestartClass;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -158,9 +159,13 @@ public final class Registrar {
   private List<EndpointWire> endpoints() {
     var client = config.advertised(Endpoint.CLIENT);
     var internal = config.advertised(Endpoint.INTERNAL);
-    return List.of(new EndpointWire(Endpoint.CLIENT, client.host(), client.port()),
-        new EndpointWire(Endpoint.INTERNAL, internal.host(), internal.port()),
-        new EndpointWire(Endpoint.MANAGEMENT, internal.host(), config.managementPort()));
+    List<EndpointWire> endpoints =
+        new ArrayList<>(List.of(new EndpointWire(Endpoint.CLIENT, client.host(), client.port()),
+            new EndpointWire(Endpoint.INTERNAL, internal.host(), internal.port()),
+            new EndpointWire(Endpoint.MANAGEMENT, internal.host(), config.managementPort())));
+    config.kafkaListeners().stream().map(listener -> config.advertised(listener.name()))
+        .forEach(kafka -> endpoints.add(new EndpointWire(kafka.name(), kafka.host(), kafka.port())));
+    return endpoints;
   }
 
   /**

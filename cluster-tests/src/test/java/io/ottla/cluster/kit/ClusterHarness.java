@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -56,6 +57,8 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private final FreePorts ports = new FreePorts();
   private final List<Node> nodes = new ArrayList<>();
   private Http http = new Http(this::secrets, null);
+  private final Map<Integer, String> kafkaAddresses = new HashMap<>();
+  private boolean kafka;
   private boolean open;
   private boolean trained;
   private final String java = ProcessHandle.current().info().command().orElseThrow();
@@ -144,6 +147,22 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return this;
   }
 
+  /** Gives every broker a listener named KAFKA. */
+  public ClusterHarness withKafka() {
+    kafka = true;
+    return this;
+  }
+
+  /** Returns the {@code host:port} of the broker's Kafka listener. */
+  public String kafkaAddress(Node broker) {
+    return Objects.requireNonNull(kafkaAddresses.get(broker.id()), "the broker has no Kafka listener");
+  }
+
+  /** Returns the value of {@code bootstrap.servers} for a Kafka client. */
+  public String bootstrapServers() {
+    return brokers().stream().map(this::kafkaAddress).collect(Collectors.joining(","));
+  }
+
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
     start(context.getRequiredTestClass().getSimpleName() + "-" + context.getRequiredTestMethod().getName());
@@ -209,6 +228,12 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
           "CLIENT://" + NodeSpec.HOST + ":" + spec.clientPort() + ",INTERNAL://" + node.internalAddress()
               + dialects.stream().map(dialect -> "," + dialect + "://" + NodeSpec.HOST + ":" + ports.next())
                   .collect(Collectors.joining()));
+    }
+    if (app.isBroker() && kafka) {
+      kafkaAddresses.put(id, NodeSpec.HOST + ":" + ports.next());
+      node.settings().put("listeners", node.settings().getOrDefault("listeners",
+          "CLIENT://" + NodeSpec.HOST + ":" + spec.clientPort() + ",INTERNAL://" + node.internalAddress())
+          + ",KAFKA://" + kafkaAddress(node));
     }
     nodes.add(node);
     return node;

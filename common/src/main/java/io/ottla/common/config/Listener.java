@@ -11,6 +11,9 @@ public record Listener(String name, String host, int port) {
   /** The name of the listener for requests between nodes. */
   public static final String INTERNAL = "INTERNAL";
 
+  /** The prefix of the names of listeners that serve the Kafka protocol. */
+  public static final String KAFKA = "KAFKA";
+
   public static Listener valueOf(String text) {
     int scheme = text.indexOf("://");
     if (scheme < 1) {
@@ -23,6 +26,11 @@ public record Listener(String name, String host, int port) {
   /** Returns whether the host is a loopback address, judging by its text without a DNS lookup. */
   public boolean isLoopback() {
     return host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
+  }
+
+  /** Returns whether this listener serves the Kafka protocol. */
+  public boolean isKafka() {
+    return name.startsWith(KAFKA);
   }
 
   boolean isWildcard() {

@@ -370,9 +370,14 @@ public record NodeConfig(
   public Map<Listener, Dialect> clientListeners() {
     Map<Listener, Dialect> clients = new LinkedHashMap<>();
     Dialect main = dialect == null ? Dialect.CONFLUENT : dialect;
-    listeners.stream().filter(one -> !one.name().equals(Listener.INTERNAL)).forEach(
+    listeners.stream().filter(one -> !one.name().equals(Listener.INTERNAL) && !one.isKafka()).forEach(
         one -> clients.put(one, one.name().equals(Listener.CLIENT) ? main : Dialect.valueOf(one.name())));
     return clients;
+  }
+
+  /** Returns the listeners that serve the Kafka protocol. */
+  public List<Listener> kafkaListeners() {
+    return listeners.stream().filter(Listener::isKafka).toList();
   }
 
   /** Returns whether the listener's name or {@code http.api.dialect} explicitly selects a REST proxy to imitate. */
@@ -457,8 +462,9 @@ public record NodeConfig(
     Set<String> names = new HashSet<>();
     Set<Integer> ports = new HashSet<>();
     for (Listener listener : listeners) {
-      require(LISTENERS.contains(listener.name()), "listeners: " + listener + " has an unknown name; use CLIENT and"
-          + " INTERNAL, and CONFLUENT, STRIMZI or REDPANDA for clients of these proxies");
+      require(LISTENERS.contains(listener.name()) || listener.isKafka(),
+          "listeners: " + listener + " has an unknown name; use CLIENT and"
+              + " INTERNAL, and CONFLUENT, STRIMZI or REDPANDA for clients of these proxies");
       require(names.add(listener.name()), "listeners names " + listener.name() + " twice");
       require(listener.port() == 0 || ports.add(listener.port()),
           "listeners: port " + listener.port() + " is used twice");

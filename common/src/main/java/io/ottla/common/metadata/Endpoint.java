@@ -1,6 +1,6 @@
 package io.ottla.common.metadata;
 
-/** The advertised host and port of a broker's listener, whose name is CLIENT, INTERNAL or MANAGEMENT. */
+/** The advertised host and port of a broker's listener, named CLIENT, INTERNAL, MANAGEMENT or KAFKA*. */
 public record Endpoint(String name, String host, int port) {
   /** The name of the listener for client requests. */
   public static final String CLIENT = "CLIENT";

@@ -18,11 +18,13 @@ public final class MetadataLevel {
   public static final int FIRST = 1;
   /** The metadata level that adds support for users, API keys, ACLs and quotas. */
   public static final int SECURITY = 2;
+  /** The metadata level that adds support for the groups of Kafka clients and for SCRAM credentials. */
+  public static final int KAFKA_PROTOCOL = 3;
   /** The supported range assumed for a node that reports none because its version predates metadata levels. */
   public static final FeatureRange BEFORE_LEVELS = new FeatureRange(FIRST, FIRST);
   /** The levels that this version supports. Tests set the system property to emulate an older version. */
   public static final FeatureRange SUPPORTED = new FeatureRange(FIRST,
-      Integer.getInteger("ottla.metadata.level.newest", SECURITY));
+      Integer.getInteger("ottla.metadata.level.newest", KAFKA_PROTOCOL));
   /** The supported feature ranges that a broker of this version reports when it registers. */
   public static final SortedMap<String, FeatureRange> FEATURES = Collections
       .unmodifiableSortedMap(new TreeMap<>(Map.of(FEATURE, SUPPORTED)));

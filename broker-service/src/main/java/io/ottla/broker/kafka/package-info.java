@@ -1,0 +1,5 @@
+/** The listener for the Kafka protocol: connections, framing, TLS and SASL. */
+@NullMarked
+package io.ottla.broker.kafka;
+
+import org.jspecify.annotations.NullMarked;
