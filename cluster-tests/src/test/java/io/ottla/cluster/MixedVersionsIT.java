@@ -80,14 +80,14 @@ class MixedVersionsIT {
     cluster.awaitEqualMetadata(LIMIT);
     Reply raised = post(second, "/features:upgrade", "{}");
     assertThat(raised.status()).as(raised.text()).isEqualTo(200);
-    assertThat(raised.json().path("level").asInt()).isEqualTo(2);
+    assertThat(raised.json().path("level").asInt()).isEqualTo(3);
     assertThat(post(first, "/users", USER).status()).isEqualTo(201);
     writes("new");
     cluster.awaitEqualMetadata(LIMIT);
 
-    endsAsOlder(second, "Broker " + second.id() + " supports metadata.level 1 to 1, and the cluster has 2: start");
+    endsAsOlder(second, "Broker " + second.id() + " supports metadata.level 1 to 1, and the cluster has 3: start");
     endsAsOlder(cluster.controllers().getFirst(),
-        "The cluster has metadata.level 2, and this version supports 1 to 1: start a newer version.");
+        "The cluster has metadata.level 3, and this version supports 1 to 1: start a newer version.");
     writes("without them", first);
   }
 

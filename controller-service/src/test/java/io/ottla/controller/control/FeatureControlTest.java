@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 /** A cluster of an earlier version gets the newest level when all of its nodes know it. */
 class FeatureControlTest {
   private static final SortedMap<String, FeatureRange> OLD = new TreeMap<>();
+  private static final SortedMap<String, FeatureRange> UP_TO_TWO =
+      new TreeMap<>(Map.of(MetadataLevel.FEATURE, new FeatureRange(1, 2)));
   private static final Node CONTROLLER = new Node(1, "controller", MetadataLevel.SUPPORTED);
 
   private final ClusterControl control = new ClusterControl(
@@ -89,7 +91,26 @@ class FeatureControlTest {
     assertThat(control.speculative().level()).isEqualTo(2);
     assertThat(update(2, false, CONTROLLER).records()).isEmpty();
     assertThat(update(1, false, CONTROLLER).error()).contains(ErrorCode.UNSUPPORTED_LEVEL);
-    assertThat(update(3, false, CONTROLLER).error()).contains(ErrorCode.UNSUPPORTED_LEVEL);
+    assertThat(update(MetadataLevel.SUPPORTED.max() + 1, false, CONTROLLER).error())
+        .contains(ErrorCode.UNSUPPORTED_LEVEL);
+  }
+
+  @Test
+  void aBrokerCanBeDowngradedToLevelTwoUntilTheLevelIsRaised() {
+    update(2, false, CONTROLLER);
+    assertThat(register(1, MetadataLevel.FEATURES).error()).isEmpty();
+    assertThat(control.speculative().level()).isEqualTo(2);
+
+    append(List.of(new UnregisterBroker(1, index)));
+    assertThat(register(1, UP_TO_TWO).error()).isEmpty();
+    assertThat(reason(update(3, false, CONTROLLER))).contains("broker 1 supports metadata.level 1 to 2, not 3");
+
+    append(List.of(new UnregisterBroker(1, index)));
+    register(1, MetadataLevel.FEATURES);
+    assertThat(reason(update(3, false, CONTROLLER, new Node(2, "controller", new FeatureRange(1, 2)))))
+        .contains("controller 2 supports metadata.level 1 to 2, not 3");
+    assertThat(update(3, false, CONTROLLER).error()).isEmpty();
+    assertThat(reason(register(2, UP_TO_TWO))).contains("supports metadata.level 1 to 2, and the cluster has 3");
   }
 
   @Test
