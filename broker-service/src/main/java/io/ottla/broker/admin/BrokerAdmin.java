@@ -9,14 +9,11 @@ import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Admin operations on brokers and on the metadata version. Any authenticated caller may list brokers. */
 public final class BrokerAdmin {
-  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
-
   private final AuthorizedAdmin cluster;
 
   public BrokerAdmin(AuthorizedAdmin cluster) {
@@ -47,9 +44,9 @@ public final class BrokerAdmin {
    * Returns the partitions that would fall below {@code min.insync.replicas} if the broker stopped now, based on the
    * controllers' latest metadata.
    */
-  public List<BrokerLoad.RestartCost> restartCosts(int id) throws InterruptedException {
+  public List<BrokerLoad.RestartCost> restartCosts(int id) {
     cluster.requireOnCluster(AclOperation.DESCRIBE);
-    if (!cluster.catchUp(CATCH_UP_TIMEOUT)) {
+    if (!cluster.catchUp()) {
       throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("Cannot fetch the current metadata because no controller "
           + "responds. Retry the request.");
     }

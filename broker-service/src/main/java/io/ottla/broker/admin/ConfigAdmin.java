@@ -37,6 +37,13 @@ public final class ConfigAdmin {
     return image.topicConfigs(found).stream().map(value -> ConfigEntry.ofTopic(image, found, value)).toList();
   }
 
+  /** Returns the effective settings of a topic that is created with these valid settings. */
+  public List<ConfigEntry.Synonym> ofNewTopic(String topic, Map<String, String> settings) {
+    return cluster.allows(AclOperation.DESCRIBE_CONFIGS, topic)
+        ? ConfigEntry.ofNewTopic(cluster.image(), settings)
+        : List.of();
+  }
+
   /**
    * Returns the settings of the selected topics on which the caller has DESCRIBE_CONFIGS, each with the topic's name.
    * The list creates its elements lazily, because the settings of thousands of topics would not fit in the heap.

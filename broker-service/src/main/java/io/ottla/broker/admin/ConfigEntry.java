@@ -9,6 +9,7 @@ import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -52,6 +53,16 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     return new ConfigEntry(name, value.value(), source, source != Source.DYNAMIC_TOPIC_CONFIG, false,
         override(clusterWide(image, key.clusterName()), name, own, Source.DYNAMIC_TOPIC_CONFIG),
         unusable != null || own == null ? unusable : key.warning().orElse(null));
+  }
+
+  static List<Synonym> ofNewTopic(MetadataImage image, Map<String, String> own) {
+    return TopicConfigs.all().values().stream().map(key -> {
+      String value = own.get(key.name());
+      Synonym inherited = clusterWide(image, key.clusterName()).getFirst();
+      return value == null
+          ? new Synonym(key.name(), inherited.value(), inherited.source())
+          : new Synonym(key.name(), key.canonical(value).orElse(value), Source.DYNAMIC_TOPIC_CONFIG);
+    }).toList();
   }
 
   static List<ConfigEntry> ofCluster(MetadataImage image) {

@@ -3,6 +3,7 @@ package io.ottla.broker.admin;
 import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.security.AclOperation;
@@ -18,6 +19,7 @@ import io.ottla.common.wire.admin.ReassignPartitionsResponse.PartitionResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,16 +63,36 @@ public final class TopicAdmin {
     return cluster.administer(request);
   }
 
-  public void delete(String topic) {
+  /** Deletes a topic and returns its id. */
+  public UUID delete(String topic) {
     cluster.requireOnTopic(AclOperation.DESCRIBE, topic);
-    cluster.administer(new DeleteTopicRequest(topic));
+    return cluster.administer(new DeleteTopicRequest(topic)).topicId();
+  }
+
+  /** Deletes the topic with this id, but never a later topic of the same name. Returns the topic's name. */
+  public String delete(UUID id) {
+    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Deleting a topic by id");
+    if (cluster.image().topic(id).isEmpty() && !cluster.catchUp()) {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("No controller responds. Retry the request.");
+    }
+    String name = cluster.topic(id).name();
+    cluster.administer(new DeleteTopicRequest(name, id));
+    return name;
   }
 
   /** Increases the number of partitions to {@code total}, and returns the topic as it was before. */
   public TopicImage addPartitions(String topic, int total) {
     TopicImage before = describe(topic);
-    cluster.administer(new CreatePartitionsRequest(topic, total, false));
+    addPartitions(topic, total, null, false);
     return before;
+  }
+
+  /** @param assignments the replicas of each new partition, or null to let the controller place them */
+  public void addPartitions(String topic, int total, @Nullable List<List<Integer>> assignments, boolean validateOnly) {
+    if (assignments != null) {
+      cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Assigning the replicas of new partitions");
+    }
+    cluster.administer(new CreatePartitionsRequest(topic, total, validateOnly, assignments));
   }
 
   /** Returns the reassignments in progress in all topics that the caller may describe. */

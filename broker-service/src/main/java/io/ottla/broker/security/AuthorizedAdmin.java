@@ -3,20 +3,25 @@ package io.ottla.broker.security;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import java.time.Duration;
+import java.util.UUID;
 
 /**
  * Gives the admin operations of one request access to the cluster's metadata. Each change is authorized and written to
  * the audit log. Protocol adapters pass this object to the classes of {@code broker.admin}.
  */
 public final class AuthorizedAdmin {
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
+
   private final AdminGateway admin;
   private final BrokerView view;
   private final Access access;
@@ -39,6 +44,18 @@ public final class AuthorizedAdmin {
     return context.caller();
   }
 
+  public int brokerId() {
+    return view.brokerId();
+  }
+
+  public String clusterId() {
+    return view.clusterId();
+  }
+
+  public boolean allowsOnCluster(AclOperation operation) {
+    return access.allows(context, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+  }
+
   public void requireOnCluster(AclOperation operation) {
     access.requireOnCluster(context, operation);
   }
@@ -57,6 +74,20 @@ public final class AuthorizedAdmin {
     return image().topic(name).orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC.exception("Topic " + name + " not found."));
   }
 
+  /** Returns a topic by id. The error for a caller without DESCRIBE does not contain the topic's name. */
+  public TopicImage topic(UUID id) {
+    TopicImage topic =
+        image().topic(id).orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC_ID.exception("No topic has the id " + id + "."));
+    try {
+      requireOnTopic(AclOperation.DESCRIBE, topic.name());
+    } catch (OttlaException e) {
+      throw e.code() == ErrorCode.NOT_AUTHORIZED
+          ? e.code().exception("Not authorized: this needs DESCRIBE on the topic with id " + id + ".")
+          : e;
+    }
+    return topic;
+  }
+
   /** Returns the metadata with only the topics that the caller may describe. */
   public MetadataImage visibleImage() {
     return access.enforcesAcls() ? image().withVisibleTopics(topic -> allows(AclOperation.DESCRIBE, topic)) : image();
@@ -67,8 +98,39 @@ public final class AuthorizedAdmin {
     return view.image();
   }
 
-  /** Waits for the latest committed metadata; see {@link BrokerView#catchUp}. */
-  public boolean catchUp(Duration timeout) throws InterruptedException {
-    return view.catchUp(timeout);
+  /**
+   * Waits briefly for the latest committed metadata, and returns whether it arrived; see {@link BrokerView#catchUp}.
+   */
+  public boolean catchUp() {
+    try {
+      return view.catchUp(CATCH_UP_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /**
+   * Checks that the metadata is recent enough to serve requests, and waits briefly if it is not. The metadata of a
+   * broker that is starting or was paused may lack topics and ACLs that exist.
+   */
+  public void requireCurrent() {
+    if (!isCurrent() && !(catchUp() && isCurrent())) {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE
+          .exception("This broker is starting, or its metadata may be out of date. Retry the request.");
+    }
+  }
+
+  private boolean isCurrent() {
+    long registration = view.brokerEpoch();
+    return registration >= 0 && image().index() >= registration && !view.outdated();
+  }
+
+  /** Throws UNSUPPORTED_LEVEL unless the cluster has this metadata level. Older controllers ignore unknown fields. */
+  public void requireLevel(int level, String feature) {
+    if (image().level() < level) {
+      throw ErrorCode.UNSUPPORTED_LEVEL.exception(feature + " requires metadata level " + level
+          + ", but the cluster has level " + image().level() + ". Upgrade all nodes, then run: ottla features upgrade");
+    }
   }
 }

@@ -24,7 +24,6 @@ import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,7 +133,7 @@ final class TopicControl {
 
   /**
    * Adds partitions to a topic without changing the existing ones. The new partitions get the replication factor of
-   * partition 0 and are placed on the least loaded brokers.
+   * partition 0. Unless the request assigns them, they are placed on the least loaded brokers.
    */
   Decision<CreatePartitionsResponse> createPartitions(MetadataImage image, CreatePartitionsRequest request) {
     int partitions = request.partitions();
@@ -146,9 +145,13 @@ final class TopicControl {
     }
     checkPartitionCount(partitions);
     int replicationFactor = found.partitions().getFirst().target().size();
-    checkBrokers(image, replicationFactor);
-    List<List<Integer>> assignments = ReplicaPlacer.growing(image, found, random)
-        .place(partitions - present, replicationFactor);
+    List<List<Integer>> assignments = request.assignments();
+    if (assignments == null) {
+      checkBrokers(image, replicationFactor);
+      assignments = ReplicaPlacer.growing(image, found, random).place(partitions - present, replicationFactor);
+    } else {
+      ManualAssignment.checkAdded(image, assignments, present, partitions, replicationFactor);
+    }
     List<MetadataRecord> records = new ArrayList<>();
     for (List<Integer> replicas : assignments) {
       records.add(new PartitionRecord(found.id(), present + records.size(), created(image, replicas)));
@@ -166,6 +169,10 @@ final class TopicControl {
   }
 
   Decision<DeleteTopicResponse> delete(MetadataImage image, DeleteTopicRequest request) {
+    UUID expected = request.topicId();
+    if (expected != null && !expected.equals(image.topicIdsByName().get(request.name()))) {
+      throw new OttlaException(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + expected + ".");
+    }
     UUID topicId = requireNonInternal(image, request.name()).id();
     return Decision.accept(List.of(new RemoveTopic(topicId)), new DeleteTopicResponse(topicId, image.index() + 1),
         image.index());
@@ -194,39 +201,8 @@ final class TopicControl {
           "Specify either assignments or partition count and replication factor, not both.");
     }
     SortedMap<Integer, List<Integer>> manual = new TreeMap<>(given);
-    checkManual(image, manual);
+    ManualAssignment.check(image, manual);
     return List.copyOf(manual.values());
-  }
-
-  /** Validates a manual assignment: partitions numbered from 0, equal replica counts, distinct registered brokers. */
-  private static void checkManual(MetadataImage image, SortedMap<Integer, List<Integer>> manual) {
-    if (manual.isEmpty() || manual.firstKey() != 0 || manual.lastKey() != manual.size() - 1) {
-      throw badAssignment("Partitions must be numbered from 0 without gaps.");
-    }
-    checkPartitionCount(manual.size());
-    int replicationFactor = manual.getOrDefault(0, List.of()).size();
-    manual.forEach((number, replicas) -> {
-      if (replicas.isEmpty() || replicas.size() != replicationFactor) {
-        throw badAssignment("All partitions need the same number of replicas, at least one; partition " + number
-            + " has " + replicas.size() + ".");
-      }
-      if (new HashSet<>(replicas).size() != replicas.size()) {
-        throw badAssignment("Partition " + number + " names a broker twice: " + replicas + ".");
-      }
-      replicas.stream().filter(id -> !image.brokers().containsKey(id)).findFirst().ifPresent(id -> {
-        throw badAssignment("Partition " + number + " names broker " + id + ", which is not registered.");
-      });
-      replicas.stream().filter(image::isDecommissioning).findFirst().ifPresent(id -> {
-        throw badAssignment("Partition " + number + " names broker " + id + ", which is being decommissioned.");
-      });
-      if (replicas.stream().noneMatch(image::isActive)) {
-        throw badAssignment("Partition " + number + " would have no active replica: " + replicas + ".");
-      }
-    });
-  }
-
-  private static OttlaException badAssignment(String message) {
-    return new OttlaException(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   }
 
   private List<List<Integer>> placed(MetadataImage image, CreateTopicRequest request) {

@@ -11,7 +11,12 @@ public final class KafkaNodes {
 
   /** Returns the broker's advertised address on the listener, unless the broker is fenced or lacks that listener. */
   public static Optional<Node> of(BrokerRegistration broker, String listener) {
-    return broker.endpoint(listener).filter(_ -> !broker.fenced())
+    return broker.fenced() ? Optional.empty() : advertised(broker, listener);
+  }
+
+  /** Returns the broker's advertised address on the listener, even if the broker is fenced. */
+  public static Optional<Node> advertised(BrokerRegistration broker, String listener) {
+    return broker.endpoint(listener)
         .map(at -> new Node(broker.brokerId(), withoutBrackets(at.host()), at.port(), broker.rack()));
   }
 

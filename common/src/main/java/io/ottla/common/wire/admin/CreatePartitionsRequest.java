@@ -1,15 +1,33 @@
 package io.ottla.common.wire.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The request body of {@code POST /cluster/v1/topics/partitions}, which adds partitions to the named topic.
  *
  * @param partitions the new total number of partitions
+ * @param assignments the replicas of each new partition, or null to let the controller place them; requires metadata
+ *     level 3
  */
 public record CreatePartitionsRequest(String topic, int partitions,
-    boolean validateOnly) implements AdminRequest<CreatePartitionsResponse> {
+    boolean validateOnly, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<List<Integer>> assignments)
+    implements
+      AdminRequest<CreatePartitionsResponse> {
   public CreatePartitionsRequest {
     Objects.requireNonNull(topic, "topic is missing");
+  }
+
+  public CreatePartitionsRequest(String topic, int partitions, boolean validateOnly) {
+    this(topic, partitions, validateOnly, null);
+  }
+
+  /** Returns the entry for the audit log, which omits absent assignments. */
+  @Override
+  public String toString() {
+    return "CreatePartitionsRequest[topic=" + topic + ", partitions=" + partitions + ", validateOnly=" + validateOnly
+        + (assignments == null ? "" : ", assignments=" + assignments) + "]";
   }
 }

@@ -37,8 +37,7 @@ public final class MaintenanceController {
           partition would avoidably lose its leader or fall below `min.insync.replicas`.""")
   @ApiResponse(responseCode = "200", description = "Whether the restart is safe, and the affected partitions.")
   @GetMapping("/restart-check")
-  RestartCheckResource restartCheck(BrokerAdmin brokers, Resources at, @PathVariable String broker)
-      throws InterruptedException {
+  RestartCheckResource restartCheck(BrokerAdmin brokers, Resources at, @PathVariable String broker) {
     int id = PathParameters.broker(broker);
     List<RestartCost> costs = brokers.restartCosts(id);
     int avoidable = (int) costs.stream().filter(RestartCost::avoidable).count();

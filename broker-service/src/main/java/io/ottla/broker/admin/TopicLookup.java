@@ -1,0 +1,85 @@
+package io.ottla.broker.admin;
+
+import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.TopicName;
+import io.ottla.common.security.AclOperation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up many topics at once, with a separate result for each. Known topics are read from this broker's metadata. A
+ * topic is reported as unknown only after the broker has caught up with the controllers.
+ */
+public final class TopicLookup {
+  private final AuthorizedAdmin cluster;
+
+  /** The result for one topic. */
+  public sealed interface Result {}
+
+  public record Found(TopicImage topic) implements Result {}
+
+  /**
+   * A failed lookup by name or by id.
+   *
+   * @param error LEADER_NOT_AVAILABLE if this broker cannot determine whether the topic exists
+   */
+  public record Failed(@Nullable String name, @Nullable UUID id, ErrorCode error) implements Result {}
+
+  public TopicLookup(AuthorizedAdmin cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns the topics that the caller may describe. */
+  public List<Result> all() {
+    return cluster.image().topics().stream().filter(topic -> cluster.allows(AclOperation.DESCRIBE, topic.name()))
+        .<Result>map(Found::new).toList();
+  }
+
+  /** Returns the results for the names, followed by the results for the ids. */
+  public List<Result> find(Collection<String> names, Collection<UUID> ids) {
+    List<Result> results = new ArrayList<>(names.size() + ids.size());
+    names.forEach(name -> results.add(byName(name)));
+    ids.forEach(id -> results.add(byId(id)));
+    if (results.stream().anyMatch(TopicLookup::isUnknown)) {
+      boolean current = cluster.catchUp();
+      results
+          .replaceAll(result -> result instanceof Failed failed && isUnknown(failed) ? again(failed, current) : result);
+    }
+    return results;
+  }
+
+  private Result again(Failed unknown, boolean current) {
+    String name = unknown.name();
+    Result result = name == null ? byId(Objects.requireNonNull(unknown.id())) : byName(name);
+    return current || !isUnknown(result) ? result : new Failed(name, unknown.id(), ErrorCode.LEADER_NOT_AVAILABLE);
+  }
+
+  private static boolean isUnknown(Result result) {
+    return result instanceof Failed failed
+        && (failed.error() == ErrorCode.UNKNOWN_TOPIC || failed.error() == ErrorCode.UNKNOWN_TOPIC_ID);
+  }
+
+  private Result byName(String name) {
+    try {
+      return new Found(cluster.topic(name));
+    } catch (OttlaException e) {
+      boolean invalid = e.code() == ErrorCode.UNKNOWN_TOPIC && TopicName.problem(name).isPresent();
+      return new Failed(name, null, invalid ? ErrorCode.INVALID_TOPIC_NAME : e.code());
+    }
+  }
+
+  private Result byId(UUID id) {
+    try {
+      return new Found(cluster.topic(id));
+    } catch (OttlaException e) {
+      return new Failed(null, id, e.code());
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.ottla.broker.kafka.api.admin;
+
+import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.kafka.api.KafkaErrors;
+import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Runs the items of admin requests, such as the topics of a CreateTopics request. Each item is a separate request to
+ * the active controller, and succeeds or fails independently. A bulkhead limits the items in flight, so that they never
+ * occupy all of this broker's connections to the controller. Thread-safe.
+ */
+public final class AdminCalls {
+  static final int ITEMS_PER_REQUEST = 8;
+  private static final int ITEMS_PER_BROKER = 16;
+  /** The estimated heap size of one item's result, including an error message. */
+  private static final int RESULT_BYTES = 512;
+
+  private final ClientGateways gateways;
+  private final Semaphore permits = new Semaphore(ITEMS_PER_BROKER, true);
+
+  public AdminCalls(ClientGateways gateways) {
+    this.gateways = gateways;
+  }
+
+  /** Returns the caller's access to the cluster, once this broker's topics and ACLs are recent enough to use. */
+  AuthorizedAdmin cluster(KafkaCall call) {
+    AuthorizedAdmin cluster = gateways.admin(call.context());
+    cluster.requireCurrent();
+    return cluster;
+  }
+
+  /**
+   * Runs the action for the items concurrently, and returns one result for each distinct key, in request order. As in
+   * Kafka, a key that occurs more than once fails. The remaining items fail without an attempt once the client has
+   * disconnected or no controller is reachable.
+   */
+  <T, R> List<R> each(KafkaCall call, Collection<T> items, Function<T, ?> key, Function<T, R> action,
+      BiFunction<T, OttlaException, R> failed) {
+    ResponseMemory.charge(call, (long) items.size() * RESULT_BYTES);
+    Collection<List<T>> byKey =
+        items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList())).values();
+    AtomicBoolean unreachable = new AtomicBoolean();
+    return byKey.stream().gather(Gatherers.<List<T>, R>mapConcurrent(ITEMS_PER_REQUEST, same -> {
+      permits.acquireUninterruptibly();
+      try {
+        if (same.size() > 1) {
+          throw ErrorCode.INVALID_REQUEST.exception("The request contains this item " + same.size() + " times.");
+        }
+        if (unreachable.get() || call.session().disconnected().isDone()) {
+          throw ErrorCode.CONTROLLER_NOT_AVAILABLE
+              .exception("The change was not attempted because no controller responds. Retry the request.");
+        }
+        return action.apply(same.getFirst());
+      } catch (OttlaException e) {
+        if (e.code() == ErrorCode.CONTROLLER_NOT_AVAILABLE) {
+          unreachable.set(true);
+        }
+        return failed.apply(same.getFirst(), e);
+      } finally {
+        permits.release();
+      }
+    })).toList();
+  }
+
+  /** Returns the error code for a failed operation on a topic. */
+  static short topicError(OttlaException failure) {
+    return KafkaErrors.of(failure.code(), Errors.TOPIC_AUTHORIZATION_FAILED).code();
+  }
+
+  /** Returns the error code for a failed operation on the cluster. */
+  static short clusterError(OttlaException failure) {
+    return KafkaErrors.of(failure.code(), Errors.CLUSTER_AUTHORIZATION_FAILED).code();
+  }
+
+  /** Returns the failure's message. It can quote the client's input, so it is truncated to fit a protocol string. */
+  static String message(OttlaException failure) {
+    String message = failure.getMessage();
+    return message.length() <= 1_000 ? message : message.substring(0, 1_000) + "…";
+  }
+
+  static Uuid toKafka(UUID id) {
+    return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+  }
+
+  static UUID fromKafka(Uuid id) {
+    return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
+  }
+}
