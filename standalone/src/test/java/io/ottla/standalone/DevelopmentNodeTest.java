@@ -2,17 +2,27 @@ package io.ottla.standalone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.config.Role;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.mock.env.MockEnvironment;
 
 class DevelopmentNodeTest {
   private static ConfigurableEnvironment environment(Map<String, String> settings) {
+    return environment(settings, _ -> true);
+  }
+
+  private static ConfigurableEnvironment environment(Map<String, String> settings, IntPredicate free) {
     MockEnvironment environment = new MockEnvironment() {
       @Override
       public Map<String, Object> getSystemEnvironment() {
@@ -20,7 +30,7 @@ class DevelopmentNodeTest {
       }
     };
     settings.forEach(environment::setProperty);
-    DevelopmentNode.complete(environment);
+    DevelopmentNode.complete(environment, free);
     return environment;
   }
 
@@ -31,6 +41,30 @@ class DevelopmentNodeTest {
     assertThat(config.listeners()).allMatch(listener -> listener.host().equals("127.0.0.1"));
     assertThat(config.managementHost()).isEqualTo("127.0.0.1");
     assertThat(config.logDirs()).containsExactly(Path.of("/home/someone/.ottla/dev/node-1"));
+  }
+
+  private static List<Integer> kafkaPorts(Map<String, String> settings, IntPredicate free) {
+    return NodeSettings.read(environment(settings, free)).kafkaListeners().stream().map(Listener::port).toList();
+  }
+
+  @Test
+  void theKafkaListenerTakesTheFirstFreePortFrom9092() {
+    assertThat(kafkaPorts(Map.of(), _ -> true)).containsExactly(9092);
+    assertThat(kafkaPorts(Map.of(), port -> port != 9092)).containsExactly(9093);
+    assertThat(kafkaPorts(Map.of("management.server.port", "9092"), _ -> true)).containsExactly(9093);
+  }
+
+  @Test
+  void thereIsNoKafkaListenerIfNoPortIsFreeOrTheListenersAreGiven() {
+    assertThat(kafkaPorts(Map.of(), _ -> false)).isEmpty();
+    assertThat(kafkaPorts(Map.of("listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:9080"), _ -> true)).isEmpty();
+  }
+
+  @Test
+  void aPortWithAListenerIsNotFree() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(DevelopmentNode.isFree(server.getLocalPort())).isFalse();
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.ottla.cli.local.ClusterSpec;
 import io.ottla.cli.local.DataDirectory;
 import io.ottla.cli.local.Distribution;
 import io.ottla.cli.local.Distribution.Packaged;
+import io.ottla.cli.local.KafkaPorts;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeCommandLine;
 import io.ottla.cli.local.NodeSpec;
@@ -52,16 +53,18 @@ public final class ClusterStart {
   /**
    * Stores the requested nodes, ports and settings for {@code up} and {@code dev}. A node reads its settings only at
    * startup, so running nodes with outdated settings are stopped if {@code restart} is true. Otherwise the command
-   * fails, but the new settings remain stored so that the user can restart one node at a time.
+   * fails, but the new settings remain stored so that the user can restart one node at a time. A missing Kafka
+   * listener alone does not fail the command, because the user did not request that change.
    */
   public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, List<String> unset, boolean restart)
       throws InterruptedException {
-    LocalCluster cluster = adopt(directory, wanted, unset);
+    LocalCluster cluster = assignKafkaPorts(adopt(directory, wanted, unset).directory());
     List<NodeSpec> outdated = new ArrayList<>();
     Set<String> changed = new TreeSet<>();
     for (NodeSpec node : cluster.spec().nodes()) {
-      List<String> pending = new RunningSettings(cluster, node).pending();
-      if (!pending.isEmpty()) {
+      RunningSettings settings = new RunningSettings(cluster, node);
+      List<String> pending = settings.pending();
+      if (!pending.isEmpty() && (restart || !settings.lacksOnlyKafkaListener())) {
         outdated.add(node);
         changed.addAll(pending);
       }
@@ -91,13 +94,37 @@ public final class ClusterStart {
         context.console().printErr("warning: --unset " + name + " has no effect, because that setting is not stored");
       }
     }
-    ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes())
+    ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes(),
+        stored.kafkaPorts())
         .withSettings(wanted.settings()).withoutSettings(unset);
     if (directory.load().isEmpty()) {
       // Only a new cluster gets secrets. An existing cluster without secrets keeps running without them.
       directory.createSecrets();
     }
     directory.store(spec);
+    return new LocalCluster(directory, spec);
+  }
+
+  /**
+   * Stores a Kafka port for each broker that has none, or whose port another process has taken. Call this method with
+   * the directory's lock held, immediately before starting nodes.
+   */
+  public LocalCluster assignKafkaPorts(DataDirectory directory) {
+    LocalCluster stored = new LocalCluster(directory, directory.require());
+    ClusterSpec spec = KafkaPorts.assign(stored.spec(), node -> stored.process(node).running().isPresent(),
+        Ports::isFreeOnAllAddresses);
+    for (NodeSpec broker : spec.brokers()) {
+      Integer before = stored.spec().kafkaPorts().get(broker.id());
+      Integer now = spec.kafkaPorts().get(broker.id());
+      if (before != null && !before.equals(now)) {
+        context.console().printErr("warning: the Kafka listener of " + broker.title() + (now == null
+            ? " is disabled, because port " + before + " is in use and no other port is free"
+            : " moves from port " + before + " to port " + now));
+      }
+    }
+    if (!spec.equals(stored.spec())) {
+      directory.store(spec);
+    }
     return new LocalCluster(directory, spec);
   }
 

@@ -43,7 +43,9 @@ public final class NodeCommand extends CommandGroup {
         console().printErr(node.title() + " is already running");
         return;
       }
-      new ClusterStart(context()).start(cluster, List.of(node), waitSeconds == 0 ? List.of() : List.of(node),
+      ClusterStart starter = new ClusterStart(context());
+      starter.start(starter.assignKafkaPorts(cluster.directory()), List.of(node),
+          waitSeconds == 0 ? List.of() : List.of(node),
           Duration.ofSeconds(waitSeconds));
     }
   }

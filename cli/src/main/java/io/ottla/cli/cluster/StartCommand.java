@@ -27,7 +27,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
   private @Nullable Path dataDirectory;
 
   @Option(names = "--base-port", paramLabel = "PORT",
-      description = "Use ports from PORT to PORT+99 instead of the default ports.")
+      description = "Use ports from PORT to PORT+99 instead of the default ports, also for Kafka clients.")
   private @Nullable Integer basePort;
 
   @Option(names = "--set", paramLabel = "KEY=VALUE",
@@ -69,8 +69,11 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
         console().printErr("already running");
       } else {
         starter.train(missing);
+        // Check the Kafka ports again, because nodes may have been stopped and AOT training takes a while.
+        cluster = starter.assignKafkaPorts(directory);
         starter.start(cluster, missing, cluster.spec().nodes(), Duration.ofSeconds(waitSeconds));
       }
+      new KafkaSummary(cluster).warnings().forEach(console()::printErr);
       if (json) {
         console().print(StatusJson.of(cluster));
       } else {
@@ -92,6 +95,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     console.print("  clients     " + String.join("  ", spec.clientUrls().stream().map(URI::toString).toList()));
     console.print("  swagger ui  " + first + "/swagger-ui.html");
     console.print("  data, logs  " + cluster.directory().root());
+    new KafkaSummary(cluster).usage().forEach(console::print);
     console.print("");
     console.print("Create a topic, write to it, read it:");
     console.print("");
@@ -144,7 +148,8 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
 
   @Command(name = "dev", description = "Start one combined node (controller and broker in one process) on port 8080.",
       footer = {"", "Examples:", "  ottla dev", "  ottla dev --base-port 20000 --data-dir /tmp/dev", "",
-          "The node runs in the background. Stop it with `ottla down`."})
+          "Kafka clients connect to port 9092, or to the next free port. The node runs in the background. "
+              + "Stop it with `ottla down`."})
   public static final class Dev extends StartCommand {
     @Override
     Path defaultDirectory() {

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
 public final class StatusCommand extends BaseCommand implements Callable<Integer> {
   @Mixin
   private LocalOptions options = new LocalOptions();
-  @Option(names = "--json", description = "Print each node's ID, roles, state, PID, URLs and data directory as JSON.")
+  @Option(names = "--json", description = "Print each node's ID, roles, state, PID, URLs, Kafka address and data "
+      + "directory as JSON.")
   private boolean json;
   @Option(names = "--in-sync",
       description = "Exit with code 1 unless all nodes are in service and all replicas are in sync.")
@@ -75,6 +76,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     }
     table.printTo(console);
     // Print these lines to standard error, because scripts parse every line of standard output as a node.
+    new KafkaSummary(cluster).addresses().ifPresent(console::printErr);
     notes.forEach((line, nodes) -> console
         .printErr(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
   }

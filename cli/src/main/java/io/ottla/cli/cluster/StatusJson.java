@@ -2,6 +2,7 @@ package io.ottla.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.local.KafkaAccess;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.local.NodeSpec;
@@ -38,6 +39,7 @@ final class StatusJson {
     } else {
       node.put("clientUrl", settings.clientUrl());
     }
+    node.put("kafkaAddress", settings.kafka().map(KafkaAccess::address).orElse(null));
     return node.put("internalUrl", spec.internalUrl()).put("managementUrl", spec.managementUrl())
         .put("dataDir", cluster.directory().nodeData(spec).toString())
         .put("logFile", cluster.directory().logFile(spec).toString());

@@ -87,7 +87,8 @@ public final class AotTraining {
     return untrained;
   }
 
-  private void trainOn(ClusterSpec spec) throws InterruptedException {
+  private void trainOn(ClusterSpec layout) throws InterruptedException {
+    ClusterSpec spec = KafkaPorts.assign(layout, _ -> false, Ports::isFree);
     Map<App, Packaged> packaged = new EnumMap<>(App.class);
     spec.nodes().forEach(node -> packaged.computeIfAbsent(node.app(), distribution::unpacked));
     Path directory = temporaryDirectory();
@@ -139,6 +140,7 @@ public final class AotTraining {
       cluster.awaitReady(spec.nodes(), READY_LIMIT, LocalCluster.Listener.SILENT);
       ClusterClient client = new ClusterClient(spec.clientUrls(), REQUEST_TIMEOUT);
       new TrainingCalls(client).run(spec.brokers().size());
+      exerciseKafka(spec, client);
       exercise(cluster, client);
       // Send the failover requests to the first broker, because that broker records the cache.
       ClusterClient recorder = new ClusterClient(spec.clientUrls().subList(0, 1), REQUEST_TIMEOUT);
@@ -162,6 +164,15 @@ public final class AotTraining {
     for (int round = 0; round < cluster.spec().controllers().size(); round++) {
       changeMetadata(topics, "training-" + round + "-");
       active.post("/raft/v1/transfer", Json.object());
+    }
+  }
+
+  private static void exerciseKafka(ClusterSpec spec, ClusterClient client) throws InterruptedException {
+    Integer port = spec.kafkaPorts().get(spec.brokers().getFirst().id());
+    if (port != null) {
+      new Topics(client).create(new NewTopic(KafkaTrainingCalls.TOPIC, OptionalInt.of(KafkaTrainingCalls.PARTITIONS),
+          OptionalInt.of(spec.brokers().size()), Map.of()));
+      KafkaTrainingCalls.run(port);
     }
   }
 

@@ -5,19 +5,23 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The layout of a local cluster, which is chosen at the first start and stored in the data directory's
- * {@code cluster.json}. Ports and node ids never change afterwards, because the quorum members use them to identify
- * each other.
+ * {@code cluster.json}. The nodes' ids and HTTP ports never change afterwards, because the quorum members use them to
+ * identify each other.
  *
  * @param basePort the port from which all ports are derived, or 0 for the default ports
  * @param settings additional {@code key=value} settings for every node
+ * @param kafkaPorts the port of each broker's Kafka listener by node id, as {@link KafkaPorts} assigned them
  */
-public record ClusterSpec(int version, int basePort, Map<String, String> settings, List<NodeSpec> nodes) {
+public record ClusterSpec(int version, int basePort, Map<String, String> settings, List<NodeSpec> nodes,
+    Map<Integer, Integer> kafkaPorts) {
   public static final int VERSION = 1;
   public static final int FIRST_BROKER_ID = 101;
   public static final int MAX_NODES_PER_ROLE = 19;
@@ -26,6 +30,13 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
   public ClusterSpec {
     settings = Map.copyOf(settings);
     nodes = List.copyOf(nodes);
+    // The cluster.json of an earlier release does not have this field.
+    kafkaPorts = kafkaPorts == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(kafkaPorts));
+  }
+
+  /** Creates a layout without Kafka listeners. */
+  public ClusterSpec(int version, int basePort, Map<String, String> settings, List<NodeSpec> nodes) {
+    this(version, basePort, settings, nodes, Map.of());
   }
 
   /**
@@ -91,15 +102,19 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
 
   /** Returns a copy in which the given settings are added to the stored settings or override them. */
   public ClusterSpec withSettings(Map<String, String> changed) {
-    Map<String, String> merged = new java.util.TreeMap<>(settings);
+    Map<String, String> merged = new TreeMap<>(settings);
     merged.putAll(changed);
-    return new ClusterSpec(version, basePort, merged, nodes);
+    return new ClusterSpec(version, basePort, merged, nodes, kafkaPorts);
   }
 
   public ClusterSpec withoutSettings(Collection<String> names) {
-    Map<String, String> kept = new java.util.TreeMap<>(settings);
+    Map<String, String> kept = new TreeMap<>(settings);
     names.forEach(kept::remove);
-    return new ClusterSpec(version, basePort, kept, nodes);
+    return new ClusterSpec(version, basePort, kept, nodes, kafkaPorts);
+  }
+
+  public ClusterSpec withKafkaPorts(Map<Integer, Integer> ports) {
+    return new ClusterSpec(version, basePort, settings, nodes, ports);
   }
 
   /** Returns whether this layout has the same nodes as the other layout, apart from any additional brokers. */

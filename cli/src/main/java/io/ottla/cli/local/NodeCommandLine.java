@@ -5,12 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Builds the command line that starts a node: the JVM with flags sized for several nodes on one machine, the packaged
  * application, and the node's settings.
  */
 public final class NodeCommandLine {
+  /** The name of the setting that lists a node's listeners. */
+  public static final String LISTENERS = "listeners";
+  private static final String KAFKA_LISTENER = ",KAFKA://" + NodeSpec.HOST + ":";
+
   /**
    * JIT flags for brokers. The optimizing compiler (C2) competes with the workload for CPU time, and finishes sooner
    * with less inlining. By default, the JVM would also delay for minutes the C2 compilation of all code that was not
@@ -93,9 +98,8 @@ public final class NodeCommandLine {
     Map<String, String> settings = new TreeMap<>();
     settings.put("process.roles", String.join(",", node.app().roles()));
     settings.put("node.id", Integer.toString(node.id()));
-    String internal = "INTERNAL://" + NodeSpec.HOST + ":" + node.internalPort();
-    settings.put("listeners",
-        node.clientPort() == 0 ? internal : "CLIENT://" + NodeSpec.HOST + ":" + node.clientPort() + "," + internal);
+    Integer kafkaPort = spec.kafkaPorts().get(node.id());
+    settings.put(LISTENERS, httpListeners(node) + (kafkaPort == null ? "" : KAFKA_LISTENER + kafkaPort));
     settings.put("management.server.address", NodeSpec.HOST);
     settings.put("management.server.port", Integer.toString(node.managementPort()));
     settings.put("controller.quorum.initial.voters", spec.voters());
@@ -107,5 +111,16 @@ public final class NodeCommandLine {
     });
     settings.putAll(spec.settings());
     return settings;
+  }
+
+  /** Returns the default value of {@code listeners} without the Kafka listener. */
+  static String httpListeners(NodeSpec node) {
+    String internal = "INTERNAL://" + NodeSpec.HOST + ":" + node.internalPort();
+    return node.clientPort() == 0 ? internal : "CLIENT://" + NodeSpec.HOST + ":" + node.clientPort() + "," + internal;
+  }
+
+  /** Returns whether a value of {@code listeners} is the node's default, with any Kafka port. */
+  static boolean isDefaultWithKafka(NodeSpec node, String listeners) {
+    return listeners.matches(Pattern.quote(httpListeners(node) + KAFKA_LISTENER) + "\\d+");
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 
 /** Checks whether the ports that a local cluster needs are free. */
@@ -28,6 +29,20 @@ public final class Ports {
 
   public static boolean allFree(List<NodeSpec> nodes) {
     return nodes.stream().flatMap(node -> node.ports().stream()).allMatch(Ports::isFree);
+  }
+
+  /**
+   * Returns whether no process listens on this port at any address. On macOS, a loopback listener could otherwise take
+   * the local clients of a server that listens on all addresses, such as Apache Kafka on port 9092.
+   */
+  public static boolean isFreeOnAllAddresses(int port) {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(port));
+    } catch (IOException e) {
+      return false;
+    }
+    return isFree(port);
   }
 
   /** Returns whether no process listens on this loopback port. */

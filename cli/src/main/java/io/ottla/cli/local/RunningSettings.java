@@ -29,11 +29,25 @@ public final class RunningSettings {
     if (started.isEmpty()) {
       return List.of();
     }
-    Map<String, String> wanted = NodeCommandLine.settings(cluster.directory(), cluster.spec(), node);
+    Map<String, String> wanted = wanted();
     TreeSet<String> names = new TreeSet<>(wanted.keySet());
     names.addAll(started.get().keySet());
     names.removeIf(name -> Objects.equals(wanted.get(name), started.get().get(name)));
     return new ArrayList<>(names);
+  }
+
+  /**
+   * Returns whether a restart would change nothing except to add the default Kafka listener. This is the case for a
+   * broker that an earlier release started.
+   */
+  public boolean lacksOnlyKafkaListener() {
+    return pending().equals(List.of(NodeCommandLine.LISTENERS))
+        && !cluster.spec().settings().containsKey(NodeCommandLine.LISTENERS)
+        && NodeCommandLine.httpListeners(node).equals(started.orElseThrow().get(NodeCommandLine.LISTENERS));
+  }
+
+  private Map<String, String> wanted() {
+    return NodeCommandLine.settings(cluster.directory(), cluster.spec(), node);
   }
 
   /** Returns the {@code --set} settings of the running process, or the stored ones if the node is stopped. */
@@ -41,9 +55,14 @@ public final class RunningSettings {
     if (started.isEmpty()) {
       return new TreeMap<>(cluster.spec().settings());
     }
-    ClusterSpec plain = cluster.spec().withoutSettings(cluster.spec().settings().keySet());
+    ClusterSpec plain = cluster.spec().withoutSettings(cluster.spec().settings().keySet()).withKafkaPorts(Map.of());
     NavigableMap<String, String> settings = new TreeMap<>(started.get());
     NodeCommandLine.settings(cluster.directory(), plain, node).forEach(settings::remove);
+    String listeners = settings.getOrDefault(NodeCommandLine.LISTENERS, "");
+    if (NodeCommandLine.isDefaultWithKafka(node, listeners)
+        && !listeners.equals(cluster.spec().settings().get(NodeCommandLine.LISTENERS))) {
+      settings.remove(NodeCommandLine.LISTENERS);
+    }
     return settings;
   }
 
@@ -60,5 +79,10 @@ public final class RunningSettings {
   public String clientUrl() {
     ClusterSpec spec = cluster.spec();
     return new ClusterSpec(spec.version(), spec.basePort(), effective(), spec.nodes()).clientUrl(node);
+  }
+
+  /** Returns how Kafka clients reach the running process, or the node's next process if the node is stopped. */
+  public Optional<KafkaAccess> kafka() {
+    return node.app().isBroker() ? KafkaAccess.of(started.orElseGet(this::wanted)) : Optional.empty();
   }
 }

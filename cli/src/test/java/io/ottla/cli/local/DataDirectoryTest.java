@@ -30,6 +30,18 @@ class DataDirectoryTest {
   }
 
   @Test
+  void kafkaPortsAreStoredAndMayBeAbsentFromTheFileOfAnEarlierRelease() throws IOException {
+    ClusterSpec spec = ClusterSpec.combined(0, Map.of());
+    directory().store(spec.withKafkaPorts(Map.of(1, 9092)));
+    assertThat(directory().require().kafkaPorts()).isEqualTo(Map.of(1, 9092));
+    Files.writeString(root.resolve("cluster/cluster.json"), """
+        {"version": 1, "basePort": 0, "settings": {},
+         "nodes": [{"id": 1, "app": "COMBINED", "clientPort": 8080, "internalPort": 9080, "managementPort": 9280}]}
+        """);
+    assertThat(directory().load()).contains(spec);
+  }
+
+  @Test
   void anEmptyDirectoryHoldsNoCluster() {
     assertThat(directory().load()).isEmpty();
     assertThatThrownBy(() -> directory().require()).isInstanceOfSatisfying(CommandFailure.class,

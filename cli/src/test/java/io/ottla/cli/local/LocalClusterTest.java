@@ -158,6 +158,32 @@ class LocalClusterTest {
     assertThat(new Cli(root).run("status", "--data-dir", root.toString()).lines()).hasSize(5);
   }
 
+  private List<String> kafkaAddresses() throws IOException {
+    String status = new Cli(root).run("status", "--json", "--data-dir", root.toString()).out();
+    return Json.parse(status.getBytes(StandardCharsets.UTF_8)).findValuesAsText("kafkaAddress");
+  }
+
+  @Test
+  void upAssignsKafkaPortsToARunningClusterOfAnEarlierReleaseAndARestartOpensThem() throws Exception {
+    startAll();
+    Outcome up = new Cli(root).run("up", "--data-dir", root.toString());
+    assertThat(up.exitCode()).isZero();
+    assertThat(up.err()).contains("already running", "no Kafka listener on broker 101, broker 102", "--restart");
+    assertThat(kafkaAddresses()).containsExactly("null", "null", "null");
+
+    cluster.stop(cluster.spec().brokers(), LONG, heard);
+    cluster = new LocalCluster(cluster.directory(), cluster.directory().require());
+    cluster.start(cluster.spec().brokers(), this::command, heard);
+    String first = "127.0.0.1:" + cluster.spec().kafkaPorts().get(101);
+    String second = "127.0.0.1:" + cluster.spec().kafkaPorts().get(102);
+    assertThat(kafkaAddresses()).containsExactly("null", first, second);
+    assertThat(new Cli(root).run("up", "--data-dir", root.toString()).lines())
+        .contains("  kafka       " + first + "," + second);
+    Outcome status = new Cli(root).run("status", "--data-dir", root.toString());
+    assertThat(status.lines()).hasSize(5).element(1).asString().endsWith("MANAGEMENT");
+    assertThat(status.err()).contains(first + " (broker 101)").doesNotContain("listeners");
+  }
+
   @Test
   void aNodeThatEndsWhileStartingIsReportedWithItsLog() {
     use(Map.of("mode", "dies"));
