@@ -7,7 +7,7 @@ RUN mvn -B -q -Dmaven.test.skip=true package -pl controller-service,broker-servi
 RUN for app in controller-service broker-service standalone; do \
       java -Djarmode=tools -jar $app/target/$app-*-exec.jar extract --destination /dist/$app && \
       mv /dist/$app/$app-*-exec.jar /dist/$app/app.jar || exit 1; \
-    done && cp cli/target/cli-*-exec.jar /dist/cli.jar
+    done && cp cli/target/cli-*-exec.jar /dist/cli.jar && cp LICENSE NOTICE /dist
 
 FROM eclipse-temurin:25-jre
 # User 10001 owns the data directory, so that a new named volume gets the same owner.
@@ -26,8 +26,8 @@ ENV LC_ALL=C.UTF-8 \
 USER 10001:10001
 WORKDIR /var/lib/ottla
 VOLUME /var/lib/ottla
-# The client, internal and management ports.
-EXPOSE 8082 9090 9091
+# The client, internal, management and Kafka ports. A broker opens the Kafka port only if it has a KAFKA listener.
+EXPOSE 8082 9090 9091 9092
 HEALTHCHECK --interval=2s --timeout=100s --retries=3 --start-period=10m CMD ["/opt/ottla/bin/healthcheck", "readiness", "20", "60"]
 # The start script uses exec, so the JVM runs as PID 1 and receives SIGTERM.
 ENTRYPOINT ["/opt/ottla/bin/start"]

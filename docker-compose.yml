@@ -1,5 +1,6 @@
 # Runs three controllers and three brokers: docker compose up --build --wait
-# The brokers listen on 127.0.0.1:8081 to 8083. `down` keeps the data, and `down -v` deletes it.
+# The brokers serve HTTP on 127.0.0.1:8081 to 8083 and the Kafka protocol on 127.0.0.1:9092 to 9094. Kafka clients in
+# containers connect to broker-1:9092. `down` keeps the data, and `down -v` deletes it.
 # All volumes are on the same disk, so replication protects against process failures but not against loss of that disk.
 x-node: &node
   image: ottla:${OTTLA_TAG:-dev}
@@ -57,6 +58,14 @@ x-broker: &broker
   networks: [internal, client]
   deploy: {resources: {limits: {memory: 1g, cpus: "2"}}}
 
+# A Kafka client connects to the addresses that the brokers advertise for the listener that it contacted first, so
+# containers (KAFKA) and the host (KAFKA_HOST) each need their own listener. An image without the Kafka protocol ignores
+# the EXTRA_ variables, so the brokers still start after a rollback.
+x-broker-settings: &broker-settings
+  <<: *cluster
+  OTTLA_PROCESS_ROLES: broker
+  EXTRA_LISTENERS: KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092
+
 services:
   controller-1:
     <<: *controller
@@ -77,20 +86,29 @@ services:
   broker-1:
     <<: *broker
     hostname: broker-1
-    environment: {<<: *cluster, OTTLA_PROCESS_ROLES: broker, OTTLA_NODE_ID: "101"}
-    ports: ["127.0.0.1:${OTTLA_PORT_1:-8081}:8082"]
+    environment:
+      <<: *broker-settings
+      OTTLA_NODE_ID: "101"
+      EXTRA_ADVERTISED_LISTENERS: KAFKA://broker-1:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}
+    ports: ["127.0.0.1:${OTTLA_PORT_1:-8081}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}:19092"]
     volumes: ["broker-1:/var/lib/ottla"]
   broker-2:
     <<: *broker
     hostname: broker-2
-    environment: {<<: *cluster, OTTLA_PROCESS_ROLES: broker, OTTLA_NODE_ID: "102"}
-    ports: ["127.0.0.1:${OTTLA_PORT_2:-8082}:8082"]
+    environment:
+      <<: *broker-settings
+      OTTLA_NODE_ID: "102"
+      EXTRA_ADVERTISED_LISTENERS: KAFKA://broker-2:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}
+    ports: ["127.0.0.1:${OTTLA_PORT_2:-8082}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}:19092"]
     volumes: ["broker-2:/var/lib/ottla"]
   broker-3:
     <<: *broker
     hostname: broker-3
-    environment: {<<: *cluster, OTTLA_PROCESS_ROLES: broker, OTTLA_NODE_ID: "103"}
-    ports: ["127.0.0.1:${OTTLA_PORT_3:-8083}:8082"]
+    environment:
+      <<: *broker-settings
+      OTTLA_NODE_ID: "103"
+      EXTRA_ADVERTISED_LISTENERS: KAFKA://broker-3:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}
+    ports: ["127.0.0.1:${OTTLA_PORT_3:-8083}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}:19092"]
     volumes: ["broker-3:/var/lib/ottla"]
 
   # To start Prometheus and Grafana, run `docker compose --profile monitoring up`. See docs/guides/monitoring.md.

@@ -74,6 +74,18 @@ class ComposeFileTest {
   }
 
   @Test
+  void eachBrokerAdvertisesItsHostNameToContainersAndItsPublishedPortToTheHost() throws IOException {
+    for (int i = 1; i <= 3; i++) {
+      JsonNode broker = compose().path("services").path("broker-" + i);
+      String published = "127.0.0.1:${OTTLA_KAFKA_PORT_" + i + ":-" + (9091 + i) + "}";
+      assertThat(variable(broker, "EXTRA_LISTENERS")).isEqualTo("KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092");
+      assertThat(variable(broker, "EXTRA_ADVERTISED_LISTENERS"))
+          .isEqualTo("KAFKA://" + broker.path("hostname").asText() + ":9092,KAFKA_HOST://" + published);
+      assertThat(broker.path("ports")).extracting(JsonNode::asText).contains(published + ":19092");
+    }
+  }
+
+  @Test
   void everyNodeHasItsOwnVolumeAndTimeToStop() throws IOException {
     assertThat(services().stream().map(service -> service.path("volumes").path(0).asText())).doesNotHaveDuplicates()
         .allMatch(volume -> volume.endsWith(":/var/lib/ottla"));
@@ -102,7 +114,8 @@ class ComposeFileTest {
     StringBuilder voters = new StringBuilder();
     for (JsonNode service : services()) {
       assertThat(service.path("environment").fieldNames()).toIterable()
-          .filteredOn(name -> !name.equals("SPRING_APPLICATION_JSON"))
+          .filteredOn(name -> !List.of("SPRING_APPLICATION_JSON", "EXTRA_LISTENERS", "EXTRA_ADVERTISED_LISTENERS")
+              .contains(name))
           .isSubsetOf(KubernetesManifestTest.knownVariables());
       assertThat(variable(service, "SPRING_APPLICATION_JSON")).isEqualTo("{\"http.allowed.hosts\":\"localhost\"}");
       if (isController(service)) {

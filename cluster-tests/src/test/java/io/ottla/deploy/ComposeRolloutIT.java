@@ -61,6 +61,7 @@ class ComposeRolloutIT {
     for (int i = 1; i <= 3; i++) {
       int port = free.next();
       ports.put("OTTLA_PORT_" + i, Integer.toString(port));
+      ports.put("OTTLA_KAFKA_PORT_" + i, Integer.toString(free.next()));
       brokers.add(new BrokerApi(http, "http://127.0.0.1:" + port));
     }
   }

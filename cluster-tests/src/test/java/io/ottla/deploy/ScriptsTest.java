@@ -44,6 +44,22 @@ class ScriptsTest {
     assertThat(javaCommands("start", "broker").getFirst()).contains("-Dottla.sigterm.exit.zero=true");
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"broker | '' | '' | ' '", "broker | CLIENT://a:1 | '' | CLIENT://a:1 "
+      + "CLIENT://a:1",
+      "broker | '' | KAFKA://b:2 | CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090,KAFKA://b:2 KAFKA://b:2",
+      "controller,broker | CLIENT://a:1 | KAFKA://b:2 | CLIENT://a:1,KAFKA://b:2 CLIENT://a:1,KAFKA://b:2",
+      "controller | '' | KAFKA://b:2 | ' '"})
+  void extraListenersAreAddedToThoseOfABroker(String roles, String given, String extra, String expected)
+      throws Exception {
+    Script.standIn(directory, "java", "echo \"$OTTLA_LISTENERS $OTTLA_ADVERTISED_LISTENERS\" > listeners");
+    Script run = Script.run(directory, Map.of("OTTLA_PROCESS_ROLES", roles, "OTTLA_LOG_DIRS", directory.toString(),
+        "OTTLA_LISTENERS", given, "OTTLA_ADVERTISED_LISTENERS", given, "EXTRA_LISTENERS", extra,
+        "EXTRA_ADVERTISED_LISTENERS", extra), "docker/bin/start");
+    assertThat(run.status()).as(run.output()).isZero();
+    assertThat(Files.readAllLines(directory.resolve("listeners"))).containsExactly(expected);
+  }
+
   /** Bash 3.2 treats an empty array as unset, and newer versions cannot imitate that, so this test reads the text. */
   @ParameterizedTest
   @ValueSource(strings = {"k8s/rollout", "k8s/scale", "k8s/e2e/run", "docker/rollout"})
