@@ -37,7 +37,8 @@ spec:
     - from:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}
       ports: [{port: internal}]
-    - ports: [{port: client}, {port: management}]
+    # The pods have a port named kafka only with components/kafka.
+    - ports: [{port: client}, {port: kafka}, {port: management}]
   egress:
     - to:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}

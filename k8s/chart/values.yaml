@@ -25,6 +25,10 @@ brokers:
   memory: 1Gi
   storage: 50Gi
 
+# Whether the brokers serve the Kafka protocol, at ottla-kafka:9092: true, false or auto. With auto, a new installation
+# serves it unless closedNetwork is true, and `helm upgrade` keeps the state of the installed release.
+kafka: auto
+
 # If empty, the volumes use the cluster's default StorageClass.
 storageClass: ""
 

@@ -82,6 +82,14 @@ that --set overrides the key `num.partitions` of a values file.
 {{- else }}
 - {name: OTTLA_ADVERTISED_LISTENERS, value: "INTERNAL://$(POD_NAME).controller-internal:9090"}
 {{- end }}
+{{- if and $broker .kafka }}
+- name: POD_NAMESPACE
+  valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+# KAFKA_HOST is for `kubectl port-forward`: broker 101 listens on port 19101 of its pod's loopback interface. An image
+# without the Kafka protocol ignores the two EXTRA_ variables, so the brokers still start after a rollback.
+- {name: EXTRA_LISTENERS, value: "KAFKA://0.0.0.0:9092,KAFKA_HOST://127.0.0.1:19$(OTTLA_NODE_ID)"}
+- {name: EXTRA_ADVERTISED_LISTENERS, value: "KAFKA://$(POD_NAME).broker-internal.$(POD_NAMESPACE).svc:9092"}
+{{- end }}
 {{- if $values.nodeSecrets }}
 - {name: OTTLA_BROKER_SECRET_FILE, value: /run/secrets/ottla/broker.secret}
 {{- if or $combined (not $broker) }}

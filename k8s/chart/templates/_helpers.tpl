@@ -33,3 +33,16 @@ Formats a string, boolean or number as text. Helm reads every number in a values
 {{- end }}
 {{- toJson $merged }}
 {{- end }}
+
+{{/*
+Renders a non-empty string if the brokers have Kafka listeners. Unless the value `kafka` decides, an upgrade keeps the
+state of the installed release, so that it neither opens nor closes a port.
+*/}}
+{{- define "ottla.kafka" -}}
+{{- if kindIs "bool" .Values.kafka }}
+{{- if .Values.kafka }}true{{ end }}
+{{- else if .Release.IsUpgrade }}
+{{- $service := lookup "v1" "Service" .Release.Namespace "ottla-kafka" }}
+{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $service) .Release.Name }}true{{ end }}
+{{- else if not .Values.closedNetwork }}true{{ end }}
+{{- end }}

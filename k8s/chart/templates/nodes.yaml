@@ -1,4 +1,5 @@
 {{- $values := .Values }}
+{{- $kafka := include "ottla.kafka" . }}
 {{- $combined := eq (int .Values.controllers.replicas) 0 }}
 {{- if and $combined (ne (int .Values.brokers.replicas) 1) }}
 {{- fail "controllers.replicas: 0 is valid only for a single-node cluster; set brokers.replicas to 1" }}
@@ -69,12 +70,16 @@ spec:
           podSelector: {matchLabels: {ottla-client: "true"}}
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}}
       ports: [{port: client}]
+    - from:
+        - namespaceSelector: {}
+          podSelector: {matchLabels: {ottla-client: "true"}}
+      ports: [{port: kafka}]
 {{- end }}
     - from:
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
       ports: [{port: management}]
 {{- else if $broker }}
-    - ports: [{port: client}, {port: management}]
+    - ports: [{port: client}, {port: kafka}, {port: management}]
 {{- else }}
     - ports: [{port: management}]
 {{- end }}
@@ -177,10 +182,13 @@ spec:
         - name: {{ $role }}
           image: {{ $values.image.repository }}{{ with $values.image.digest }}@{{ . }}{{ else }}:{{ include "ottla.text" $values.image.tag }}{{ end }}
           imagePullPolicy: {{ $values.image.pullPolicy }}
-          env: {{- include "ottla.env" (dict "values" $values "role" $role "nodes" $nodes "combined" $combined) | nindent 12 }}
+          env: {{- include "ottla.env" (dict "values" $values "role" $role "nodes" $nodes "combined" $combined "kafka" $kafka) | nindent 12 }}
           ports:
             {{- if $broker }}
             - {name: client, containerPort: 8082}
+            {{- end }}
+            {{- if and $broker $kafka }}
+            - {name: kafka, containerPort: 9092}
             {{- end }}
             - {name: internal, containerPort: 9090}
             - {name: management, containerPort: 9091}

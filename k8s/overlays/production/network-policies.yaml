@@ -27,6 +27,11 @@ spec:
           podSelector: {matchLabels: {ottla-client: "true"}}
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}}
       ports: [{port: client}]
+    # The pods have a port named kafka only with components/kafka.
+    - from:
+        - namespaceSelector: {}
+          podSelector: {matchLabels: {ottla-client: "true"}}
+      ports: [{port: kafka}]
     - from:
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
       ports: [{port: management}]

@@ -105,7 +105,7 @@ class ChartValuesTest {
   @Test
   void valuesThatTheFirstReleaseDidNotHaveMayBeAbsent() throws IOException {
     assertThat(render("{imagePullSecrets: null, extraEnv: null, nodeSelector: null, tolerations: null,"
-        + " podAnnotations: null, podMonitor: null}").documents()).isEqualTo(render("{}").documents());
+        + " podAnnotations: null, podMonitor: null, kafka: null}").documents()).isEqualTo(render("{}").documents());
   }
 
   @Test

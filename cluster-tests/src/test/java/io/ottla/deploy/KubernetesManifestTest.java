@@ -211,7 +211,8 @@ class KubernetesManifestTest {
   @MethodSource("renderings")
   void clientsReachBrokersOnlyAndOnlyTheClientPort(Rendering rendering) {
     List<Service> forClients = rendering.all(Service.class).stream()
-        .filter(service -> !"None".equals(service.getSpec().getClusterIP())).toList();
+        .filter(service -> !"None".equals(service.getSpec().getClusterIP()))
+        .filter(service -> !service.getMetadata().getName().equals("ottla-kafka")).toList();
     assertThat(forClients).hasSize(1);
     Service service = forClients.getFirst();
     assertThat(nodes(rendering).filter(nodes -> nodes.set().getMetadata().getName().equals("broker")))

@@ -32,11 +32,11 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
   /** Each way to deploy, as kustomization and as values of the chart, and the rendering that both must give. */
   private static final Map<String, List<String>> VALUES = Map.of("", List.of(), "overlays/dev",
       List.of("values-dev.yaml"), "overlays/production", List.of("values-production.yaml"),
-      "production in three zones, with five controllers and logins",
-      List.of("values-production.yaml", "zones=strict", "controllers.replicas=5", "login=true"));
+      "production in three zones, with five controllers, logins and the Kafka protocol",
+      List.of("values-production.yaml", "zones=strict", "controllers.replicas=5", "login=true", "kafka=true"));
   private static final String LARGE = """
       resources: [PATH/overlays/production]
-      components: [PATH/components/zones, PATH/components/five-controllers, PATH/components/login]
+      components: [PATH/components/zones, PATH/components/five-controllers, PATH/components/login, PATH/components/kafka]
       """;
 
   /** The same deployment made by both tools. */
