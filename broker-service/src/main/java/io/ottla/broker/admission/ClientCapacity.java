@@ -6,14 +6,23 @@ import io.ottla.common.memory.MemoryBudget;
  * The limits for all clients together, derived from the resources of the process.
  *
  * @param maxFiles the maximum number of file descriptors
- * @param listeners the number of client listeners, which get equal shares
+ * @param listeners the number of HTTP listeners, which get equal shares
+ * @param hasKafka whether the broker also has Kafka listeners
  */
-public record ClientCapacity(long heapBytes, long maxFiles, int listeners) {
-  /** The memory that the buffers and objects of an idle connection take. */
+public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boolean hasKafka) {
+  /** The memory that the buffers and objects of an idle HTTP connection take. */
   public static final long BYTES_PER_CONNECTION = 24 * 1024;
+  private static final long BYTES_PER_KAFKA_CONNECTION = 6 * 1024;
+  private static final long BYTES_PER_KAFKA_TLS_CONNECTION = 40 * 1024;
+  private static final int MAX_KAFKA_CONNECTIONS = 100_000;
   private static final int MIN_CONNECTIONS = 100;
   private static final int MAX_CONNECTIONS = 20_000;
   private static final int MIN_PERMITS = 160;
+
+  /** Creates the limits of a broker without Kafka listeners. */
+  public ClientCapacity(long heapBytes, long maxFiles, int listeners) {
+    this(heapBytes, maxFiles, listeners, false);
+  }
 
   /** Returns the memory budget for requests. With a larger share of a small heap, GC takes most of the CPU. */
   public long memoryBytes() {
@@ -21,16 +30,31 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners) {
   }
 
   /**
-   * Returns the connection limit. Client connections get a sixth of the heap and half of the file descriptors. Logs and
-   * connections to other nodes need the other descriptors.
+   * Returns the limit on HTTP connections, which get a sixth of the heap. The connections of all clients get half of
+   * the file descriptors, because logs and connections to other nodes need the rest.
    */
   public int connections() {
-    return Math.clamp(Math.min(heapBytes / 6 / BYTES_PER_CONNECTION, maxFiles / 2), MIN_CONNECTIONS, MAX_CONNECTIONS);
+    long files = maxFiles / (hasKafka ? 4 : 2);
+    return Math.clamp(Math.min(heapBytes / 6 / BYTES_PER_CONNECTION, files), MIN_CONNECTIONS, MAX_CONNECTIONS);
+  }
+
+  /**
+   * Returns the limit on the connections of all Kafka listeners together. They get an eighth of the heap, and the
+   * descriptors for clients that HTTP connections cannot take.
+   */
+  public int kafkaConnections(boolean encrypted) {
+    return Math.clamp(Math.min(heapBytes / 8 / bytesPerKafkaConnection(encrypted), maxFiles / 2 - connections()),
+        MIN_CONNECTIONS, MAX_KAFKA_CONNECTIONS);
+  }
+
+  /** Returns the memory that the threads, buffers and objects of an idle Kafka connection take. */
+  public static long bytesPerKafkaConnection(boolean encrypted) {
+    return encrypted ? BYTES_PER_KAFKA_TLS_CONNECTION : BYTES_PER_KAFKA_CONNECTION;
   }
 
   /** Returns whether even the minimum number of connections takes more than half of the descriptors. */
   public boolean hasFewDescriptors() {
-    return maxFiles / 2 < MIN_CONNECTIONS;
+    return maxFiles / (hasKafka ? 4 : 2) < MIN_CONNECTIONS;
   }
 
   public int connectionsPerListener() {

@@ -15,6 +15,7 @@ import io.ottla.broker.security.ClientGateways;
 import io.ottla.broker.security.SecurityWarnings;
 import io.ottla.broker.security.Throttle;
 import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.config.KafkaSecurity;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.config.NodeConfig;
@@ -25,6 +26,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
@@ -92,7 +94,9 @@ class ClientAccessWiring {
 
   private static void warnOfOpenListeners(NodeConfig config) {
     ClientSecurity settings = config.security();
-    List<Listener> open = config.clientListeners().keySet().stream().filter(one -> !one.isLoopback()).toList();
+    List<Listener> open = Stream.concat(config.clientListeners().keySet().stream(),
+        config.kafkaListeners().stream().filter(one -> KafkaSecurity.of(settings, one).anonymous()))
+        .filter(one -> !one.isLoopback()).toList();
     if (settings.anonymousAllowed() && settings.authorizer() == ClientSecurity.Authorizer.NONE && !open.isEmpty()) {
       LOG.warn(
           "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write "

@@ -29,7 +29,7 @@ class ClientFilterWiring {
   @Bean
   ClientCapacity clientCapacity(NodeConfig config) {
     return new ClientCapacity(Runtime.getRuntime().maxMemory(), ClientServer.maxFiles(),
-        config.clientListeners().size());
+        config.clientListeners().size(), !config.kafkaListeners().isEmpty());
   }
 
   @Bean

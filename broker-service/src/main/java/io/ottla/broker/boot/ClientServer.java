@@ -71,6 +71,12 @@ final class ClientServer
     }
   }
 
+  /** Returns the TLS configuration for clients, which the Kafka listeners share, or null if TLS is disabled. */
+  @Nullable
+  Tls tls() {
+    return tls;
+  }
+
   static long maxFiles() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
         ? unix.getMaxFileDescriptorCount()

@@ -26,6 +26,11 @@ public final class Admission {
     limits.claim(caller, listener, transport.connection());
     throttle.use(caller, Quotas.REQUESTS, 1);
     return new RequestContext(authentication, listener, transport,
-        new RequestUsage(caller, transport, throttle, limits));
+        new RequestUsage(caller, transport, throttle, limits, true));
+  }
+
+  /** Returns the admission control for listeners that accept at most this many connections together. */
+  public ConnectionAdmission forConnections(int maxConnections) {
+    return new ConnectionAdmission(throttle, new UserLimits(maxConnections, maxConnections));
   }
 }

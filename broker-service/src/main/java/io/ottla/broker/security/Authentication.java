@@ -12,8 +12,16 @@ import java.util.function.BooleanSupplier;
  * @param byPassword whether the client presented the user's password, as opposed to an API key, a token or a
  *     certificate
  * @param stillValid checks the credential against the current metadata and time; it never blocks
+ * @param expiresMs when the credential expires, in milliseconds since the epoch, or {@link #NEVER}
  */
-public record Authentication(Caller caller, boolean byPassword, BooleanSupplier stillValid) {
+public record Authentication(Caller caller, boolean byPassword, BooleanSupplier stillValid, long expiresMs) {
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** Creates the outcome for a credential that does not expire. */
+  public Authentication(Caller caller, boolean byPassword, BooleanSupplier stillValid) {
+    this(caller, byPassword, stillValid, NEVER);
+  }
+
   /**
    * Checks the credential again during a long-lived request. The check is cheap, and back-off after failed attempts
    * does not affect it.

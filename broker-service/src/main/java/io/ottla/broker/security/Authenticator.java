@@ -111,7 +111,8 @@ public final class Authenticator implements AutoCloseable {
       return new Authentication(Caller.anonymous(host), false, () -> true);
     }
     VerifiedIdentity identity = identity(credentials, host, connection);
-    return new Authentication(caller(identity, host), identity.isByPassword(), () -> isValid(identity));
+    return new Authentication(caller(identity, host), identity.isByPassword(), () -> isValid(identity),
+        identity.endMs());
   }
 
   private static Caller caller(VerifiedIdentity identity, String host) {

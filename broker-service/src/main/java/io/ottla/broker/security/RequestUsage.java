@@ -15,11 +15,14 @@ public final class RequestUsage implements AutoCloseable {
   private final ClientTransport transport;
   private final Throttle throttle;
   private final UserLimits limits;
+  private final boolean metered;
   private @Nullable String quota;
   private long chargedBytes;
   private boolean longLived;
 
-  RequestUsage(Caller caller, ClientTransport transport, Throttle throttle, UserLimits limits) {
+  /** @param metered false if the listener applies quotas and limits itself, in which case this object does nothing */
+  RequestUsage(Caller caller, ClientTransport transport, Throttle throttle, UserLimits limits, boolean metered) {
+    this.metered = metered;
     this.caller = caller;
     this.transport = transport;
     this.throttle = throttle;
@@ -32,7 +35,7 @@ public final class RequestUsage implements AutoCloseable {
    * @throws ThrottledException if the wait would be too long
    */
   synchronized void admit(String byteQuota) {
-    if (quota == null) {
+    if (metered && quota == null) {
       long bytes = bytes(byteQuota);
       throttle.use(caller, byteQuota, bytes);
       quota = byteQuota;
@@ -60,7 +63,7 @@ public final class RequestUsage implements AutoCloseable {
    * @throws ThrottledException if the user has too many of them
    */
   synchronized void markLongLived() {
-    if (!longLived) {
+    if (metered && !longLived) {
       limits.beginLongLived(caller);
       longLived = true;
     }

@@ -65,6 +65,16 @@ public final class Throttle {
         : quotas.use(limits, caller, key, amount, Long.MAX_VALUE, clock.millis());
   }
 
+  /** Charges an amount without blocking, and returns how many milliseconds it takes to repay the resulting debt. */
+  long charge(Caller caller, String key, long amount) {
+    used(caller, key, amount);
+    long waitMs = used(caller, key, 0);
+    if (waitMs > 0) {
+      count(key, waitMs);
+    }
+    return waitMs;
+  }
+
   /** Returns whether any quota is configured. */
   public boolean isOn() {
     return !image.get().quotas().isEmpty();

@@ -19,11 +19,12 @@ import org.springframework.boot.context.properties.bind.Name;
 public record ClientSecurity(
     @Name("ssl.bundle.client")
     @Doc("The name of the Spring Boot SSL bundle (`spring.ssl.bundle.pem.NAME.*`) that enables TLS for clients. If "
-        + "unset, clients use plain HTTP.")
+        + "unset, clients connect without TLS.")
     @Nullable String sslBundle,
     @Name("listener.security.protocol.map") @DefaultValue
     @Doc("The client listeners that use plain HTTP even though `ssl.bundle.client` is set, as `NAME:PLAINTEXT,...`; "
-        + "for example, behind a proxy that terminates TLS.")
+        + "for example, behind a proxy that terminates TLS. A Kafka listener may also be set to `SSL`, "
+        + "`SASL_PLAINTEXT` or `SASL_SSL`; by default, it has the same TLS and authentication as the REST API.")
     List<String> protocols,
     @Name("authentication.mechanisms") @DefaultValue
     @Doc("The enabled authentication mechanisms, one or more of `basic` (user name and password), `bearer` (tokens "
@@ -92,7 +93,7 @@ public record ClientSecurity(
     mechanisms = mechanisms.stream().filter(Objects::nonNull).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns whether the listener uses TLS. */
+  /** Returns whether the HTTP listener uses TLS. For Kafka listeners, see {@link KafkaSecurity}. */
   public boolean isEncrypted(Listener listener) {
     return sslBundle != null && !protocols.contains(listener.name() + PLAINTEXT);
   }
@@ -117,7 +118,8 @@ public record ClientSecurity(
    */
   void check(Collection<Listener> listeners) {
     for (String protocol : protocols) {
-      require(listeners.stream().anyMatch(one -> protocol.equals(one.name() + PLAINTEXT)),
+      require(protocol.startsWith(Listener.KAFKA)
+          || listeners.stream().anyMatch(one -> protocol.equals(one.name() + PLAINTEXT)),
           "listener.security.protocol.map=" + protocol
               + " must be the name of a client listener followed by :PLAINTEXT, such as CLIENT:PLAINTEXT");
     }

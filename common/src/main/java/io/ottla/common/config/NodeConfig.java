@@ -58,7 +58,8 @@ public record NodeConfig(
     @Name("listeners") @DefaultValue
     @Doc("The addresses to bind: `CLIENT://host:port` (brokers only) and `INTERNAL://host:port`. Defaults to ports "
         + "8082 and 9090 on all interfaces. `STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` add client "
-        + "listeners that use the dialect of that REST proxy.")
+        + "listeners that use the dialect of that REST proxy. A listener whose name starts with `KAFKA`, such as "
+        + "`KAFKA://host:9092`, serves the Kafka protocol.")
     List<Listener> listeners,
     @Name("advertised.listeners") @DefaultValue
     @Doc("The addresses that are advertised to clients and other nodes. Defaults to `listeners`, with this host's "
@@ -87,6 +88,7 @@ public record NodeConfig(
     @Valid @Name("") @DefaultValue HttpLimits http,
     @Valid @Name("") @DefaultValue ClientSecurity security,
     @Valid @Name("") @DefaultValue ProxySettings proxies,
+    @Valid @Name("") @DefaultValue KafkaSettings kafka,
     @Name("http.api.dialect")
     @Doc("Which REST proxy the CLIENT listener imitates where the proxies differ: `confluent`, `strimzi` or "
         + "`redpanda`. If unset, the listener follows `confluent` with the exceptions listed under Dialects in the "
@@ -304,7 +306,8 @@ public record NodeConfig(
   /** The limits of the REST API. */
   public record HttpLimits(
       @Name("http.max.body.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
-      @Doc("The maximum size of a client's request body, in bytes.") int maxBodyBytes,
+      @Doc("The maximum size of a client's request body, and of a Produce request on a Kafka listener, in bytes.")
+      int maxBodyBytes,
       @Name("http.max.records") @DefaultValue("10000") @Positive(message = COUNT)
       @Doc("The maximum number of records in a produce request.") int maxRecords,
       @Name("http.max.poll.wait.ms") @DefaultValue("60000") @Positive(message = COUNT)
@@ -431,6 +434,7 @@ public record NodeConfig(
     }
     checkListeners();
     security.check(clientListeners().keySet());
+    checkKafkaListeners();
     proxies.check();
     checkDirectories();
     require(!bootstrapServers().isEmpty(), "no controllers known; set controller.quorum.initial.voters=id@host:port,..."
@@ -464,13 +468,24 @@ public record NodeConfig(
     for (Listener listener : listeners) {
       require(LISTENERS.contains(listener.name()) || listener.isKafka(),
           "listeners: " + listener + " has an unknown name; use CLIENT and"
-              + " INTERNAL, and CONFLUENT, STRIMZI or REDPANDA for clients of these proxies");
+              + " INTERNAL, CONFLUENT, STRIMZI or REDPANDA for clients of these proxies, and a name that starts"
+              + " with KAFKA for Kafka clients");
       require(names.add(listener.name()), "listeners names " + listener.name() + " twice");
       require(listener.port() == 0 || ports.add(listener.port()),
           "listeners: port " + listener.port() + " is used twice");
     }
     require(managementPort == 0 || !ports.contains(managementPort),
         "management.server.port=" + managementPort + " is also a listener's port; choose another");
+  }
+
+  private void checkKafkaListeners() {
+    KafkaSecurity.check(security, kafkaListeners());
+    for (Listener listener : kafkaListeners()) {
+      Listener address = advertised(listener.name());
+      require(!address.isWildcard() && (address.port() != 0 || listener.port() == 0), "advertised.listeners: Kafka"
+          + " clients cannot connect to " + address + "; set the host name and port under which they reach this"
+          + " broker");
+    }
   }
 
   private void checkDirectories() {

@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.tomcat.TomcatListener;
 import java.io.IOException;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -29,13 +30,19 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.boot.web.server.Ssl.ClientAuth;
 
 /**
@@ -48,6 +55,9 @@ public final class Tls implements MeterBinder {
   private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
   private static final String FOR_CLIENTS = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USE = "2.5.29.37.0";
+  /** Only ciphers with authenticated encryption and forward secrecy. */
+  private static final Pattern CIPHERS = Pattern.compile("TLS_(ECDHE_\\w+_WITH_)?(AES_\\d+_GCM|CHACHA20)_\\w+");
+  private static final int MAX_CACHED_SESSIONS = 1_000;
 
   private final String bundleName;
   private final ClientAuth clientAuth;
@@ -58,8 +68,9 @@ public final class Tls implements MeterBinder {
   /** Counts certificate file changes, so that a deferred renewal can detect that a newer one has superseded it. */
   private long updates;
 
-  /** The bundle in use, with its certificate chain (leaf first) and its client-side SSL context. */
-  private record Current(SslBundle bundle, List<X509Certificate> chain, SslContext clientContext) {}
+  /** The bundle in use, with its certificate chain (leaf first) and its SSL contexts. */
+  private record Current(SslBundle bundle, List<X509Certificate> chain, Supplier<SSLContext> serverContext,
+      SslContext clientContext) {}
 
   /**
    * Loads the bundle.
@@ -96,6 +107,27 @@ public final class Tls implements MeterBinder {
   public synchronized void secure(TomcatListener listener) {
     listener.useTls(current.bundle(), password(current.bundle()), clientAuth);
     servers.add(listener);
+  }
+
+  /**
+   * Layers the server side of TLS over an accepted socket, with the current certificate and with the same protocol
+   * versions and ciphers as an HTTP listener. The handshake has not started yet.
+   */
+  public SSLSocket secure(Socket accepted) throws IOException {
+    SSLSocket socket = (SSLSocket) current.serverContext().get().getSocketFactory().createSocket(accepted, null, true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setProtocols(TomcatListener.TLS_PROTOCOLS.toArray(String[]::new));
+    parameters.setCipherSuites(
+        Arrays.stream(parameters.getCipherSuites()).filter(CIPHERS.asMatchPredicate()).toArray(String[]::new));
+    parameters.setUseCipherSuitesOrder(true);
+    socket.setSSLParameters(parameters);
+    return socket;
+  }
+
+  private static SSLContext serverContext(SslBundle bundle) {
+    SSLContext context = bundle.createSslContext();
+    context.getServerSessionContext().setSessionCacheSize(MAX_CACHED_SESSIONS);
+    return context;
   }
 
   /**
@@ -194,6 +226,7 @@ public final class Tls implements MeterBinder {
     }
     return new Current(bundle,
         Arrays.stream(keys.getCertificateChain(alias)).map(X509Certificate.class::cast).toList(),
+        SingletonSupplier.of(() -> serverContext(bundle)),
         new OffLoopSslContext(SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
             .protocols(TomcatListener.TLS_PROTOCOLS).endpointIdentificationAlgorithm("HTTPS")
             .keyManager(bundle.getManagers().getKeyManagerFactory())

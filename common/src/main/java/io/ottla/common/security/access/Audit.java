@@ -27,6 +27,7 @@ public final class Audit {
   private static final ScheduledExecutorService TIMER = NodeThreads.timer("ottla-audit");
   private static final AuditLimiter AUTHENTICATIONS = new AuditLimiter(500, 2_000);
   private static final AuditLimiter FAILED_AUTHENTICATIONS = new AuditLimiter(100, 300);
+  private static final AuditLimiter CLIENT_SOFTWARE = new AuditLimiter(100, 300);
   private static final AuditLimiter DENIALS = new AuditLimiter(200, 600);
 
   private Audit() {
@@ -37,6 +38,13 @@ public final class Audit {
     limited(AUTHENTICATIONS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}",
         clean(caller.principal()),
         clean(caller.host()), clean(mechanism));
+  }
+
+  /** Logs the client library that a Kafka client has reported. */
+  public static void clientSoftware(Caller caller, String clientId, String name, String version) {
+    limited(CLIENT_SOFTWARE, "kafka_client", caller.host(),
+        "principal=\"{}\" source={} client_id=\"{}\" software=\"{}\" version=\"{}\"", clean(caller.principal()),
+        clean(caller.host()), clean(clientId), clean(name), clean(version));
   }
 
   public static void authenticationFailed(String name, String host, String mechanism, String reason) {
