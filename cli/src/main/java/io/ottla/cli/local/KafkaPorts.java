@@ -26,8 +26,8 @@ public final class KafkaPorts {
 
   /**
    * Returns a copy of the layout in which each broker has a Kafka port, as far as free ports exist. A broker keeps its
-   * port unless the port is no longer available. The exception is a stopped first broker of a cluster without a base
-   * port, which takes {@link #STANDARD} whenever that port is free.
+   * port unless the port is no longer available. The exception is the first broker of a cluster without a base port,
+   * which returns to {@link #STANDARD} if that port is free while all brokers are stopped.
    *
    * @param running whether a node is running, in which case its own process may be using its port
    * @param free whether no process uses a port
@@ -44,7 +44,8 @@ public final class KafkaPorts {
     }
     Map<Integer, Integer> ports = new TreeMap<>();
     NodeSpec first = spec.brokers().getFirst();
-    if (spec.basePort() == 0 && !running.test(first) && free.test(STANDARD) && used.add(STANDARD)) {
+    if (spec.basePort() == 0 && spec.brokers().stream().noneMatch(running) && free.test(STANDARD)
+        && used.add(STANDARD)) {
       ports.put(first.id(), STANDARD);
     }
     for (NodeSpec broker : spec.brokers()) {

@@ -69,10 +69,10 @@ class KafkaPortsTest {
   }
 
   @Test
-  void theFirstBrokerReturnsTo9092AtItsNextStart() {
+  void theFirstBrokerReturnsTo9092WhenTheClusterRestartsButNotWhenItRestartsAlone() {
     ClusterSpec moved = stopped(stopped(cluster(3, 3, 0)), 9092);
     assertThat(moved.kafkaPorts().values()).containsExactly(9095, 9093, 9094);
-    assertThat(KafkaPorts.assign(moved, _ -> true, port -> port == 9092)).isEqualTo(moved);
+    assertThat(KafkaPorts.assign(moved, node -> node.id() != 101, _ -> true)).isEqualTo(moved);
     assertThat(stopped(moved).kafkaPorts().values()).containsExactly(9092, 9093, 9094);
   }
 
