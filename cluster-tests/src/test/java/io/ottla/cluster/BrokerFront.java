@@ -9,6 +9,7 @@ import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GatewayLimits;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.runtime.BrokerView;
@@ -25,12 +26,14 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
   static BrokerFront of(BrokerNode node, StreamLoop peers) {
     BrokerView view = node.view();
     MonotonicClock clock = MonotonicClock.system();
+    ProducerIdManager ids = new ProducerIdManager(node.controllers(), view, clock);
     ClusterRecordGateway records = new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), view.brokerId(), view.clusterId(),
             node.aclEnforcer().toForward(callers)),
-        clock, GatewayLimits.standard(1 << 20), new ProducerIdManager(node.controllers(), view, clock), _ -> {},
+        clock, GatewayLimits.standard(1 << 20), ids, _ -> {},
         peers.eventLoop());
     return new BrokerFront(new NodeGateways(node, peers, records,
+        new DirectGateway(view, node::partition, ids, clock, peers.eventLoop()),
         new AppliedEverywhere(view, (at, index, maxWaitMs) -> CompletableFuture.completedFuture(true), clock),
         MemoryBudget.unlimited(), clock, new SecureRandomSource()), List.of());
   }

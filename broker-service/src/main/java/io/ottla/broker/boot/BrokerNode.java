@@ -27,6 +27,7 @@ import io.ottla.broker.lifecycle.Registrar;
 import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PartitionService;
@@ -39,6 +40,7 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.InternalServer;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
@@ -278,6 +280,12 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   /** Returns the service for the partitions that this broker leads, or null before the broker has started. */
   public @Nullable PartitionService partitions() {
     return replicas;
+  }
+
+  /** Returns a partition that this broker hosts, or null if it does not host the partition or has not started. */
+  public @Nullable DirectPartition partition(TopicIdPartition id) {
+    ReplicaManager manager = replicas;
+    return manager == null ? null : manager.direct(id);
   }
 
   /** Returns this broker's group coordinators, or null before the broker has started. */

@@ -6,6 +6,7 @@ import io.ottla.broker.gateway.AppliedEverywhere;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GatewayLimits;
+import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
@@ -103,22 +104,29 @@ public class BrokerWiring {
   }
 
   @Bean
+  ProducerIdManager producerIds(BrokerNode node, BrokerView view, MonotonicClock clock) {
+    return new ProducerIdManager(node.controllers(), view, clock);
+  }
+
+  @Bean
   ClusterRecordGateway recordGateway(BrokerNode node, BrokerView view, StreamLoop peers,
       MonotonicClock clock,
-      NodeConfig config, PartitionMetrics metrics) {
+      NodeConfig config, PartitionMetrics metrics, ProducerIdManager producerIds) {
     return new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
             node.aclEnforcer().toForward(callers)),
         clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
-        new ProducerIdManager(node.controllers(), view, clock), metrics::queued, peers.eventLoop());
+        producerIds, metrics::queued, peers.eventLoop());
   }
 
   @Bean
   GatewayFactory gatewayFactory(BrokerNode node, StreamLoop peers, ClusterRecordGateway records,
-      HttpAppliedCalls applied,
+      HttpAppliedCalls applied, ProducerIdManager producerIds,
       MemoryBudget memory, MonotonicClock clock, RandomSource random) {
-    return new NodeGateways(node, peers, records, new AppliedEverywhere(node.view(), applied, clock), memory, clock,
+    DirectGateway direct = new DirectGateway(node.view(), node::partition, producerIds, clock, peers.eventLoop());
+    return new NodeGateways(node, peers, records, direct, new AppliedEverywhere(node.view(), applied, clock), memory,
+        clock,
         random);
   }
 

@@ -1,7 +1,27 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.kafka.api.records.FetchApi;
+import io.ottla.broker.kafka.api.records.LogApis;
+import io.ottla.broker.kafka.api.records.ProduceApis;
+import io.ottla.broker.security.ClientGateways;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Spring configuration of the Kafka APIs for producing and fetching. */
 @Configuration(proxyBeanMethods = false)
-class KafkaRecordsWiring {}
+class KafkaRecordsWiring {
+  @Bean
+  ProduceApis kafkaProduceApis(ClientGateways gateways) {
+    return new ProduceApis(gateways);
+  }
+
+  @Bean
+  FetchApi kafkaFetchApi(ClientGateways gateways) {
+    return new FetchApi(gateways);
+  }
+
+  @Bean
+  LogApis kafkaLogApis(ClientGateways gateways) {
+    return new LogApis(gateways);
+  }
+}

@@ -8,6 +8,7 @@ import io.ottla.broker.gateway.ControllerAdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.random.RandomSource;
@@ -18,7 +19,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Connects the gateways to a running broker, its peers and the controllers. */
-public record NodeGateways(BrokerNode node, StreamLoop peers, ClusterRecordGateway records, AppliedEverywhere applied,
+public record NodeGateways(BrokerNode node, StreamLoop peers, ClusterRecordGateway records, DirectGateway direct,
+    AppliedEverywhere applied,
     MemoryBudget memory, MonotonicClock clock, RandomSource random) implements GatewayFactory {
   @Override
   public RecordGateway records(List<Caller> callers) {

@@ -1,5 +1,6 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.common.security.Caller;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -14,6 +15,9 @@ public interface GatewayFactory {
 
   /** @param connected returns whether the client still waits for the response */
   GroupGateway groups(List<Caller> callers, BooleanSupplier connected);
+
+  /** Returns the gateway to the partitions that this broker leads. It forwards nothing, so it needs no callers. */
+  DirectGateway direct();
 
   AdminGateway admin(List<Caller> callers);
 }

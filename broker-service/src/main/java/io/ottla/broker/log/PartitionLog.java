@@ -117,16 +117,35 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   @Override
   public AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch, long nowMs) {
-    segments.checkUsable();
-    if (leaderEpoch < 0 || leaderEpoch != epochs.latestEpoch()) {
-      throw new IllegalStateException(id() + ": append in epoch " + leaderEpoch + ", but the log is in epoch "
-          + epochs.latestEpoch());
-    }
+    requireEpoch(leaderEpoch);
     AppendLimits limits = segments.config().limits();
     for (int at = batches.position(); at < batches.limit();) {
       at += BatchValidator.checkForAppend(batches, at, batches.limit(), limits, nowMs);
     }
     producers.states().check(batches);
+    return stampAndWrite(batches, leaderEpoch, nowMs, limits);
+  }
+
+  /**
+   * Like {@link #appendAsLeader}, for one batch that has passed {@link BatchValidator#checkClientBatch}.
+   *
+   * @param oldest see {@link ProducerStates#checkPipelined}
+   */
+  public AppendResult appendValidated(ByteBuffer batch, int leaderEpoch, long nowMs, boolean oldest) {
+    requireEpoch(leaderEpoch);
+    producers.states().checkPipelined(batch, oldest);
+    return stampAndWrite(batch, leaderEpoch, nowMs, segments.config().limits());
+  }
+
+  private void requireEpoch(int leaderEpoch) {
+    segments.checkUsable();
+    if (leaderEpoch < 0 || leaderEpoch != epochs.latestEpoch()) {
+      throw new IllegalStateException(id() + ": append in epoch " + leaderEpoch + ", but the log is in epoch "
+          + epochs.latestEpoch());
+    }
+  }
+
+  private AppendResult stampAndWrite(ByteBuffer batches, int leaderEpoch, long nowMs, AppendLimits limits) {
     long offset = logEndOffset();
     for (int at = batches.position(); at < batches.limit();) {
       BatchFormat.stamp(batches, at, offset, leaderEpoch);
@@ -251,6 +270,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
         snapshot -> TimestampSearch.find(snapshot, timestamp, upTo));
   }
 
+  /** Returns the first of the records below {@code upTo} that have the largest timestamp, or empty if there is none. */
+  public Optional<OffsetAtTimestamp> offsetOfMaxTimestamp(long upTo) {
+    return segments.reading("cannot look up the largest timestamp",
+        snapshot -> TimestampSearch.findLargest(snapshot, upTo));
+  }
+
   /**
    * Returns a CRC32C for comparing replicas. It covers the batch that contains {@code fromOffset} and the following
    * batches, as far as they end at or before {@code toOffset}.
@@ -291,6 +316,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   /** Returns the log's newest leader epoch, even if that epoch has no records, or -1 if there is none. */
   public int latestEpoch() {
     return epochs.latestEpoch();
+  }
+
+  /** Returns the leader epoch that contains the offset, or -1 if it is unknown. */
+  public int epochOf(long offset) {
+    return epochs.epochOf(offset);
   }
 
   /** Returns the leader epochs and their start offsets, in increasing order of both. */

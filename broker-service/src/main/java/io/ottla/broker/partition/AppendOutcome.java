@@ -1,7 +1,9 @@
 package io.ottla.broker.partition;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.RecordError;
+import io.ottla.common.record.RecordsRejectedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,11 @@ public sealed interface AppendOutcome {
 
     public Failed(ErrorCode code, String message) {
       this(code, message, List.of());
+    }
+
+    public static Failed of(OttlaException e) {
+      return new Failed(e.code(), e.getMessage(),
+          e instanceof RecordsRejectedException rejected ? rejected.records() : List.of());
     }
   }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A delayed operation that waits until any of several partitions has new committed records. */
 public final class DelayedPoll extends DelayedOperation<Boolean> {
-  private DelayedPoll(Purgatory purgatory) {
+  DelayedPoll(Purgatory purgatory) {
     super(purgatory);
     purgatory.countRead(result());
   }

@@ -16,11 +16,11 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.BatchFormat;
-import io.ottla.common.record.RecordsRejectedException;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +43,7 @@ public final class Partition {
   private final DirectoryIo io;
   private final LocalReplica replica;
   private final PartitionContext context;
+  private final DirectPartition direct;
   private final FetchRotation rotation = new FetchRotation();
 
   public Partition(LocalReplica replica, PartitionContext context) {
@@ -51,10 +52,16 @@ public final class Partition {
     this.io = replica.dir().io();
     this.replica = replica;
     this.context = context;
+    this.direct = new DirectPartition(this, replica, context);
   }
 
   public LocalReplica replica() {
     return replica;
+  }
+
+  /** Returns the operations for clients that connect to the partition's leader. */
+  public DirectPartition direct() {
+    return direct;
   }
 
   // ---- produce
@@ -67,23 +74,38 @@ public final class Partition {
     if (acks != -1 && BatchFormat.isIdempotent(sent, sent.position(), sent.limit())) {
       return rejected(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
     }
-    if (acks != -1 && !context.session().leaseValid()) {
-      return rejected(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be "
-          + "the leader");
-    }
     long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     ByteBuffer batch = log.config().inStoredForm(sent, nowMs);
+    try {
+      CompletableFuture<AppendOutcome> result = appendUnflushed(acks, timeoutMs, startNanos,
+          () -> appendLocked(sent, batch, nowMs, acks,
+              leader -> leader.append(batch, acks, context.clock().forRecords())));
+      replica.flushIfDue();
+      return result;
+    } catch (OttlaException e) {
+      return CompletableFuture.completedFuture(AppendOutcome.Failed.of(e));
+    }
+  }
+
+  /**
+   * Runs an append under the replica's lock and starts the wait for its acknowledgement. The caller must then request
+   * the flush.
+   *
+   * @throws OttlaException if the batch is rejected or the log fails
+   */
+  CompletableFuture<AppendOutcome> appendUnflushed(int acks, long timeoutMs, long startNanos,
+      Supplier<DelayedProduce> append) {
+    if (acks != -1 && !context.session().leaseValid()) {
+      throw new OttlaException(ErrorCode.NOT_LEADER,
+          "this broker has no valid lease from the controllers and may no longer be the leader");
+    }
     if (!context.purgatory().admit()) {
-      return rejected(ErrorCode.BUSY, "too many appends are waiting on this broker");
+      throw new OttlaException(ErrorCode.BUSY, "too many appends are waiting on this broker");
     }
     DelayedProduce produce = null;
     try {
-      produce = forClient(() -> appending(() -> appendLocked(sent, batch, nowMs, acks)));
-    } catch (RecordsRejectedException e) {
-      return CompletableFuture.completedFuture(new AppendOutcome.Failed(e.code(), e.getMessage(), e.records()));
-    } catch (OttlaException e) {
-      return rejected(e.code(), e.getMessage());
+      produce = forClient(() -> appending(append));
     } finally {
       if (produce == null) {
         context.purgatory().release();
@@ -92,7 +114,6 @@ public final class Partition {
     long appendedNanos = System.nanoTime();
     produce.result().thenRun(
         () -> context.observer().acknowledged(appendedNanos - startNanos, System.nanoTime() - appendedNanos));
-    replica.flushIfDue();
     if (!produce.isCompleted()) {
       DelayedProduce waiting = produce;
       produce.expireAfter(timeoutMs, () -> expire(waiting));
@@ -100,9 +121,10 @@ public final class Partition {
     return produce.result();
   }
 
-  private DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks) {
+  DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks,
+      Function<LeaderReplica, AppendDecision> append) {
     LeaderReplica leader = replica.requireLeader();
-    DelayedProduce produce = switch (io.request(() -> leader.append(batch, acks, context.clock().forRecords()))) {
+    DelayedProduce produce = switch (io.request(() -> append.apply(leader))) {
       case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
@@ -230,7 +252,7 @@ public final class Partition {
     return found;
   }
 
-  private CommittedLog committed() {
+  CommittedLog committed() {
     return forClient(() -> {
       LeaderReplica leader = replica.requireLeader();
       return new CommittedLog(log, context.session(), log.logStartOffset(), replica.highWatermark(),
@@ -292,7 +314,7 @@ public final class Partition {
   }
 
   /** Converts an exception to a failed result. A read has no side effects, so it can be retried at the next leader. */
-  private ReadOutcome.Failed readFailure(RuntimeException e) {
+  ReadOutcome.Failed readFailure(RuntimeException e) {
     return switch (e) {
       case OttlaException rejection -> new ReadOutcome.Failed(rejection.code(), rejection.getMessage());
       case LogFailedException failure -> {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,11 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * @throws io.ottla.common.error.OttlaException if the batch is invalid
    */
   public AppendDecision append(ByteBuffer batch, int acks, long nowMs) {
+    return append(batch, acks, epoch -> context.log().appendAsLeader(batch, epoch, nowMs));
+  }
+
+  /** Like {@link #append(ByteBuffer, int, long)}, but {@code write} appends the batch in the given leader epoch. */
+  public AppendDecision append(ByteBuffer batch, int acks, IntFunction<AppendResult> write) {
     ProducerBatch known = duplicateOf(batch);
     if (known != null) {
       return new AppendDecision.Duplicate(known.firstOffset(), known.lastOffset() + 1, leaderEpoch());
@@ -102,7 +108,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       return new AppendDecision.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS,
           "in-sync replicas " + isr.committed() + " are fewer than min.insync.replicas=" + view.minIsr());
     }
-    AppendResult appended = context.log().appendAsLeader(batch, leaderEpoch(), nowMs);
+    AppendResult appended = write.apply(leaderEpoch());
     advanceHighWatermark();
     return new AppendDecision.Appended(appended.baseOffset(), appended.nextOffset(), leaderEpoch());
   }

@@ -16,6 +16,7 @@ import io.ottla.broker.maintenance.OfflineReplicas;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DelayedPoll;
+import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
@@ -234,6 +235,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public @Nullable Leadership leadership(TopicIdPartition partition) {
     Partition hosted = partitions.get(partition);
     return hosted == null ? null : hosted.leadership();
+  }
+
+  /** Returns the operations for clients that connect to the partition's leader, or null if it is not hosted here. */
+  public @Nullable DirectPartition direct(TopicIdPartition partition) {
+    Partition hosted = partitions.get(partition);
+    return hosted == null ? null : hosted.direct();
   }
 
   private String notHere(TopicIdPartition partition) {

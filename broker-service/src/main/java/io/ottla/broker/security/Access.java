@@ -5,6 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.PatternType;
+import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.access.AclEnforcer;
@@ -44,6 +46,16 @@ public final class Access {
 
   public boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name) {
     return !enforcesAcls() || enforcer.allow(image.get(), context.caller(), operation, type, name);
+  }
+
+  /** Returns whether there is a topic name, existing or not, on which the ACLs allow the operation. */
+  boolean allowsOnAnyTopic(RequestContext context, AclOperation operation) {
+    // No topic has this character in its name, so no ACL for a longer prefix or for a real topic matches the result.
+    String rest = "?";
+    return allows(context, operation, ResourceType.TOPIC, rest) || image.get().acls().stream()
+        .filter(acl -> acl.type() == ResourceType.TOPIC && acl.permission() == Permission.ALLOW)
+        .map(acl -> acl.pattern() == PatternType.PREFIXED ? acl.name() + rest : acl.name()).distinct()
+        .anyMatch(name -> allows(context, operation, ResourceType.TOPIC, name));
   }
 
   /**

@@ -26,6 +26,11 @@ public final class ClientGateways {
     return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
   }
 
+  /** Returns the operations on the partitions that this broker leads, for clients that find the leaders themselves. */
+  public AuthorizedPartitions partitions(RequestContext context) {
+    return new AuthorizedPartitions(gateways.direct(), access, context);
+  }
+
   public GroupGateway groups(RequestContext context) {
     return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> !context.transport().isClientGone()),
         access, context);

@@ -127,6 +127,12 @@ public final class BatchFormat {
     return limit - at >= RECORDS && producerId(buffer, at) >= 0;
   }
 
+  /** Returns the codec of the buffer's first batch, or {@link Compression#NONE} if its header is incomplete. */
+  public static Compression compression(ByteBuffer batch) {
+    return batch.remaining() < RECORDS ? Compression.NONE
+        : Compression.ofAttributes(attributes(batch, batch.position()));
+  }
+
   /** Returns the attribute bits as an unsigned value. */
   public static int attributes(ByteBuffer buffer, int at) {
     return buffer.getShort(at + ATTRIBUTES) & 0xFFFF;

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a batch before it is appended to a log or after it is read. It never moves the buffer's position. */
 public final class BatchValidator {
+  /** The most invalid records that are reported for a client's batch, which can contain millions of records. */
+  public static final int MAX_RECORD_ERRORS = 100;
+
   private BatchValidator() {
   }
 
@@ -57,6 +60,50 @@ public final class BatchValidator {
    *     INVALID_REQUEST
    */
   public static int checkForAppend(ByteBuffer buffer, int at, int limit, AppendLimits limits, long nowMs) {
+    int size = checkFrame(buffer, at, limit, limits);
+    List<RecordError> rejected = new ArrayList<>();
+    long max = checkRecords(buffer, at, limits, nowMs, rejected, Integer.MAX_VALUE);
+    if (max != BatchFormat.maxTimestamp(buffer, at)) {
+      throw new OttlaException(ErrorCode.INVALID_TIMESTAMP, "largest timestamp is " + max + " but the batch claims "
+          + BatchFormat.maxTimestamp(buffer, at));
+    }
+    if (!rejected.isEmpty()) {
+      throw new RecordsRejectedException(rejected);
+    }
+    return size;
+  }
+
+  /**
+   * Like {@link #checkForAppend}, for a buffer that must contain exactly one batch that a client has built. As in
+   * Kafka, a wrong largest timestamp is corrected in place, and CORRUPT_BATCH is reserved for errors that a retry can
+   * fix. At most {@link #MAX_RECORD_ERRORS} invalid records are reported.
+   */
+  public static void checkClientBatch(ByteBuffer batch, AppendLimits limits, long nowMs) {
+    int at = batch.position();
+    if (batch.remaining() <= BatchFormat.MAGIC || BatchFormat.magic(batch, at) != BatchFormat.MAGIC_V2
+        || checkFrame(batch, at, batch.limit(), limits) != batch.remaining()) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST,
+          "The data for a partition must be exactly one record batch in format version 2.");
+    }
+    List<RecordError> rejected = new ArrayList<>();
+    long max;
+    try {
+      max = checkRecords(batch, at, limits, nowMs, rejected, MAX_RECORD_ERRORS);
+    } catch (OttlaException e) {
+      // The checksum is correct, so the client has built the batch this way and would send the same bytes again.
+      throw e.code() == ErrorCode.CORRUPT_BATCH ? new OttlaException(ErrorCode.INVALID_REQUEST, e.getMessage()) : e;
+    }
+    if (!rejected.isEmpty()) {
+      throw new RecordsRejectedException(rejected);
+    }
+    if (max != BatchFormat.maxTimestamp(batch, at)) {
+      batch.putLong(at + BatchFormat.MAX_TIMESTAMP, max);
+      batch.putInt(at + BatchFormat.CRC, BatchFormat.computeCrc(batch, at));
+    }
+  }
+
+  /** Validates everything but the records, and returns the size of the batch. */
+  private static int checkFrame(ByteBuffer buffer, int at, int limit, AppendLimits limits) {
     String problem = headerProblem(buffer, at, limit);
     if (problem != null) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, problem);
@@ -71,7 +118,6 @@ public final class BatchValidator {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, problem);
     }
     checkAttributes(BatchFormat.attributes(buffer, at));
-    checkRecords(buffer, at, limits, nowMs);
     return size;
   }
 
@@ -93,7 +139,9 @@ public final class BatchValidator {
     }
   }
 
-  private static void checkRecords(ByteBuffer buffer, int at, AppendLimits limits, long nowMs) {
+  /** Adds the invalid records to {@code rejected}, and returns the largest timestamp. */
+  private static long checkRecords(ByteBuffer buffer, int at, AppendLimits limits, long nowMs,
+      List<RecordError> rejected, int maxRejected) {
     int count = BatchFormat.count(buffer, at);
     if (count == 0 || count - 1 != BatchFormat.lastOffsetDelta(buffer, at)) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, count + " records do not fit a last offset delta of "
@@ -101,10 +149,9 @@ public final class BatchValidator {
     }
     long max = Long.MIN_VALUE;
     int expected = 0;
-    List<RecordError> rejected = new ArrayList<>();
     try {
       RecordCursor cursor = new RecordCursor(buffer, at);
-      while (cursor.next()) {
+      while (rejected.size() < maxRejected && cursor.next()) {
         if (cursor.offsetDelta() != expected) {
           throw new OttlaException(ErrorCode.CORRUPT_BATCH, "record " + expected + " carries offset delta "
               + cursor.offsetDelta());
@@ -124,12 +171,6 @@ public final class BatchValidator {
     } catch (MalformedBatchException e) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, String.valueOf(e.getMessage()));
     }
-    if (max != BatchFormat.maxTimestamp(buffer, at)) {
-      throw new OttlaException(ErrorCode.INVALID_TIMESTAMP, "largest timestamp is " + max + " but the batch claims "
-          + BatchFormat.maxTimestamp(buffer, at));
-    }
-    if (!rejected.isEmpty()) {
-      throw new RecordsRejectedException(rejected);
-    }
+    return max;
   }
 }

@@ -47,6 +47,32 @@ public final class RecordBatches {
   }
 
   /**
+   * Removes the batches without records from a buffer of verified batches, in place, and reduces the buffer's limit. If
+   * no batch has records, the buffer is unchanged.
+   *
+   * @return whether any batch has records
+   */
+  public static boolean removeEmpty(ByteBuffer buffer) {
+    int kept = buffer.position();
+    int at = kept;
+    while (at < buffer.limit()) {
+      int size = BatchFormat.sizeInBytes(buffer, at);
+      if (BatchFormat.count(buffer, at) > 0) {
+        if (kept < at) {
+          buffer.put(kept, buffer, at, size);
+        }
+        kept += size;
+      }
+      at += size;
+    }
+    if (kept == buffer.position()) {
+      return false;
+    }
+    buffer.limit(kept);
+    return true;
+  }
+
+  /**
    * Verifies the batches between the buffer's position and limit, and returns their records with offsets in
    * {@code [fromOffset, toOffset)}. Both ends are trimmed, because a log read starts at a batch boundary and may extend
    * beyond what the consumer is allowed to see.

@@ -29,7 +29,7 @@ import org.pcollections.HashTreePMap;
  *
  * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which
  * producers they retain. A replica cannot distinguish an evicted producer's retry from a new batch, so it rejects every
- * unknown producer whose id is not above the highest evicted id.
+ * unknown producer whose id is not above the highest evicted id. {@link #checkPipelined} is the exception.
  */
 public final class ProducerStates {
   /** How long the state of an idle producer is retained. */
@@ -166,6 +166,29 @@ public final class ProducerStates {
                   + ".");
         }
       }
+    }
+  }
+
+  /**
+   * Like {@link #check}, for one batch of a client that can have several batches in flight. If the log does not know
+   * the producer, a batch with a sequence above 0 may have overtaken a batch that was rejected or lost, so the log
+   * accepts it only as the client's oldest unacknowledged batch. The log also accepts an evicted producer, because
+   * Kafka's clients do not replace a rejected producer id.
+   *
+   * @param oldest whether the client is known to have no unacknowledged batch before this one
+   * @throws UnknownProducerException if the producer is unknown and the batch may have overtaken another one
+   */
+  public void checkPipelined(ByteBuffer batch, boolean oldest) {
+    ProducerHeader header = ProducerHeader.of(batch, batch.position());
+    if (header == null) {
+      return;
+    }
+    checkForm(batch, batch.position(), header);
+    ProducerEntry known = entry(header.producerId());
+    if (known != null) {
+      known.check(header.producerId(), header);
+    } else if (header.firstSequence() != 0 && !oldest) {
+      throw new UnknownProducerException(header);
     }
   }
 

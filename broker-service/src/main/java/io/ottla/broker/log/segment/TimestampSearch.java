@@ -35,6 +35,29 @@ public final class TimestampSearch {
     return Optional.empty();
   }
 
+  /**
+   * Returns the first of the records below {@code upTo} that have the largest timestamp. A segment's largest timestamp
+   * can belong to a deleted or uncommitted record, so it is only the upper bound of a binary search over timestamps.
+   */
+  public static Optional<OffsetAtTimestamp> findLargest(LogView view, long upTo) throws IOException {
+    long high = Segment.NO_TIMESTAMP;
+    for (Segment segment : view.segments()) {
+      high = Math.max(high, segment.largestTimestamp());
+    }
+    Optional<OffsetAtTimestamp> largest = Optional.empty();
+    long low = Segment.NO_TIMESTAMP;
+    for (long probe = high; low < high; probe = high - ((high - low - 1) >>> 1)) {
+      Optional<OffsetAtTimestamp> found = find(view, probe, upTo);
+      if (found.isPresent()) {
+        largest = found;
+        low = found.get().timestamp();
+      } else {
+        high = probe - 1;
+      }
+    }
+    return largest;
+  }
+
   private static @Nullable OffsetAtTimestamp findIn(Segment segment, int size, long timestamp,
       long from, long limit) throws IOException {
     BatchWalk walk = segment.walkToTimestamp(timestamp, size);

@@ -8,6 +8,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.fetch.BatchPage;
 import io.ottla.broker.gateway.fetch.OffsetLookup;
 import io.ottla.broker.gateway.fetch.PartitionOffsets;
@@ -358,6 +359,11 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   @Override
   public GroupGateway groups(List<Caller> callers, BooleanSupplier connected) {
     return this;
+  }
+
+  @Override
+  public DirectGateway direct() {
+    throw new UnsupportedOperationException("the REST API does not use this gateway");
   }
 
   @Override

@@ -1,0 +1,211 @@
+package io.ottla.broker.gateway.direct;
+
+import io.ottla.broker.gateway.Futures;
+import io.ottla.broker.gateway.produce.ProducerIdSource;
+import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.OffsetAtTimestamp;
+import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.DecompressionLimit;
+import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.FetchAttempt;
+import io.ottla.broker.partition.FetchPosition;
+import io.ottla.broker.partition.FetchResult;
+import io.ottla.broker.partition.FetchWait;
+import io.ottla.broker.partition.OffsetQuery;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.time.MonotonicClock;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the partitions that this broker leads, addressed by topic name. A request for any other partition fails with
+ * NOT_LEADER, so that the client refreshes its metadata. This class performs no authorization. Thread-safe; all methods
+ * but {@link #produce} block.
+ */
+public final class DirectGateway {
+  private static final long PRODUCER_ID_WAIT_MS = 5_000;
+  private static final long PRODUCER_ID_RETRY_MS = 50;
+
+  private final BrokerView view;
+  private final Function<TopicIdPartition, @Nullable DirectPartition> hosted;
+  private final ProducerIdSource producerIds;
+  private final MonotonicClock clock;
+  private final EventLoop loop;
+  private final Executor workers;
+  private final DecompressionLimit appends;
+  /** A lookup holds its permit during file I/O, so it must not share the permits of the appends. */
+  private final DecompressionLimit lookups;
+
+  /** @param hosted returns a partition of which this broker has a replica, or null */
+  public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
+      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop) {
+    this.view = view;
+    this.hosted = hosted;
+    this.producerIds = producerIds;
+    this.clock = clock;
+    this.loop = loop;
+    int cpus = Runtime.getRuntime().availableProcessors();
+    this.workers = new AppendWorkers(2 * cpus);
+    this.appends = new DecompressionLimit(Runtime.getRuntime().maxMemory(), cpus);
+    this.lookups = new DecompressionLimit(Runtime.getRuntime().maxMemory(), cpus);
+  }
+
+  /** Returns a new producer id, or empty if the controllers have not allocated any within a few seconds. */
+  public OptionalLong newProducerId() {
+    long deadlineMs = clock.millis() + PRODUCER_ID_WAIT_MS;
+    OptionalLong id = producerIds.next();
+    while (id.isEmpty() && clock.millis() < deadlineMs) {
+      Futures.sleep(PRODUCER_ID_RETRY_MS);
+      id = producerIds.next();
+    }
+    return id;
+  }
+
+  /** Creates the queue for the produce requests of one connection. */
+  public ProduceQueue newProduceQueue() {
+    return new ProduceQueue(loop, workers, appends, clock);
+  }
+
+  /**
+   * Appends the batches after those of the queue's earlier requests. The future completes with the outcomes in the
+   * order of the batches, never exceptionally. The broker's own threads complete it, so callbacks must be short.
+   *
+   * @param check throws {@link OttlaException} to reject a batch. Every batch of the connection must be passed to this
+   *     method, even if the caller rejects it, because the queue tracks the order of retries.
+   */
+  public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
+      DirectPartition.AppendOptions options, Consumer<PartitionBatch> check) {
+    MetadataImage image = view.image();
+    QueuedProduce request = new QueuedProduce(batches, options, batch -> {
+      check.accept(batch);
+      TopicImage topic = writableTopic(image, batch.topic());
+      requireAllocatedProducerId(image, batch.batch());
+      return partition(topic, batch.partition());
+    });
+    queue.add(request);
+    return request.result();
+  }
+
+  /**
+   * Rejects an id that the controllers have not allocated. Once evicted, such an id would make the log reject all lower
+   * ids of the brokers' own producers. The error is retriable, because this broker's metadata may lag behind.
+   */
+  private static void requireAllocatedProducerId(MetadataImage image, ByteBuffer batch) {
+    if (batch.remaining() >= BatchFormat.RECORDS
+        && BatchFormat.producerId(batch, batch.position()) >= image.nextProducerId()) {
+      throw new OttlaException(ErrorCode.BUSY, "Producer id " + BatchFormat.producerId(batch, batch.position())
+          + " is not among the ids that this cluster has allocated. If retries fail, restart the producer.");
+    }
+  }
+
+  /**
+   * Fetches committed batches, and returns the results in the order of the positions.
+   *
+   * @param authorize throws {@link OttlaException} to deny access to a topic; it is called again after each wait
+   * @param cancelled ends the wait when it completes
+   */
+  public List<FetchResult> fetch(FetchCommand command, Consumer<String> authorize, HeldMemory memory,
+      CompletableFuture<?> cancelled) {
+    long deadlineMs = clock.millis() + command.maxWaitMs();
+    FetchWait wait = new FetchWait();
+    cancelled.thenRun(wait::cancel);
+    while (true) {
+      FetchAttempt attempt = attempt(command.positions(), authorize);
+      long leftMs = deadlineMs - clock.millis();
+      if (leftMs <= 0 || wait.isCancelled() || attempt.isReady(command.minBytes())) {
+        return attempt.read(command.maxBytes(), memory);
+      }
+      wait.await(attempt, leftMs);
+    }
+  }
+
+  private FetchAttempt attempt(List<FetchPosition> positions, Consumer<String> authorize) {
+    MetadataImage image = view.image();
+    FetchAttempt attempt = new FetchAttempt(positions.size());
+    TopicImage topic = null;
+    for (FetchPosition position : positions) {
+      try {
+        if (topic == null || !topic.name().equals(position.topic())) {
+          authorize.accept(position.topic());
+          topic = topic(image, position.topic());
+        }
+        attempt.add(partition(topic, position.partition()), position);
+      } catch (OttlaException e) {
+        attempt.addFailed(e.code());
+      }
+    }
+    return attempt;
+  }
+
+  /** See {@link DirectPartition#lookUp}. */
+  public Optional<OffsetAtTimestamp> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
+    return partition(topic(view.image(), topic), partition).lookUp(query, leaderEpoch, lookups);
+  }
+
+  /** See {@link DirectPartition#endOfEpoch(int, int)}. */
+  public Optional<EpochEnd> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
+    return partition(topic(view.image(), topic), partition).endOfEpoch(epoch, leaderEpoch);
+  }
+
+  public ProducerStates producers(String topic, int partition) {
+    return partition(topic(view.image(), topic), partition).producers();
+  }
+
+  /**
+   * Deletes the records below an offset, or below the high watermark if the offset is -1, and returns the new log start
+   * offset.
+   *
+   * @throws OttlaException WOULD_LOSE_DATA if the topic's cleanup policy does not include deletion
+   */
+  public long deleteRecords(String topicName, int partition, long offset) {
+    MetadataImage image = view.image();
+    TopicImage topic = writableTopic(image, topicName);
+    DirectPartition target = partition(topic, partition);
+    if (!image.settings(topic).deletes()) {
+      throw new OttlaException(ErrorCode.WOULD_LOSE_DATA,
+          "The cleanup.policy of topic " + topicName + " does not allow deleting records.");
+    }
+    return target.deleteRecords(offset);
+  }
+
+  private static TopicImage writableTopic(MetadataImage image, String name) {
+    TopicImage topic = topic(image, name);
+    if (image.isInternal(topic)) {
+      throw new OttlaException(ErrorCode.INVALID_TOPIC_NAME,
+          "Topic " + name + " is internal: only the cluster writes to it.");
+    }
+    return topic;
+  }
+
+  private static TopicImage topic(MetadataImage image, String name) {
+    return image.topic(name).orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "The topic does not "
+        + "exist."));
+  }
+
+  private DirectPartition partition(TopicImage topic, int number) {
+    if (number < 0 || number >= topic.partitions().size()) {
+      throw new OttlaException(ErrorCode.UNKNOWN_PARTITION, "The topic has no partition " + number + ".");
+    }
+    DirectPartition partition = hosted.apply(new TopicIdPartition(topic.id(), number));
+    if (partition == null) {
+      throw new OttlaException(ErrorCode.NOT_LEADER, "Broker " + view.brokerId() + " does not host the partition.");
+    }
+    return partition;
+  }
+}

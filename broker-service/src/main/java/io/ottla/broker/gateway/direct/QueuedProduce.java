@@ -1,0 +1,119 @@
+package io.ottla.broker.gateway.direct;
+
+import io.ottla.broker.log.producer.UnknownProducerException;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.DecompressionLimit;
+import io.ottla.broker.partition.DirectPartition;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.Compression;
+import io.ottla.common.time.MonotonicClock;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A produce request from its arrival until the outcomes of all its batches are known. */
+final class QueuedProduce {
+  private static final Logger LOG = LoggerFactory.getLogger(QueuedProduce.class);
+  /** The cost of an append in addition to its bytes. It limits a task of the event loop to its number of partitions. */
+  private static final int BATCH_COST = EventLoop.MAX_BYTES / EventLoop.MAX_TASKS;
+  /** The most invalid records that are reported for all batches of a request together. */
+  private static final int MAX_RECORD_ERRORS = 1_000;
+
+  private final List<PartitionBatch> batches;
+  private final DirectPartition.AppendOptions options;
+  /** The partition of each batch, or null if the batch has been rejected. */
+  private final @Nullable DirectPartition[] targets;
+  private final AppendOutcome[] outcomes;
+  private final AtomicInteger pending = new AtomicInteger(1);
+  private final CompletableFuture<List<AppendOutcome>> result = new CompletableFuture<>();
+  private long cost;
+  private int recordErrors;
+
+  /** @param resolve returns a batch's partition, or throws {@link OttlaException} to reject the batch */
+  QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options,
+      Function<PartitionBatch, DirectPartition> resolve) {
+    this.batches = batches;
+    this.options = options;
+    this.targets = new DirectPartition[batches.size()];
+    this.outcomes = new AppendOutcome[batches.size()];
+    for (int i = 0; i < targets.length; i++) {
+      ByteBuffer batch = batches.get(i).batch();
+      // A compressed batch of any size can take too long for the event loop.
+      cost +=
+          BATCH_COST + (BatchFormat.compression(batch) == Compression.NONE ? batch.remaining() : EventLoop.MAX_BYTES);
+      try {
+        targets[i] = resolve.apply(batches.get(i));
+      } catch (OttlaException e) {
+        outcomes[i] = AppendOutcome.Failed.of(e);
+      }
+    }
+  }
+
+  /** Returns an estimate of the work of {@link #append}, in bytes. */
+  long cost() {
+    return cost;
+  }
+
+  CompletableFuture<List<AppendOutcome>> result() {
+    return result;
+  }
+
+  /** Appends the batches in order, and then requests one flush for all of them. Never throws. */
+  void append(RetryDetector retries, DecompressionLimit decompression, MonotonicClock clock) {
+    for (int i = 0; i < targets.length; i++) {
+      PartitionBatch batch = batches.get(i);
+      boolean oldest = retries.onArrival(batch);
+      DirectPartition target = targets[i];
+      try {
+        if (target != null) {
+          await(i, target.append(batch.batch(), oldest, options, decompression));
+        }
+      } catch (UnknownProducerException e) {
+        retries.onUnknownProducer(batch, clock.millis());
+        reject(i, e);
+      } catch (OttlaException e) {
+        reject(i, e);
+      } catch (RuntimeException e) {
+        LOG.error("event=produce_failed topic={} partition={}", batch.topic(), batch.partition(), e);
+        outcomes[i] = new AppendOutcome.Failed(ErrorCode.INTERNAL,
+            "Internal broker error; the records may have been written.");
+      }
+    }
+    for (DirectPartition target : targets) {
+      if (target != null) {
+        target.flush();
+      }
+    }
+    countDown();
+  }
+
+  private void await(int index, CompletableFuture<AppendOutcome> acknowledged) {
+    pending.incrementAndGet();
+    acknowledged.thenAccept(outcome -> {
+      outcomes[index] = outcome;
+      countDown();
+    });
+  }
+
+  private void reject(int index, OttlaException e) {
+    AppendOutcome.Failed failed = AppendOutcome.Failed.of(e);
+    recordErrors += failed.records().size();
+    outcomes[index] = recordErrors > MAX_RECORD_ERRORS ? new AppendOutcome.Failed(e.code(), e.getMessage()) : failed;
+    targets[index] = null;
+  }
+
+  private void countDown() {
+    if (pending.decrementAndGet() == 0) {
+      result.complete(Arrays.asList(outcomes));
+    }
+  }
+}

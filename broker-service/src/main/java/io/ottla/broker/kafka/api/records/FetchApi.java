@@ -1,0 +1,94 @@
+package io.ottla.broker.kafka.api.records;
+
+import io.ottla.broker.gateway.direct.FetchCommand;
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.partition.FetchPosition;
+import io.ottla.broker.partition.FetchResult;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.common.error.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+
+/**
+ * The handler of Fetch. It never creates a fetch session, so clients always send full requests. It treats every caller
+ * as a consumer, because brokers do not replicate over this protocol.
+ */
+public final class FetchApi implements KafkaApi.Family {
+  /** The default of Kafka's {@code fetch.max.bytes} broker setting. */
+  private static final int MAX_BYTES = 55 * 1024 * 1024;
+
+  private final ClientGateways gateways;
+
+  public FetchApi(ClientGateways gateways) {
+    this.gateways = gateways;
+  }
+
+  @Override
+  public List<KafkaApi> apis() {
+    return List.of(KafkaApi.blocking(ApiKeys.FETCH, 4, 12, FetchRequest.class, this::fetch));
+  }
+
+  private FetchResponse fetch(KafkaCall call, FetchRequest fetch) {
+    FetchRequestData request = fetch.data();
+    if (!fetch.metadata().isFull()) {
+      return FetchResponse.of(new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+    }
+    List<FetchPosition> positions = new ArrayList<>();
+    for (FetchTopic topic : request.topics()) {
+      for (FetchPartition one : topic.partitions()) {
+        positions.add(new FetchPosition(topic.topic(), one.partition(), one.fetchOffset(), one.partitionMaxBytes(),
+            one.currentLeaderEpoch(), one.lastFetchedEpoch()));
+      }
+    }
+    int maxBytes = Math.min(request.maxBytes(), MAX_BYTES);
+    List<FetchResult> results = gateways.partitions(call.context()).fetch(
+        new FetchCommand(positions, maxBytes, Math.min(request.minBytes(), MAX_BYTES), request.maxWaitMs()),
+        call.memory(), call.session().disconnected());
+    boolean readCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
+    FetchResponseData response = new FetchResponseData();
+    int index = 0;
+    for (FetchTopic topic : request.topics()) {
+      FetchableTopicResponse ofTopic = new FetchableTopicResponse().setTopic(topic.topic());
+      for (FetchPartition one : topic.partitions()) {
+        ofTopic.partitions().add(result(results.get(index++)).setPartitionIndex(one.partition())
+            .setAbortedTransactions(readCommitted ? List.of() : null));
+      }
+      response.responses().add(ofTopic);
+    }
+    return FetchResponse.of(response);
+  }
+
+  private static PartitionData result(FetchResult result) {
+    return switch (result) {
+      case FetchResult.Ok(ByteBuffer batches, long highWatermark, long logStartOffset) ->
+          offsets(highWatermark, logStartOffset)
+              .setRecords(batches.hasRemaining() ? MemoryRecords.readableRecords(batches) : MemoryRecords.EMPTY);
+      case FetchResult.Diverged(EpochEnd end, long highWatermark, long logStartOffset) ->
+          offsets(highWatermark, logStartOffset)
+              .setDivergingEpoch(new EpochEndOffset().setEpoch(end.epoch()).setEndOffset(end.endOffset()));
+      case FetchResult.Failed(ErrorCode code) -> offsets(-1, -1).setErrorCode(PartitionErrors.of(code).code());
+    };
+  }
+
+  /** Without transactions, the last stable offset is the high watermark. */
+  private static PartitionData offsets(long highWatermark, long logStartOffset) {
+    return new PartitionData().setHighWatermark(highWatermark).setLastStableOffset(highWatermark)
+        .setLogStartOffset(logStartOffset).setRecords(MemoryRecords.EMPTY);
+  }
+}

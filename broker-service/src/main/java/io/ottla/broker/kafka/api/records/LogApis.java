@@ -1,0 +1,179 @@
+package io.ottla.broker.kafka.api.records;
+
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.partition.OffsetQuery;
+import io.ottla.broker.security.AuthorizedPartitions;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
+import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
+import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.requests.DeleteRecordsResponse;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+import org.jspecify.annotations.Nullable;
+
+/** The handlers of ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeProducers. */
+public final class LogApis implements KafkaApi.Family {
+  /** The memory for one producer in a DescribeProducers response, as objects and serialized. */
+  private static final long PRODUCER_BYTES = 160;
+
+  private final ClientGateways gateways;
+
+  public LogApis(ClientGateways gateways) {
+    this.gateways = gateways;
+  }
+
+  @Override
+  public List<KafkaApi> apis() {
+    return List.of(KafkaApi.blocking(ApiKeys.LIST_OFFSETS, 1, 7, ListOffsetsRequest.class, this::listOffsets),
+        KafkaApi.blocking(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, OffsetsForLeaderEpochRequest.class, this::epochEnds),
+        KafkaApi.blocking(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequest.class, this::deleteRecords),
+        KafkaApi.blocking(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequest.class, this::describeProducers));
+  }
+
+  private ListOffsetsResponse listOffsets(KafkaCall call, ListOffsetsRequest request) {
+    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    ListOffsetsResponseData response = new ListOffsetsResponseData();
+    for (ListOffsetsTopic topic : request.topics()) {
+      ListOffsetsTopicResponse ofTopic = new ListOffsetsTopicResponse().setName(topic.name());
+      for (ListOffsetsPartition one : topic.partitions()) {
+        boolean duplicate =
+            request.duplicatePartitions().contains(new TopicPartition(topic.name(), one.partitionIndex()));
+        ListOffsetsPartitionResponse result = duplicate
+            ? new ListOffsetsPartitionResponse().setErrorCode(Errors.INVALID_REQUEST.code())
+            : listOffset(partitions, topic.name(), one, call.version());
+        ofTopic.partitions().add(result.setPartitionIndex(one.partitionIndex()));
+      }
+      response.topics().add(ofTopic);
+    }
+    return new ListOffsetsResponse(response);
+  }
+
+  private static ListOffsetsPartitionResponse listOffset(AuthorizedPartitions partitions, String topic,
+      ListOffsetsPartition requested, short version) {
+    ListOffsetsPartitionResponse result = new ListOffsetsPartitionResponse();
+    OffsetQuery query = query(requested.timestamp(), version);
+    if (query == null) {
+      return result.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
+    }
+    try {
+      partitions.lookUp(topic, requested.partitionIndex(), query, requested.currentLeaderEpoch())
+          .ifPresent(found -> result.setOffset(found.offset()).setTimestamp(found.timestamp())
+              .setLeaderEpoch(version >= 4 ? found.leaderEpoch() : -1));
+      return result;
+    } catch (OttlaException e) {
+      // OFFSET_NOT_AVAILABLE was introduced with version 5.
+      return result.setErrorCode(e.code() == ErrorCode.OFFSET_NOT_AVAILABLE && version < 5
+          ? Errors.LEADER_NOT_AVAILABLE.code()
+          : PartitionErrors.of(e.code()).code());
+    }
+  }
+
+  /** Returns the query for a timestamp, or null if the timestamp is a special value that the version does not have. */
+  private static @Nullable OffsetQuery query(long timestamp, short version) {
+    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+      return new OffsetQuery.Earliest();
+    }
+    if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
+      return new OffsetQuery.Latest();
+    }
+    if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP && version >= 7) {
+      return new OffsetQuery.MaxTimestamp();
+    }
+    return timestamp < 0 ? null : new OffsetQuery.AtTime(timestamp);
+  }
+
+  private OffsetsForLeaderEpochResponse epochEnds(KafkaCall call, OffsetsForLeaderEpochRequest request) {
+    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+    for (OffsetForLeaderTopic topic : request.data().topics()) {
+      OffsetForLeaderTopicResult ofTopic = new OffsetForLeaderTopicResult().setTopic(topic.topic());
+      for (OffsetForLeaderPartition one : topic.partitions()) {
+        EpochEndOffset result = new EpochEndOffset().setPartition(one.partition());
+        try {
+          partitions.endOfEpoch(topic.topic(), one.partition(), one.leaderEpoch(), one.currentLeaderEpoch())
+              .ifPresent(end -> result.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffset()));
+        } catch (OttlaException e) {
+          result.setErrorCode(PartitionErrors.of(e.code()).code());
+        }
+        ofTopic.partitions().add(result);
+      }
+      response.topics().add(ofTopic);
+    }
+    return new OffsetsForLeaderEpochResponse(response);
+  }
+
+  private DeleteRecordsResponse deleteRecords(KafkaCall call, DeleteRecordsRequest request) {
+    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+    for (DeleteRecordsTopic topic : request.data().topics()) {
+      DeleteRecordsTopicResult ofTopic = new DeleteRecordsTopicResult().setName(topic.name());
+      for (DeleteRecordsPartition one : topic.partitions()) {
+        DeleteRecordsPartitionResult result =
+            new DeleteRecordsPartitionResult().setPartitionIndex(one.partitionIndex());
+        try {
+          result.setLowWatermark(partitions.deleteRecords(topic.name(), one.partitionIndex(), one.offset()));
+        } catch (OttlaException e) {
+          result.setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK)
+              .setErrorCode(PartitionErrors.of(e.code()).code());
+        }
+        ofTopic.partitions().add(result);
+      }
+      response.topics().add(ofTopic);
+    }
+    return new DeleteRecordsResponse(response);
+  }
+
+  private DescribeProducersResponse describeProducers(KafkaCall call, DescribeProducersRequest request) {
+    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    DescribeProducersResponseData response = new DescribeProducersResponseData();
+    for (TopicRequest topic : request.data().topics()) {
+      TopicResponse ofTopic = new TopicResponse().setName(topic.name());
+      for (int partition : topic.partitionIndexes()) {
+        PartitionResponse result = new PartitionResponse().setPartitionIndex(partition);
+        try {
+          ProducerStates producers = partitions.producers(topic.name(), partition);
+          call.memory().add(PRODUCER_BYTES * producers.size());
+          producers.entries().forEach((id, entry) -> result.activeProducers()
+              .add(new ProducerState().setProducerId(id).setProducerEpoch(entry.epoch()).setCoordinatorEpoch(-1)
+                  .setLastSequence(entry.last().lastSequence()).setLastTimestamp(entry.last().timestamp())));
+        } catch (OttlaException e) {
+          result.setErrorCode(PartitionErrors.of(e.code()).code());
+        }
+        ofTopic.partitions().add(result);
+      }
+      response.topics().add(ofTopic);
+    }
+    return new DescribeProducersResponse(response);
+  }
+}

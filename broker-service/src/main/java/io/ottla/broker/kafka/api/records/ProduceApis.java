@@ -1,0 +1,140 @@
+package io.ottla.broker.kafka.api.records;
+
+import io.ottla.broker.gateway.direct.PartitionBatch;
+import io.ottla.broker.gateway.direct.ProduceQueue;
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.security.AuthorizedPartitions;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.RecordError;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+
+/** The handlers of Produce and InitProducerId. */
+public final class ProduceApis implements KafkaApi.Family {
+  private static final int FIRST_VERSION_WITH_ZSTD = 7;
+  /** Kafka ignores the timeout unless acks=all, so clients may send 0, but Ottla still waits for its flush. */
+  private static final int MIN_FLUSH_TIMEOUT_MS = 30_000;
+
+  private final ClientGateways gateways;
+
+  public ProduceApis(ClientGateways gateways) {
+    this.gateways = gateways;
+  }
+
+  @Override
+  public List<KafkaApi> apis() {
+    return List.of(KafkaApi.pipelined(ApiKeys.PRODUCE, 3, 9, ProduceRequest.class, this::produce),
+        KafkaApi.blocking(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequest.class, this::initProducerId));
+  }
+
+  private CompletableFuture<ProduceResponse> produce(KafkaCall call, ProduceRequest request) {
+    if (request.transactionalId() != null) {
+      return rejectAll(request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "Ottla does not support transactions.");
+    }
+    int acks = request.acks();
+    if (acks < -1 || acks > 1) {
+      return rejectAll(request, Errors.INVALID_REQUIRED_ACKS, "acks must be 0, 1 or -1 (all), but is " + acks + ".");
+    }
+    List<PartitionBatch> batches = new ArrayList<>();
+    for (TopicProduceData topic : request.data().topicData()) {
+      for (PartitionProduceData partition : topic.partitionData()) {
+        batches.add(new PartitionBatch(topic.name(), partition.index(),
+            partition.records() instanceof MemoryRecords records ? records.buffer() : ByteBuffer.allocate(0)));
+      }
+    }
+    short version = call.version();
+    int timeoutMs = acks == -1 ? request.timeout() : Math.max(request.timeout(), MIN_FLUSH_TIMEOUT_MS);
+    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    return partitions
+        .produce(call.session().state(ProduceQueue.class, partitions::newProduceQueue), batches,
+            new DirectPartition.AppendOptions(acks, timeoutMs, call.memory()), batch -> checkCodec(batch, version))
+        .thenApply(outcomes -> response(request, i -> result(outcomes.get(i), version)));
+  }
+
+  private static void checkCodec(PartitionBatch batch, short version) {
+    if (version < FIRST_VERSION_WITH_ZSTD && BatchFormat.compression(batch.batch()) == Compression.ZSTD) {
+      throw new OttlaException(ErrorCode.UNSUPPORTED_COMPRESSION, "zstd requires Produce version 7 or newer.");
+    }
+  }
+
+  private static CompletableFuture<ProduceResponse> rejectAll(ProduceRequest request, Errors error, String message) {
+    return CompletableFuture.completedFuture(response(request, _ -> failure(error, message)));
+  }
+
+  /** @param results returns the result for a batch, given its index among all batches of the request */
+  private static ProduceResponse response(ProduceRequest request, IntFunction<PartitionProduceResponse> results) {
+    ProduceResponseData response = new ProduceResponseData();
+    int index = 0;
+    for (TopicProduceData topic : request.data().topicData()) {
+      TopicProduceResponse ofTopic = new TopicProduceResponse().setName(topic.name());
+      for (PartitionProduceData partition : topic.partitionData()) {
+        ofTopic.partitionResponses().add(results.apply(index++).setIndex(partition.index()));
+      }
+      response.responses().add(ofTopic);
+    }
+    return new ProduceResponse(response);
+  }
+
+  private static PartitionProduceResponse result(AppendOutcome outcome, short version) {
+    return switch (outcome) {
+      case AppendOutcome.Ok(long baseOffset, int _, long logStartOffset, AssignedTimestamp time) ->
+          new PartitionProduceResponse().setBaseOffset(baseOffset).setLogStartOffset(logStartOffset)
+              .setLogAppendTimeMs(time != null && time.toAll() ? time.ms() : -1);
+      case AppendOutcome.Failed(ErrorCode code, String message, List<RecordError> records) ->
+          failure(PartitionErrors.ofProduce(code, version), message).setRecordErrors(records.stream()
+              .map(one -> new BatchIndexAndErrorMessage().setBatchIndex(one.index())
+                  .setBatchIndexErrorMessage(one.message()))
+              .toList());
+    };
+  }
+
+  private static PartitionProduceResponse failure(Errors error, String message) {
+    return new PartitionProduceResponse().setBaseOffset(-1).setErrorCode(error.code()).setErrorMessage(message);
+  }
+
+  private InitProducerIdResponse initProducerId(KafkaCall call, InitProducerIdRequest request) {
+    if (request.data().transactionalId() != null) {
+      // This is one of the few errors that no client retries.
+      return noProducerId(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    }
+    try {
+      OptionalLong id = gateways.partitions(call.context()).newProducerId();
+      return id.isEmpty() ? noProducerId(Errors.COORDINATOR_LOAD_IN_PROGRESS)
+          : new InitProducerIdResponse(new InitProducerIdResponseData().setProducerId(id.getAsLong()));
+    } catch (OttlaException e) {
+      return noProducerId(
+          e.code().retriable() ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.CLUSTER_AUTHORIZATION_FAILED);
+    }
+  }
+
+  private static InitProducerIdResponse noProducerId(Errors error) {
+    return new InitProducerIdResponse(
+        new InitProducerIdResponseData().setErrorCode(error.code()).setProducerId(-1).setProducerEpoch((short) -1));
+  }
+}

@@ -1,0 +1,17 @@
+package io.ottla.broker.log.producer;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+
+/**
+ * A retriable rejection of a batch that may have overtaken its predecessor; see {@link ProducerStates#checkPipelined}.
+ */
+public final class UnknownProducerException extends OttlaException {
+  private static final long serialVersionUID = 1L;
+
+  UnknownProducerException(ProducerHeader header) {
+    super(ErrorCode.BUSY, "The partition has no state for producer " + header.producerId()
+        + ", so it cannot check that the batches before sequence " + header.firstSequence()
+        + " were written. Retry the unacknowledged batches in order.");
+  }
+}

@@ -1,0 +1,189 @@
+package io.ottla.broker.partition;
+
+import io.ottla.broker.log.AppendResult;
+import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.LogConfig;
+import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.log.OffsetAtTimestamp;
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.SliceGoneException;
+import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.BatchValidator;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.TimestampRules;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * The operations on a partition for a client that connects to the leader itself, builds its own batches and tracks
+ * leader epochs. All methods throw {@link OttlaException}, with NOT_LEADER if this replica is not the leader.
+ * Thread-safe; methods block during file I/O.
+ */
+public final class DirectPartition {
+  /** The leader epoch of a client that does not know the epoch. */
+  public static final int NO_EPOCH = -1;
+
+  private final Partition partition;
+  private final LocalReplica replica;
+  private final PartitionLog log;
+  private final PartitionContext context;
+
+  DirectPartition(Partition partition, LocalReplica replica, PartitionContext context) {
+    this.partition = partition;
+    this.replica = replica;
+    this.log = replica.log();
+    this.context = context;
+  }
+
+  /**
+   * The settings of an append that apply to all batches of a request.
+   *
+   * @param acks 0, 1 or -1 (all)
+   * @param timeoutMs how long to wait for the acknowledgement
+   * @param memory the reservation to which converted copies of the batches are charged
+   */
+  public record AppendOptions(int acks, long timeoutMs, HeldMemory memory) {}
+
+  /**
+   * Validates and appends one batch, and takes ownership of its buffer. The caller must then call {@link #flush}. The
+   * future completes once the batch is acknowledged or its outcome is unknown.
+   *
+   * @param oldest see {@link io.ottla.broker.log.producer.ProducerStates#checkPipelined}
+   */
+  public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
+      DecompressionLimit decompression) {
+    long startNanos = System.nanoTime();
+    long nowMs = context.clock().forRecords();
+    // The log detects the retry of a batch only if the batch survives a leader change.
+    int acks = BatchFormat.isIdempotent(sent, sent.position(), sent.limit()) ? -1 : options.acks();
+    ByteBuffer batch;
+    IntFunction<AppendResult> write;
+    try {
+      ByteBuffer valid = BatchFormat.compression(sent) == Compression.NONE
+          ? inStoredForm(sent, nowMs, options.memory())
+          : decompression.run(() -> inStoredForm(sent, nowMs, options.memory()));
+      batch = valid;
+      write = epoch -> log.appendValidated(valid, epoch, context.clock().forRecords(), oldest);
+    } catch (OttlaException e) {
+      // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old.
+      if (log.duplicateOf(sent) == null) {
+        throw e;
+      }
+      batch = sent;
+      write = _ -> {
+        throw e;
+      };
+    }
+    return append(batch, acks, write, options.timeoutMs(), startNanos);
+  }
+
+  private CompletableFuture<AppendOutcome> append(ByteBuffer batch, int acks, IntFunction<AppendResult> write,
+      long timeoutMs, long startNanos) {
+    return partition.appendUnflushed(acks, timeoutMs, startNanos, () -> partition.appendLocked(batch, batch,
+        TimestampRules.NONE, acks, leader -> leader.append(batch, acks, write)));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // tests whether the result is still the client's buffer
+  private ByteBuffer inStoredForm(ByteBuffer sent, long nowMs, HeldMemory memory) {
+    LogConfig config = log.config();
+    BatchValidator.checkClientBatch(sent, config.limits(), nowMs);
+    ByteBuffer stored = config.inStoredForm(sent, nowMs);
+    if (stored.remaining() > config.limits().maxBatchBytes()) {
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The batch has " + stored.remaining()
+          + " bytes in the topic's format, but max.message.bytes is " + config.limits().maxBatchBytes() + ".");
+    }
+    if (stored != sent) {
+      memory.add(stored.remaining());
+    }
+    return stored;
+  }
+
+  /** Requests the flush of the earlier appends, and returns immediately. */
+  public void flush() {
+    replica.flushIfDue();
+  }
+
+  /** Looks up an offset. The result is empty if no record matches, and its timestamp is -1 unless it is a record's. */
+  public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, DecompressionLimit decompression) {
+    CommittedLog committed = committed(leaderEpoch);
+    return switch (query) {
+      case OffsetQuery.Earliest _ -> Optional
+          .of(new OffsetAtTimestamp(committed.logStart(), TimestampRules.NONE, log.epochOf(committed.logStart())));
+      case OffsetQuery.Latest _ ->
+          Optional.of(new OffsetAtTimestamp(committed.end(), TimestampRules.NONE, committed.leaderEpoch()));
+      case OffsetQuery.MaxTimestamp _ -> search(decompression, () -> log.offsetOfMaxTimestamp(committed.end()));
+      case OffsetQuery.AtTime(long timestamp) ->
+          search(decompression, () -> log.offsetForTimestamp(timestamp, committed.end()));
+    };
+  }
+
+  private <T> T search(DecompressionLimit decompression, Supplier<T> search) {
+    return decompression.run(() -> io().request(() -> reading(search)));
+  }
+
+  /** Returns where an epoch ends in this log, or empty if the epoch is undefined or newer than the leader's. */
+  public Optional<EpochEnd> endOfEpoch(int epoch, int leaderEpoch) {
+    return endOfEpoch(committed(leaderEpoch), epoch);
+  }
+
+  Optional<EpochEnd> endOfEpoch(CommittedLog committed, int epoch) {
+    return epoch < 0 || epoch > committed.leaderEpoch() ? Optional.empty() : Optional.of(log.endOffsetForEpoch(epoch));
+  }
+
+  /** Returns the state of the partition's idempotent producers. */
+  public ProducerStates producers() {
+    return committed(NO_EPOCH).log().producers();
+  }
+
+  /** See {@link Partition#deleteRecords}. */
+  public long deleteRecords(long offset) {
+    return partition.deleteRecords(offset);
+  }
+
+  /** Returns the committed part of the log, after comparing the client's leader epoch with the leader's. */
+  CommittedLog committed(int leaderEpoch) {
+    CommittedLog committed = partition.committed();
+    if (leaderEpoch >= 0 && leaderEpoch != committed.leaderEpoch()) {
+      throw new OttlaException(
+          leaderEpoch < committed.leaderEpoch() ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH,
+          "The request has leader epoch " + leaderEpoch + ", but the leader has " + committed.leaderEpoch() + ".");
+    }
+    return committed;
+  }
+
+  /** Runs a read of the log, and converts its failures to {@link OttlaException}. Takes no lock. */
+  <T> T reading(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (SliceGoneException e) {
+      throw new OttlaException(ErrorCode.NOT_LEADER, "the leadership ended");
+    } catch (LogFailedException | IllegalStateException e) {
+      ReadOutcome.Failed failed = partition.readFailure(e);
+      throw new OttlaException(failed.code(), failed.message());
+    }
+  }
+
+  void recordRead(int bytes, long nanos) {
+    context.observer().read(replica.topic(), bytes, nanos);
+  }
+
+  Partition partition() {
+    return partition;
+  }
+
+  Purgatory purgatory() {
+    return context.purgatory();
+  }
+
+  DirectoryIo io() {
+    return replica.dir().io();
+  }
+}

@@ -1,0 +1,180 @@
+package io.ottla.broker.partition;
+
+import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.LogSlice;
+import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.RecordBatches;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * One attempt of a consumer's fetch from several partitions. The caller adds the partitions in the order of the
+ * request, and then either reads them or {@linkplain FetchWait waits} and starts a new attempt. Not thread-safe.
+ */
+public final class FetchAttempt {
+  private static final ByteBuffer NO_BATCHES = ByteBuffer.allocate(0);
+
+  private final List<FetchResult> results;
+  /** The partitions with a valid position, and those of them that have records after the position. */
+  private final List<Source> sources;
+  private final List<Source> readable = new ArrayList<>();
+  private long bytesLeft;
+  private boolean hasRecords;
+
+  /** @param index the index of the partition's result */
+  record Source(int index, DirectPartition partition, CommittedLog committed, FetchPosition position) {}
+
+  public FetchAttempt(int partitions) {
+    results = new ArrayList<>(partitions);
+    sources = new ArrayList<>(partitions);
+  }
+
+  /** Adds a partition. If this method throws {@link OttlaException}, the caller must call {@link #addFailed}. */
+  public void add(DirectPartition partition, FetchPosition position) {
+    CommittedLog committed = partition.committed(position.leaderEpoch());
+    if (position.lastFetchedEpoch() >= 0 && position.offset() >= committed.logStart()) {
+      EpochEnd end = partition.endOfEpoch(committed, position.lastFetchedEpoch())
+          .orElseThrow(() -> new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE, "the last fetched epoch is unknown"));
+      if (end.epoch() < position.lastFetchedEpoch() || end.endOffset() < position.offset()) {
+        results.add(new FetchResult.Diverged(end, committed.highWatermark(), committed.logStart()));
+        return;
+      }
+    }
+    Source source = new Source(results.size(), partition, committed, position);
+    if (committed.startOffset(new OffsetSpec.At(position.offset())) < committed.highWatermark()) {
+      readable.add(source);
+    }
+    sources.add(source);
+    results.add(found(committed, NO_BATCHES));
+  }
+
+  public void addFailed(ErrorCode code) {
+    results.add(new FetchResult.Failed(code));
+  }
+
+  List<Source> sources() {
+    return sources;
+  }
+
+  /**
+   * Returns whether the fetch should not wait: a partition has an error, {@code minBytes} are available, or a partition
+   * has more records than one response can contain.
+   */
+  public boolean isReady(int minBytes) {
+    if (sources.isEmpty() || sources.size() < results.size() || minBytes <= 0) {
+      return true;
+    }
+    if (minBytes <= BatchFormat.RECORDS) {
+      return !readable.isEmpty();
+    }
+    bytesLeft = minBytes;
+    boolean failed = !forEachReadable(source -> {
+      LogSlice slice = slice(source, source.position().offset(), source.position().maxBytes());
+      bytesLeft = slice.nextOffset() < source.committed().highWatermark() ? 0 : bytesLeft - slice.sizeInBytes();
+    });
+    return failed || bytesLeft <= 0;
+  }
+
+  /**
+   * Reads the partitions and returns their results in order. Only the first batch of the response can exceed the size
+   * limits. Low memory reduces the response.
+   */
+  public List<FetchResult> read(int maxBytes, HeldMemory memory) {
+    if (!readable.isEmpty()) {
+      bytesLeft = Math.max(1, memory.page(maxBytes));
+      forEachReadable(source -> {
+        long startNanos = System.nanoTime();
+        ByteBuffer batches = read(source, memory);
+        source.partition().recordRead(batches.remaining(), System.nanoTime() - startNanos);
+        results.set(source.index(), found(source.committed(), batches));
+        bytesLeft -= batches.remaining();
+        hasRecords |= batches.hasRemaining();
+      });
+    }
+    return results;
+  }
+
+  /**
+   * Reads the first batches that have records. Some clients do not advance past a response that has only the empty
+   * batches that compaction leaves, so those are returned only if nothing follows them.
+   */
+  private ByteBuffer read(Source source, HeldMemory memory) {
+    int limit = Math.clamp(bytesLeft, 0, Math.max(0, source.position().maxBytes()));
+    long offset = source.position().offset();
+    while (true) {
+      LogSlice slice = slice(source, offset, limit);
+      long held = memory.bytes();
+      if (slice.isEmpty() || (hasRecords && slice.sizeInBytes() > limit)) {
+        return NO_BATCHES;
+      }
+      if (!memory.tryHold(held + slice.sizeInBytes())) {
+        if (!hasRecords) {
+          throw HeldMemory.busy();
+        }
+        return NO_BATCHES;
+      }
+      ByteBuffer batches = source.committed().log().verified(slice);
+      if (RecordBatches.removeEmpty(batches) || slice.nextOffset() >= source.committed().highWatermark()) {
+        return batches;
+      }
+      memory.hold(held);
+      offset = slice.nextOffset();
+    }
+  }
+
+  private static LogSlice slice(Source source, long offset, int maxBytes) {
+    return source.committed().log().read(offset, maxBytes, source.committed().highWatermark());
+  }
+
+  private static FetchResult found(CommittedLog committed, ByteBuffer batches) {
+    return new FetchResult.Ok(batches, committed.highWatermark(), committed.logStart());
+  }
+
+  /**
+   * Visits the partitions that have records until {@link #bytesLeft} is used up, and returns whether no visit failed.
+   * Consecutive partitions in the same log directory share one hand-off to the directory's I/O threads.
+   */
+  private boolean forEachReadable(Consumer<Source> visit) {
+    boolean succeeded = true;
+    int from = 0;
+    while (from < readable.size() && bytesLeft > 0) {
+      DirectoryIo io = readable.get(from).partition().io();
+      int to = from + 1;
+      while (to < readable.size() && readable.get(to).partition().io() == io) {
+        to++;
+      }
+      List<Source> run = readable.subList(from, to);
+      try {
+        succeeded &= io.request(() -> visitAll(run, visit));
+      } catch (OttlaException e) {
+        run.forEach(source -> results.set(source.index(), new FetchResult.Failed(e.code())));
+        succeeded = false;
+      }
+      from = to;
+    }
+    return succeeded;
+  }
+
+  private boolean visitAll(List<Source> run, Consumer<Source> visit) {
+    boolean succeeded = true;
+    for (int i = 0; i < run.size() && bytesLeft > 0; i++) {
+      Source source = run.get(i);
+      try {
+        source.partition().reading(() -> {
+          visit.accept(source);
+          return true;
+        });
+      } catch (OttlaException e) {
+        results.set(source.index(), new FetchResult.Failed(e.code()));
+        succeeded = false;
+      }
+    }
+    return succeeded;
+  }
+}

@@ -1,0 +1,109 @@
+package io.ottla.broker.security;
+
+import static io.ottla.common.security.AclOperation.DELETE;
+import static io.ottla.common.security.AclOperation.DESCRIBE;
+import static io.ottla.common.security.AclOperation.IDEMPOTENT_WRITE;
+import static io.ottla.common.security.AclOperation.READ;
+import static io.ottla.common.security.AclOperation.WRITE;
+
+import io.ottla.broker.gateway.direct.DirectGateway;
+import io.ottla.broker.gateway.direct.FetchCommand;
+import io.ottla.broker.gateway.direct.PartitionBatch;
+import io.ottla.broker.gateway.direct.ProduceQueue;
+import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.OffsetAtTimestamp;
+import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.FetchResult;
+import io.ottla.broker.partition.OffsetQuery;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.ResourceType;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies ACLs to the operations of {@link DirectGateway} for one request. The listener applies the quotas, because
+ * they pause a whole connection. Not thread-safe.
+ */
+public final class AuthorizedPartitions {
+  private final DirectGateway direct;
+  private final Access access;
+  private final RequestContext context;
+  /** The last denial, so that a request for many partitions of a topic writes one audit record. */
+  private @Nullable Denial denial;
+
+  private record Denial(AclOperation operation, String topic, OttlaException error) {}
+
+  AuthorizedPartitions(DirectGateway direct, Access access, RequestContext context) {
+    this.direct = direct;
+    this.access = access;
+    this.context = context;
+  }
+
+  private void require(AclOperation operation, String topic) {
+    if (denial != null && denial.operation() == operation && denial.topic().equals(topic)) {
+      throw denial.error();
+    }
+    try {
+      access.require(context, operation, ResourceType.TOPIC, topic);
+    } catch (OttlaException e) {
+      denial = new Denial(operation, topic, e);
+      throw e;
+    }
+  }
+
+  /** As in Kafka, a producer id requires WRITE on any topic or IDEMPOTENT_WRITE on the cluster. */
+  public OptionalLong newProducerId() {
+    context.authentication().revalidate();
+    if (!access.allowsOnAnyTopic(context, WRITE)) {
+      access.requireOnCluster(context, IDEMPOTENT_WRITE);
+    }
+    return direct.newProducerId();
+  }
+
+  public ProduceQueue newProduceQueue() {
+    return direct.newProduceQueue();
+  }
+
+  /** See {@link DirectGateway#produce}. */
+  public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
+      DirectPartition.AppendOptions options, Consumer<PartitionBatch> check) {
+    return direct.produce(queue, batches, options, batch -> {
+      require(WRITE, batch.topic());
+      check.accept(batch);
+    });
+  }
+
+  public List<FetchResult> fetch(FetchCommand command, HeldMemory memory, CompletableFuture<?> cancelled) {
+    return direct.fetch(command, topic -> require(READ, topic), memory, cancelled);
+  }
+
+  public Optional<OffsetAtTimestamp> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
+    require(DESCRIBE, topic);
+    return direct.lookUp(topic, partition, query, leaderEpoch);
+  }
+
+  public Optional<EpochEnd> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
+    require(DESCRIBE, topic);
+    return direct.endOfEpoch(topic, partition, epoch, leaderEpoch);
+  }
+
+  public ProducerStates producers(String topic, int partition) {
+    require(READ, topic);
+    return direct.producers(topic, partition);
+  }
+
+  public long deleteRecords(String topic, int partition, long offset) {
+    require(DELETE, topic);
+    return AuditedChanges.run(context.caller(),
+        List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
+        () -> direct.deleteRecords(topic, partition, offset));
+  }
+}
