@@ -1,0 +1,37 @@
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.StreamsConfig;
+
+/**
+ * A Kafka Streams word count with a repartition topic and a changelog topic. It counts the words of the topic ID-input
+ * into ID-output until standard input is closed. The arguments are the bootstrap servers, ID and the state directory.
+ */
+public final class WordCount {
+  public static void main(String[] args) throws Exception {
+    var builder = new StreamsBuilder();
+    builder.<String, String>stream(args[1] + "-input").flatMapValues(line -> List.of(line.split(" ")))
+        .groupBy((key, word) -> word).count().toStream().mapValues(count -> count.toString()).to(args[1] + "-output");
+    var settings = new StreamsConfig(Map.of(
+        "bootstrap.servers", args[0],
+        "application.id", args[1],
+        "state.dir", args[2],
+        "default.key.serde", Serdes.StringSerde.class,
+        "default.value.serde", Serdes.StringSerde.class,
+        "commit.interval.ms", 200));
+    try (var streams = new KafkaStreams(builder.build(), settings)) {
+      streams.setUncaughtExceptionHandler(failure -> {
+        failure.printStackTrace();
+        Runtime.getRuntime().halt(1);
+        return null;
+      });
+      streams.start();
+      System.in.readAllBytes();
+      streams.close(CloseOptions
+          .groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+    }
+  }
+}

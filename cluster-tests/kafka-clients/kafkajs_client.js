@@ -1,0 +1,80 @@
+// The test client for kafkajs. README.md describes the commands.
+const readline = require('node:readline');
+const { CompressionTypes, ConfigResourceTypes, Kafka, Partitioners, logLevel } = require('kafkajs');
+
+const kafka = new Kafka({
+  brokers: process.argv[2].split(','),
+  connectionTimeout: 30000,
+  logLevel: logLevel.WARN,
+  logCreator: () => ({ log }) => console.error(JSON.stringify(log)),
+});
+const admin = kafka.admin();
+const resource = (name) => ({ type: ConfigResourceTypes.TOPIC, name });
+
+const commands = {
+  async create(topic, count) {
+    const topics = [{ topic, numPartitions: Number(count), replicationFactor: 1 }];
+    await admin.createTopics({ topics, waitForLeaders: false, timeout: 30000 });
+  },
+
+  async partitions(topic) {
+    console.log(String((await admin.fetchTopicMetadata({ topics: [topic] })).topics[0].partitions.length));
+  },
+
+  async alter(topic, name, value) {
+    await admin.alterConfigs({ resources: [{ ...resource(topic), configEntries: [{ name, value }] }] });
+  },
+
+  async config(topic, name) {
+    const { resources } = await admin.describeConfigs({ resources: [{ ...resource(topic), configNames: [name] }] });
+    console.log(resources[0].configEntries[0].configValue);
+  },
+
+  async produce(topic, codec, first, count) {
+    const producer = kafka.producer({ idempotent: true, createPartitioner: Partitioners.DefaultPartitioner });
+    const messages = Array.from({ length: Number(count) }, (_, i) => Number(first) + i)
+      .map((n) => ({ key: `key-${n}`, value: `value-${n}.`.repeat(200), headers: { codec } }));
+    await producer.connect();
+    await producer.send({ topic, messages, compression: CompressionTypes[codec.toUpperCase()] });
+    await producer.disconnect();
+  },
+
+  async consume(topic, groupId, count) {
+    const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 500 });
+    await consumer.connect();
+    await consumer.subscribe({ topics: [topic], fromBeginning: true });
+    let remaining = Number(count);
+    await new Promise((resolve, reject) => {
+      consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error));
+      consumer.run({
+        autoCommit: false,
+        async eachMessage({ partition, message: { offset, key, headers, value } }) {
+          console.log(`${partition} ${offset} ${key} codec=${headers.codec} ${value}`);
+          await consumer.commitOffsets([{ topic, partition, offset: String(Number(offset) + 1) }]);
+          if (--remaining === 0) resolve();
+        },
+      }).catch(reject);
+    });
+    await consumer.disconnect();
+  },
+
+  async groups() {
+    (await admin.listGroups()).groups.forEach((group) => console.log(group.groupId));
+  },
+
+  async delete(topic) {
+    await admin.deleteTopics({ topics: [topic], timeout: 30000 });
+  },
+};
+
+async function main() {
+  await admin.connect();
+  for await (const line of readline.createInterface({ input: process.stdin })) {
+    const [command, ...parameters] = line.split(' ');
+    await commands[command](...parameters);
+    console.log('done');
+  }
+  await admin.disconnect();
+}
+
+main();

@@ -1,0 +1,117 @@
+package io.ottla.cluster.kafka.clients;
+
+import static io.ottla.cluster.kafka.clients.Observer.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cluster.kafka.KafkaTarget;
+import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** Runs MirrorMaker 2 from a new Apache Kafka node, with the settings in docs/guides/migrating-from-kafka.md. */
+final class MigrationScenario {
+  private static final Pattern SETTINGS = Pattern.compile("```properties\n(.*?)```", Pattern.DOTALL);
+  /** The settings that adapt the guide's file to single-node clusters and shorten its intervals. */
+  private static final String OVERRIDES = """
+      replication.factor=1
+      checkpoints.topic.replication.factor=1
+      offset-syncs.topic.replication.factor=1
+      config.storage.replication.factor=1
+      offset.storage.replication.factor=1
+      status.storage.replication.factor=1
+      offset.storage.partitions=1
+      status.storage.partitions=1
+      plugin.discovery=service_load
+      offset.flush.interval.ms=1000
+      emit.checkpoints.interval.seconds=1
+      sync.group.offsets.interval.seconds=1
+      """;
+
+  private MigrationScenario() {
+  }
+
+  static void run(Observer target, Path directory) throws Exception {
+    ClientPackage.KAFKA.require();
+    ClientPackage.MIRROR_MAKER.require();
+    FreePorts ports = new FreePorts();
+    String port = Integer.toString(ports.next());
+    var command = new ProcessBuilder("bash", ClientPackage.PROGRAMS.resolve("apache-kafka.sh").toString(), port,
+        Integer.toString(ports.next()));
+    command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    try (var _ = new ClientProcess("apache-kafka", command); var source = new Observer("127.0.0.1:" + port)) {
+      eventually().until(() -> !source.brokers().isEmpty());
+      migrate(source, target, directory);
+    } finally {
+      ClusterHarness.deleteTree(ClusterHarness.projectRoot().resolve("cluster-tests/target/apache-kafka-" + port));
+    }
+  }
+
+  private static void migrate(Observer source, Observer target, Path directory) throws Exception {
+    String topic = KafkaTarget.uniqueName("orders");
+    String group = KafkaTarget.uniqueName("billing");
+    var partition = new TopicPartition(topic, 1);
+    // Ottla has no setting for the compression level, so the guide's settings must exclude it.
+    var settings = Map.of("retention.ms", "-1", "compression.gzip.level", "5");
+    source.admin().createTopics(List.of(new NewTopic(topic, 2, (short) 1).configs(settings))).all().get();
+    source.awaitTopic(topic);
+    source.produce(records(topic, 0, 100));
+    // The copy starts at offset 0, so deleting 10 records makes the offsets of the two clusters differ.
+    source.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(10))).all().get();
+    commit(source, group, partition, 30);
+
+    Path file = Files.writeString(directory.resolve("mm2.properties"),
+        settingsOfTheGuide() + OVERRIDES + "kafka.bootstrap.servers=" + source.servers() + "\nottla.bootstrap.servers="
+            + target.servers());
+    try (var mirror = new ClientProcess("mirror-maker", ClientPackage.MIRROR_MAKER
+        .java("org.apache.kafka.connect.mirror.MirrorMaker", file.toString(), "--clusters", "ottla"))) {
+      target.awaitTopic(topic);
+      mirror.await("copy the existing records", () -> target.read(topic).size() >= 90);
+      source.produce(records(topic, 100, 120));
+      mirror.await("copy the new records", () -> target.read(topic).size() >= 110);
+      assertThat(contents(target, topic)).containsExactlyElementsOf(contents(source, topic));
+      assertThat(target.setting(topic, "retention.ms")).isEqualTo("-1");
+
+      // A group with lag may be translated to an earlier offset, but never to a later one.
+      eventually().untilAsserted(() -> assertThat(target.committed(group)).isBetween(1L, 20L));
+      commit(source, group, partition, 60);
+      eventually().untilAsserted(() -> assertThat(target.committed(group)).isEqualTo(50));
+    }
+  }
+
+  private static String settingsOfTheGuide() throws IOException {
+    String guide = Files.readString(ClusterHarness.projectRoot().resolve("docs/guides/migrating-from-kafka.md"));
+    return SETTINGS.matcher(guide).results().findFirst().orElseThrow().group(1);
+  }
+
+  private static List<ProducerRecord<String, String>> records(String topic, int from, int to) {
+    return IntStream.range(from, to).mapToObj(n -> {
+      var record = new ProducerRecord<>(topic, n % 2, 1_700_000_000_000L + n, "key-" + n, "value-" + n);
+      record.headers().add("trace", ("trace-" + n).getBytes(StandardCharsets.UTF_8));
+      return record;
+    }).toList();
+  }
+
+  private static void commit(Observer cluster, String group, TopicPartition partition, long offset) throws Exception {
+    cluster.admin().alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(offset))).all().get();
+  }
+
+  /** Returns everything but the offsets of a topic's records, in the order of each partition. */
+  private static List<List<Object>> contents(Observer cluster, String topic) {
+    return cluster.read(topic).stream().sorted((a, b) -> Integer.compare(a.partition(), b.partition()))
+        .map(record -> List.<Object>of(record.partition(), record.timestamp(), record.key(), record.value(),
+            List.of(record.headers().toArray())))
+        .toList();
+  }
+}

@@ -1,0 +1,147 @@
+package io.ottla.cluster.kafka.clients;
+
+import static io.ottla.cluster.kafka.clients.Observer.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cluster.kafka.KafkaTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** An operator's session with Kafka's command-line tools. The cluster must have ACLs enabled. */
+final class ToolsScenario {
+  private static final String TOPICS = "TopicCommand";
+  private static final String CONFIGS = "ConfigCommand";
+  private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
+  private static final String REASSIGN = "reassign.ReassignPartitionsCommand";
+
+  private final ClientProcess tools;
+  private final Observer cluster;
+  private final Path directory;
+  private final String topic = KafkaTarget.uniqueName("tools");
+  private final String group = KafkaTarget.uniqueName("tools");
+
+  private ToolsScenario(ClientProcess tools, Observer cluster, Path directory) {
+    this.tools = tools;
+    this.cluster = cluster;
+    this.directory = directory;
+  }
+
+  static void run(Observer cluster, Path directory) throws Exception {
+    try (var tools = new ClientProcess("tools", ClientPackage.KAFKA.compile("Tools").java("Tools"))) {
+      var scenario = new ToolsScenario(tools, cluster, directory);
+      scenario.topics();
+      scenario.configs();
+      scenario.consoleClients();
+      scenario.consumerGroups();
+      scenario.records();
+      scenario.reassignment();
+      scenario.cluster();
+      scenario.acls();
+      scenario.deletion();
+    }
+  }
+
+  private void topics() throws IOException {
+    assertThat(tool(TOPICS, "--create --topic %s --partitions 1 --replication-factor 1 --config retention.ms=3600000"
+        .formatted(topic))).contains("Created topic " + topic);
+    cluster.awaitTopic(topic);
+    assertThat(tool(TOPICS, "--list")).contains(topic);
+    tool(TOPICS, "--alter --partitions 2 --topic " + topic);
+    eventually().untilAsserted(() -> assertThat(tool(TOPICS, "--describe --topic " + topic))
+        .contains("PartitionCount: 2", "retention.ms=3600000").containsPattern("Partition: 1 Leader: \\d"));
+    assertThat(execute(TOPICS, "--create --topic " + topic)).contains("already exists").endsWith(" 1");
+  }
+
+  private void configs() throws IOException {
+    tool(CONFIGS, "--alter --add-config max.message.bytes=500000 --delete-config retention.ms --topic " + topic);
+    eventually().untilAsserted(() -> assertThat(tool(CONFIGS, "--describe --topic " + topic))
+        .contains("max.message.bytes=500000").doesNotContain("retention.ms"));
+    assertThat(tool(CONFIGS, "--describe --all --topic " + topic)).contains("cleanup.policy=delete");
+    assertThat(tool(CONFIGS, "--describe --all --entity-type brokers")).contains("min.insync.replicas=");
+  }
+
+  private void consoleClients() throws IOException {
+    Path input = Files.writeString(directory.resolve("input"), "k:one\nk:two\nk:three\n");
+    tool("ConsoleProducer", "--topic %s --reader-property parse.key=true --reader-property key.separator=: < %s"
+        .formatted(topic, input));
+    assertThat(tool("consumer.ConsoleConsumer",
+        "--topic %s --group %s --from-beginning --max-messages 2".formatted(topic, group))).isEqualTo("one two");
+  }
+
+  /** The key {@code k} is in partition 0 of 2. The last three numbers are the offset, the log end and the lag. */
+  private void consumerGroups() throws Exception {
+    assertThat(tool(GROUPS, "--list")).contains(group);
+    assertThat(tool(GROUPS, "--describe --group " + group)).contains(topic + " 0 2 3 1");
+    assertThat(tool(GROUPS, "--describe --state --group " + group)).contains("Empty");
+    tool(GROUPS, "--reset-offsets --to-offset 1 --execute --group %s --topic %s:0".formatted(group, topic));
+    assertThat(tool(GROUPS, "--describe --group " + group)).contains(topic + " 0 1 3 2");
+    assertThat(tool(GROUPS, "--delete-offsets --group %s --topic %s:0".formatted(group, topic))).contains("Successful");
+    assertThat(cluster.committed(group)).isZero();
+  }
+
+  private void records() throws IOException {
+    assertThat(tool("GetOffsetShell", "--topic " + topic)).contains(topic + ":0:3", topic + ":1:0");
+    Path offsets = Files.writeString(directory.resolve("offsets.json"), """
+        {"version": 1, "partitions": [{"topic": "%s", "partition": 0, "offset": 1}]}""".formatted(topic));
+    assertThat(tool("DeleteRecordsCommand", "--offset-json-file " + offsets)).contains("low_watermark: 1");
+    assertThat(tool("GetOffsetShell", "--time earliest --topic " + topic)).contains(topic + ":0:1");
+  }
+
+  /** Replicates partition 0 to all brokers. With one broker, the assignment stays the same. */
+  private void reassignment() throws Exception {
+    List<Integer> brokers = cluster.brokers();
+    String brokerList = String.join(",", brokers.stream().map(String::valueOf).toList());
+    Path topics = Files.writeString(directory.resolve("topics.json"), """
+        {"version": 1, "topics": [{"topic": "%s"}]}""".formatted(topic));
+    assertThat(
+        tool(REASSIGN, "--generate --topics-to-move-json-file %s --broker-list %s".formatted(topics, brokerList)))
+        .contains("Proposed partition reassignment");
+    Path plan = Files.writeString(directory.resolve("plan.json"), """
+        {"version": 1, "partitions": [{"topic": "%s", "partition": 0, "replicas": %s}]}""".formatted(topic, brokers));
+    assertThat(tool(REASSIGN, "--execute --reassignment-json-file " + plan)).contains("Successfully started");
+    eventually().untilAsserted(() -> assertThat(tool(REASSIGN, "--verify --reassignment-json-file " + plan))
+        .contains(topic + "-0 is completed"));
+    assertThat(tool(REASSIGN, "--list")).contains("No partition reassignments found");
+    assertThat(tool(TOPICS, "--describe --topic " + topic)).contains("Replicas: " + brokerList);
+  }
+
+  private void cluster() throws Exception {
+    assertThat(tool("LogDirsCommand", "--describe --topic-list " + topic))
+        .containsPattern("\"partition\":\"" + topic + "-0\",\"size\":[1-9]");
+    assertThat(tool("MetadataQuorumCommand", "describe --status")).containsPattern("LeaderId: \\d")
+        .containsPattern("HighWatermark: [1-9]");
+    assertThat(tool("MetadataQuorumCommand", "describe --replication")).containsPattern("\\d Leader");
+    assertThat(tool("BrokerApiVersionsCommand", "")).contains("Produce(0): 0 to");
+  }
+
+  private void acls() throws IOException {
+    String acl = "--allow-principal User:alice --operation Read --topic " + topic;
+    String listed = "principal=User:alice, host=*, operation=READ, permissionType=ALLOW";
+    tool("AclCommand", "--add " + acl);
+    eventually().untilAsserted(() -> assertThat(tool("AclCommand", "--list --topic " + topic)).contains(listed));
+    tool("AclCommand", "--remove --force " + acl);
+    eventually().untilAsserted(() -> assertThat(tool("AclCommand", "--list --topic " + topic)).doesNotContain(listed));
+  }
+
+  private void deletion() throws IOException {
+    assertThat(tool(GROUPS, "--delete --group " + group)).contains("was successful");
+    tool(TOPICS, "--delete --topic " + topic);
+    eventually().untilAsserted(() -> assertThat(tool(TOPICS, "--list")).doesNotContain(topic));
+  }
+
+  /** Runs a tool that must succeed, and returns its output. */
+  private String tool(String mainClass, String arguments) throws IOException {
+    String output = " " + execute(mainClass, arguments);
+    assertThat(output).as("output and exit status of %s %s", mainClass, arguments).endsWith(" 0");
+    return output.substring(0, output.length() - 1).strip();
+  }
+
+  /** Returns a tool's output followed by its exit status, with each run of whitespace replaced by one space. */
+  private String execute(String mainClass, String arguments) throws IOException {
+    List<String> lines = tools.execute("org.apache.kafka.tools." + mainClass, "--bootstrap-server", cluster.servers(),
+        arguments);
+    return String.join(" ", lines).replaceAll("\\s+", " ").strip();
+  }
+}
