@@ -242,6 +242,10 @@ public record NodeConfig(
       int minIsr,
       @Name("num.partitions") @DefaultValue("1") @Positive(message = COUNT)
       @Doc("The default number of partitions for new topics.") int partitions,
+      @Name("auto.create.topics.enable") @DefaultValue("false")
+      @Doc("Whether a topic is created with the defaults when a client first uses it. The client needs the CREATE "
+          + "permission. Requires metadata level 3.")
+      boolean autoCreate,
       @Name("unclean.leader.election.enable") @DefaultValue("false")
       @Doc("Whether a replica that may lack acknowledged records can be elected leader when no other replica is "
           + "eligible.")

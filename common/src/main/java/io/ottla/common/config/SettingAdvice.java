@@ -18,7 +18,6 @@ final class SettingAdvice {
       new Rule("(advertised\\.)?(port|host\\.name)", "use listeners and advertised.listeners"),
       new Rule("controller\\.listener\\.names|(security\\.)?inter\\.broker\\.(listener\\.name|protocol)",
           "nodes always communicate over the INTERNAL listener" + REMOVE),
-      new Rule("auto\\.create\\.topics\\.enable", "Ottla does not create topics automatically" + REMOVE),
       new Rule("delete\\.topic\\.enable", "topics can always be deleted, subject to ACLs" + REMOVE),
       new Rule("ssl\\.client\\.auth", "use authentication.mechanisms=mtls"),
       new Rule("ssl\\.(keystore|truststore|key)\\..*|ssl\\.(enabled\\.protocols|cipher\\.suites)",

@@ -111,7 +111,7 @@ final class NodeSettingsTest {
   @CsvSource(delimiter = '|', textBlock = """
       --log.retention.hours=168         | ottla configs alter --config log.retention.ms=VALUE
       --retention.bytes=1               | --config log.retention.bytes=VALUE
-      --auto.create.topics.enable=true  | does not create topics automatically
+      --delete.topic.enable=false       | topics can always be deleted
       --ssl.keystore.location=x.jks     | spring.ssl.bundle.jks.NAME
       --broker.id=1                     | use node.id
       --controller.quorum.voters=1@a:1  | use controller.quorum.initial.voters

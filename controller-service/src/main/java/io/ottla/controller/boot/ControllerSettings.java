@@ -47,6 +47,9 @@ final class ControllerSettings {
     configs.put(ClusterConfigs.MIN_INSYNC_REPLICAS, Integer.toString(config.topics().minIsr()));
     configs.put(ClusterConfigs.DEFAULT_REPLICATION_FACTOR, Integer.toString(config.topics().replicationFactor()));
     configs.put(ClusterConfigs.NUM_PARTITIONS, Integer.toString(config.topics().partitions()));
+    if (config.topics().autoCreate()) {
+      configs.put(ClusterConfigs.AUTO_CREATE_TOPICS, "true");
+    }
     configs.put(ClusterConfigs.DURABILITY, config.broker().durability().settingValue());
     configs.put("message.max.bytes", Integer.toString(config.broker().messageMaxBytes()));
     configs.put(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE, Boolean.toString(config.topics().uncleanElection()));

@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.ClusterConfigs;
@@ -31,7 +32,8 @@ final class ClusterConfigControl {
       if (!names.add(name)) {
         throw new OttlaException(ErrorCode.INVALID_REQUEST, "Configuration " + name + " occurs twice in the request.");
       }
-      String value = value(change);
+      String value = value(image, ListChanges.resolve(change, TopicConfigs.keyOfDefault(name),
+          key -> image.clusterConfig(name).orElse(key.defaultValue())));
       if (!Objects.equals(image.configs(ConfigResource.CLUSTER).get(name), value)) {
         records.add(new ConfigRecord(ConfigResource.CLUSTER, name, value));
       }
@@ -42,7 +44,7 @@ final class ClusterConfigControl {
   }
 
   /** Validates a change and returns the canonical value to store, or null to delete the setting. */
-  private static @Nullable String value(Change change) {
+  private static @Nullable String value(MetadataImage image, Change change) {
     String name = change.name();
     String value = change.value();
     if (!ClusterConfigs.isDynamic(name)) {
@@ -52,9 +54,13 @@ final class ClusterConfigControl {
     if (value == null) {
       return null;
     }
+    if (!ClusterConfigs.isSupported(name, image.level())) {
+      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, "Configuration " + name + " is not available at "
+          + MetadataLevel.FEATURE + " " + image.level() + ". To raise the level, run: ottla features upgrade.");
+    }
     ClusterConfigs.problem(name, value).ifPresent(problem -> {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, problem);
     });
-    return TopicConfigs.keyOfDefault(name).flatMap(key -> key.canonical(value)).orElse(value);
+    return ClusterConfigs.canonical(name, value);
   }
 }

@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,8 @@ final class PeriodicTasks {
     }
     List<MetadataRecord> records = new ArrayList<>();
     settings.clusterConfigs().forEach((key, value) -> {
-      if (image.clusterConfig(key).filter(stored -> isUsable(key, stored) || !isUsable(key, value)).isEmpty()) {
+      if (ClusterConfigs.isSupported(key, image.level())
+          && image.clusterConfig(key).filter(stored -> isUsable(key, stored) || !isUsable(key, value)).isEmpty()) {
         records.add(new ConfigRecord(ConfigResource.CLUSTER, key, value));
       }
     });

@@ -7,7 +7,7 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.Principals;
-import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.Quota;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
@@ -29,7 +29,6 @@ final class SecurityRules {
   private static final String RESOURCE = "[^\\p{Cntrl}]{1,255}";
   private static final String HOST = "\\*|[0-9.]{7,15}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*";
   private static final int MAX_ADDRESS = 45;
-  private static final Set<String> QUOTAS = Set.of("producer_byte_rate", "consumer_byte_rate", "request_rate");
   private static final Map<ResourceType, Set<AclOperation>> OPERATIONS = new EnumMap<>(Map.of(
       ResourceType.TOPIC, EnumSet.of(AclOperation.READ, AclOperation.WRITE, AclOperation.CREATE, AclOperation.DELETE,
           AclOperation.ALTER, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS),
@@ -65,13 +64,7 @@ final class SecurityRules {
   }
 
   static void check(QuotaChange quota) {
-    QuotaEntity entity = quota.entity();
-    require(entity.user() != null && entity.clientId() == null && entity.ip() == null,
-        "Quotas can be set for a user or as the default for all users, but not for client ids or IP addresses.");
-    require(QUOTAS.contains(quota.key()), "The quota key must be one of " + QUOTAS.stream().sorted().toList() + ".");
-    Double value = quota.value();
-    require(value == null || (value > 0 && value < Double.POSITIVE_INFINITY), "A quota must be a finite number "
-        + "greater than 0.");
+    requireNone(Quota.problem(quota.entity(), quota.key(), quota.value()));
   }
 
   static void checkSize(String what, int size) {

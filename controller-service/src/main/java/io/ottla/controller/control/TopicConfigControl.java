@@ -50,7 +50,8 @@ final class TopicConfigControl {
     SortedMap<String, String> wanted = new TreeMap<>(stored);
     Set<String> given = new TreeSet<>();
     for (Change change : request.changes()) {
-      apply(wanted, change);
+      apply(wanted, ListChanges.resolve(change, TopicConfigs.key(change.name()),
+          key -> image.topicConfig(found, key.name()).value()));
       if (change.value() != null) {
         given.add(change.name());
       }

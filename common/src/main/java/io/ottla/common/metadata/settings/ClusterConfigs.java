@@ -1,6 +1,10 @@
 package io.ottla.common.metadata.settings;
 
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The names of the cluster-wide settings, which are stored in the metadata log so that every node reads the same value.
@@ -15,6 +19,8 @@ public final class ClusterConfigs {
   public static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
   /** The partition count of a topic that is created without specifying one. */
   public static final String NUM_PARTITIONS = "num.partitions";
+  /** Whether a topic is created on first use. It is stored only at metadata level 3, and is false if absent. */
+  public static final String AUTO_CREATE_TOPICS = "auto.create.topics.enable";
   /** The partition count with which the offsets topic is created. */
   public static final String OFFSETS_TOPIC_NUM_PARTITIONS = "offsets.topic.num.partitions";
   /** The replication factor with which the offsets topic is created. */
@@ -36,13 +42,36 @@ public final class ClusterConfigs {
   /** Returns whether a setting can be changed while the cluster is running. */
   public static boolean isDynamic(String name) {
     // Min ISR is excluded: changing it can invalidate the ELRs of more partitions than one log entry can update.
-    return name.equals(NUM_PARTITIONS) || name.equals(DEFAULT_REPLICATION_FACTOR)
+    return name.equals(NUM_PARTITIONS) || name.equals(DEFAULT_REPLICATION_FACTOR) || name.equals(AUTO_CREATE_TOPICS)
         || (TopicConfigs.keyOfDefault(name).isPresent() && !name.equals(MIN_INSYNC_REPLICAS));
+  }
+
+  /** Returns the names of the settings that can be changed in a running cluster with this metadata level. */
+  public static Set<String> dynamicNames(int level) {
+    return Stream.concat(Stream.of(NUM_PARTITIONS, DEFAULT_REPLICATION_FACTOR, AUTO_CREATE_TOPICS),
+        TopicConfigs.all().values().stream().map(ConfigKey::clusterName))
+        .filter(name -> isDynamic(name) && isSupported(name, level)).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns whether a cluster with this metadata level may store the setting. */
+  public static boolean isSupported(String name, int level) {
+    return level >= MetadataLevel.KAFKA_PROTOCOL || !name.equals(AUTO_CREATE_TOPICS);
+  }
+
+  /** Returns a valid value of a dynamic setting in the canonical form in which it is stored. */
+  public static String canonical(String name, String value) {
+    return key(name).flatMap(key -> key.canonical(value)).orElse(value);
+  }
+
+  private static Optional<ConfigKey> key(String name) {
+    return name.equals(AUTO_CREATE_TOPICS)
+        ? Optional.of(ConfigKey.flag(name, name, "Whether a topic is created on first use."))
+        : TopicConfigs.keyOfDefault(name);
   }
 
   /** Returns the validation error for the value of a dynamic setting, or empty if the value is valid. */
   public static Optional<String> problem(String name, String value) {
-    return TopicConfigs.keyOfDefault(name).map(key -> key.problem(value).map(problem -> name + ": " + problem))
+    return key(name).map(key -> key.problem(value).map(problem -> name + ": " + problem))
         .orElseGet(() -> value.matches("[1-9][0-9]{0,4}")
             ? Optional.empty()
             : Optional.of("Configuration " + name + " must be a whole number from 1 to 99999."));

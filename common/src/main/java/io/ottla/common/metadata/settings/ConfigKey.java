@@ -21,12 +21,23 @@ import org.jspecify.annotations.Nullable;
  * @param expected a human-readable description of the valid values
  * @param meaning a short description of the setting
  * @param withoutEffect the reason why the setting is accepted but ignored, or null if it has an effect
+ * @param type the type of the value, as clients see it
  * @param syntax the validator for values
  */
 public record ConfigKey(String name, String clusterName, String defaultValue, String expected, String meaning,
-    @Nullable String withoutEffect, Syntax syntax) {
+    @Nullable String withoutEffect, Type type, Syntax syntax) {
   private static final int MAX_DISPLAY_LENGTH = 100;
   private static final int MAX_NUMBER_LENGTH = 100;
+
+  /** The types of values, under the names of Kafka's {@code ConfigDef.Type}. */
+  public enum Type {
+    BOOLEAN,
+    STRING,
+    INT,
+    LONG,
+    DOUBLE,
+    LIST
+  }
 
   /** Validates and normalizes a value. Leading and trailing whitespace has already been removed. */
   @FunctionalInterface
@@ -61,7 +72,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   /** Returns a copy of this definition that is marked as accepted but ignored. */
   ConfigKey withoutEffect(String reason) {
-    return new ConfigKey(name, clusterName, defaultValue, expected, meaning, reason, syntax);
+    return new ConfigKey(name, clusterName, defaultValue, expected, meaning, reason, type, syntax);
   }
 
   /**
@@ -71,17 +82,18 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
       String meaning) {
     String range = max == Long.MAX_VALUE ? "an integer of at least " + min : "an integer from " + min + " to " + max;
     return new ConfigKey(name, clusterName, Long.toString(defaultValue), range + " (" + unit + ")", meaning, null,
-        value -> integer(value, min, max));
+        max <= Integer.MAX_VALUE ? Type.INT : Type.LONG, value -> integer(value, min, max));
   }
 
   static ConfigKey ratio(String name, String clusterName, String defaultValue, String meaning) {
-    return new ConfigKey(name, clusterName, defaultValue, "a number from 0 to 1", meaning, null, ConfigKey::ratio);
+    return new ConfigKey(name, clusterName, defaultValue, "a number from 0 to 1", meaning, null, Type.DOUBLE,
+        ConfigKey::ratio);
   }
 
   /** Defines a boolean setting. As in Kafka, the value is case-insensitive. */
   static ConfigKey flag(String name, String clusterName, String meaning) {
     List<String> allowed = List.of("true", "false");
-    return new ConfigKey(name, clusterName, "false", "true or false", meaning, null, value -> {
+    return new ConfigKey(name, clusterName, "false", "true or false", meaning, null, Type.BOOLEAN, value -> {
       String lower = value.toLowerCase(Locale.ROOT);
       return allowed.contains(lower) ? lower : null;
     });
@@ -90,7 +102,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
   static ConfigKey choice(String name, String clusterName, String defaultValue, String meaning, String... choices) {
     List<String> allowed = List.of(choices);
     return new ConfigKey(name, clusterName, defaultValue, "one of " + described(allowed), meaning, null,
-        value -> allowed.contains(value) ? value : null);
+        Type.STRING, value -> allowed.contains(value) ? value : null);
   }
 
   private static String described(List<String> choices) {
@@ -103,7 +115,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
     List<String> allowed = List.of(choices);
     return new ConfigKey(name, clusterName, defaultValue,
         "one or more of " + described(allowed) + ", separated by commas",
-        meaning, null, value -> {
+        meaning, null, Type.LIST, value -> {
           Set<String> parts = new LinkedHashSet<>(Arrays.stream(value.split(",", -1)).map(String::strip).toList());
           return allowed.containsAll(parts) ? String.join(",", parts) : null;
         });

@@ -120,6 +120,10 @@ public final class AclEnforcer {
       case AlterSecurityRequest alter when alter.isPasswordChangeOf(client.principal()) -> {
         // the broker that authenticated the client also calls requireWithoutPassword
       }
+      case AlterSecurityRequest alter when alter.changesOnlyQuotas()
+          && allow(image, client, ALTER_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME) -> {
+        // This is Kafka's permission for quotas. The REST API requires ALTER.
+      }
       case CreateOffsetsTopicRequest _ -> {
         // Clients never send this request. A broker sends it when the first consumer group is used.
       }

@@ -67,6 +67,10 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
         List.copyOf(image.keys().values()), List.of(), List.copyOf(image.acls()), List.of(), quotas);
   }
 
+  public boolean changesOnlyQuotas() {
+    return !quotas.isEmpty() && equals(ofQuotas(quotas));
+  }
+
   /** Returns whether this request does nothing but change the password of the given principal. */
   public boolean isPasswordChangeOf(String principal) {
     return users.size() == 1 && users.getFirst().isPasswordChangeOf(principal) && equals(of(users.getFirst()));
