@@ -4,6 +4,7 @@ import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -132,6 +133,13 @@ public final class ConfigAdmin {
     List<ConfigEntry> known = ConfigEntry.ofCluster(cluster.image());
     changes.stream().map(Change::name).filter(name -> !ClusterConfigs.isDynamic(name))
         .forEach(name -> find(known, name));
+    applyToCluster(changes, validateOnly);
+  }
+
+  void applyToCluster(List<Change> changes, boolean validateOnly) {
+    if (changes.stream().anyMatch(change -> change.name().equals(ClusterConfigs.AUTO_CREATE_TOPICS))) {
+      cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, ClusterConfigs.AUTO_CREATE_TOPICS);
+    }
     cluster.administer(new AlterClusterConfigsRequest(changes, validateOnly));
   }
 

@@ -94,6 +94,9 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     Stream.concat(TopicConfigs.all().values().stream().map(ConfigKey::clusterName),
         image.configs(ConfigResource.CLUSTER).keySet().stream())
         .forEach(name -> configs.put(name, clusterWide(image, name)));
+    String autoCreate = ClusterConfigs.AUTO_CREATE_TOPICS;
+    configs.put(autoCreate, override(List.of(new Synonym(autoCreate, "false", Source.DEFAULT_CONFIG)), autoCreate,
+        image.clusterConfig(autoCreate).orElse(null), Source.DYNAMIC_DEFAULT_BROKER_CONFIG));
     return configs;
   }
 

@@ -40,6 +40,15 @@ public final class AuthorizedAdmin {
     return AuditedChanges.run(context.caller(), request, () -> admin.administer(request));
   }
 
+  /** Authorizes a change without applying it. */
+  void require(AdminRequest<?> request) {
+    access.require(context, request);
+  }
+
+  public boolean enforcesAcls() {
+    return access.enforcesAcls();
+  }
+
   public Caller caller() {
     return context.caller();
   }
@@ -107,6 +116,14 @@ public final class AuthorizedAdmin {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
+    }
+  }
+
+  /** Waits for the latest committed metadata, or throws CONTROLLER_NOT_AVAILABLE. */
+  public void requireLatest() {
+    if (!catchUp()) {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE
+          .exception("Cannot fetch the current metadata because no controller responds. Retry the request.");
     }
   }
 

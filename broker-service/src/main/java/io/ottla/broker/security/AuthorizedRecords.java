@@ -17,6 +17,8 @@ import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Applies ACLs, quotas and per-user limits to the produce and fetch operations of one request. */
 final class AuthorizedRecords implements RecordGateway {
@@ -36,8 +39,11 @@ final class AuthorizedRecords implements RecordGateway {
   private final RecordGateway records;
   private final Access access;
   private final RequestContext context;
+  private final Predicate<String> autoCreate;
 
-  AuthorizedRecords(RecordGateway records, Access access, RequestContext context) {
+  /** @param autoCreate creates an unknown topic, or returns false if the topic is not created on first use */
+  AuthorizedRecords(RecordGateway records, Access access, RequestContext context, Predicate<String> autoCreate) {
+    this.autoCreate = autoCreate;
     this.records = records;
     this.access = access;
     this.context = context;
@@ -74,7 +80,14 @@ final class AuthorizedRecords implements RecordGateway {
     admitProduce();
     context.usage().charge();
     require(WRITE, command.topic());
-    return records.produce(command, memory);
+    try {
+      return records.produce(command, memory);
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.UNKNOWN_TOPIC || !autoCreate.test(command.topic())) {
+        throw e;
+      }
+      return records.produce(command, memory);
+    }
   }
 
   @Override

@@ -15,6 +15,7 @@ public final class ClientGateways {
   private final Access access;
   private final BrokerView view;
   private final GatewayFactory gateways;
+  private final AutoTopicCreation autoTopicCreation = new AutoTopicCreation();
 
   public ClientGateways(Access access, BrokerView view, GatewayFactory gateways) {
     this.access = access;
@@ -23,7 +24,20 @@ public final class ClientGateways {
   }
 
   public RecordGateway records(RequestContext context) {
-    return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
+    return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context,
+        topic -> autoCreate(context, topic));
+  }
+
+  private boolean autoCreate(RequestContext context, String topic) {
+    boolean applies = autoTopicCreation.appliesTo(view.image(), topic);
+    if (applies) {
+      autoTopicCreation.create(admin(context), topic);
+    }
+    return applies;
+  }
+
+  public AutoTopicCreation autoTopicCreation() {
+    return autoTopicCreation;
   }
 
   /** Returns the operations on the partitions that this broker leads, for clients that find the leaders themselves. */
