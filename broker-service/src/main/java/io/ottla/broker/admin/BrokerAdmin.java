@@ -46,10 +46,7 @@ public final class BrokerAdmin {
    */
   public List<BrokerLoad.RestartCost> restartCosts(int id) {
     cluster.requireOnCluster(AclOperation.DESCRIBE);
-    if (!cluster.catchUp()) {
-      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("Cannot fetch the current metadata because no controller "
-          + "responds. Retry the request.");
-    }
+    cluster.requireLatest();
     return BrokerLoad.restartCosts(cluster.image(), describe(id).brokerId());
   }
 

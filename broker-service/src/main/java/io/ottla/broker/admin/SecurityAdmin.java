@@ -116,11 +116,20 @@ public final class SecurityAdmin {
 
   /** Deletes the matching ACLs and returns them. */
   public List<Acl> deleteAcls(AclFilter filter) {
-    List<Acl> found = cluster.image().security().acls().stream().filter(filter::matches).toList();
-    if (!found.isEmpty()) {
-      cluster.administer(AlterSecurityRequest.ofAcls(List.of(), found));
-    }
+    List<Acl> found = findAcls(filter);
+    deleteAcls(found);
     return found;
+  }
+
+  /** Deletes the ACLs atomically. */
+  public void deleteAcls(List<Acl> acls) {
+    if (!acls.isEmpty()) {
+      cluster.administer(AlterSecurityRequest.ofAcls(List.of(), acls));
+    }
+  }
+
+  public List<Acl> findAcls(AclFilter filter) {
+    return cluster.image().security().acls().stream().filter(filter::matches).toList();
   }
 
   /** Applies the quota changes atomically. */

@@ -72,8 +72,8 @@ public final class TopicAdmin {
   /** Deletes the topic with this id, but never a later topic of the same name. Returns the topic's name. */
   public String delete(UUID id) {
     cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Deleting a topic by id");
-    if (cluster.image().topic(id).isEmpty() && !cluster.catchUp()) {
-      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("No controller responds. Retry the request.");
+    if (cluster.image().topic(id).isEmpty()) {
+      cluster.requireLatest();
     }
     String name = cluster.topic(id).name();
     cluster.administer(new DeleteTopicRequest(name, id));

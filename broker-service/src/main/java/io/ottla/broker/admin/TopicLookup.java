@@ -1,6 +1,7 @@
 package io.ottla.broker.admin;
 
 import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.security.AutoTopicCreation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.TopicImage;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * topic is reported as unknown only after the broker has caught up with the controllers.
  */
 public final class TopicLookup {
+  private static final int MAX_CREATIONS = 10;
+
   private final AuthorizedAdmin cluster;
 
   /** The result for one topic. */
@@ -53,6 +56,36 @@ public final class TopicLookup {
           .replaceAll(result -> result instanceof Failed failed && isUnknown(failed) ? again(failed, current) : result);
     }
     return results;
+  }
+
+  /**
+   * Returns the results after creating the unknown topics to which automatic creation applies. One call creates only a
+   * few topics. The others get LEADER_NOT_AVAILABLE, so the client retries.
+   */
+  public List<Result> createUnknown(List<Result> results, AutoTopicCreation creation) {
+    List<Result> after = new ArrayList<>(results.size());
+    int left = MAX_CREATIONS;
+    for (Result result : results) {
+      String name = result instanceof Failed failed && isUnknown(failed) ? failed.name() : null;
+      if (name == null || !creation.appliesTo(cluster.image(), name)) {
+        after.add(result);
+      } else if (left == 0) {
+        after.add(new Failed(name, null, ErrorCode.LEADER_NOT_AVAILABLE));
+      } else {
+        try {
+          after.add(new Found(creation.create(cluster, name)));
+          left--;
+        } catch (OttlaException e) {
+          after.add(new Failed(name, null, e.code()));
+          left = switch (e.code()) {
+            case NOT_AUTHORIZED -> left; // the controller received no request
+            case LEADER_NOT_AVAILABLE -> 0; // the next creation would probably time out too
+            default -> left - 1;
+          };
+        }
+      }
+    }
+    return after;
   }
 
   private Result again(Failed unknown, boolean current) {

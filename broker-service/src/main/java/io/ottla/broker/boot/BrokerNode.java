@@ -22,6 +22,7 @@ import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.lifecycle.DirectoryUse;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.HeartbeatLoop;
+import io.ottla.broker.lifecycle.LogDirReport;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.Registrar;
 import io.ottla.broker.log.LogBudget;
@@ -48,6 +49,7 @@ import io.ottla.common.record.AppendLimits;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -275,6 +277,17 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
 
   public ControllerCalls controllers() {
     return controllers;
+  }
+
+  /** Queries the active controller for its view of the quorum. */
+  public QuorumStatusResponse quorumStatus() {
+    return controllers.quorumStatus();
+  }
+
+  /** Returns the contents of the log directories, or an empty list before the broker has started. */
+  public List<LogDirReport> logDirReports() {
+    ReplicaManager manager = replicas;
+    return manager == null ? List.of() : manager.logDirReports();
   }
 
   /** Returns the service for the partitions that this broker leads, or null before the broker has started. */

@@ -4,6 +4,7 @@ import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.lifecycle.DirectoryUse;
+import io.ottla.broker.lifecycle.LogDirReport;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogConfig;
@@ -315,6 +316,16 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     SortedMap<String, Boolean> online = new TreeMap<>();
     dirs.forEach(dir -> online.put(dir.name(), dir.isOnline()));
     return online;
+  }
+
+  /** Returns the log directories with the sizes of their replicas. Takes no replica's lock. */
+  public List<LogDirReport> logDirReports() {
+    return dirs.stream().map(dir -> new LogDirReport(dir.name(), dir.isOnline(), dir.totalBytes(), dir.freeBytes(),
+        hostedIn(dir).stream()
+            .map(
+                hosted -> new LogDirReport.Replica(hosted.topic(), hosted.id().partition(), hosted.log().sizeInBytes()))
+            .toList()))
+        .toList();
   }
 
   /** Returns the disk usage of the log directory with the given path. */

@@ -17,6 +17,7 @@ import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.ErrorReply;
 import io.ottla.common.wire.LeaderAddress;
+import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import io.ottla.common.wire.admin.AdminCall;
 import io.ottla.common.wire.admin.AdminClients;
 import io.ottla.common.wire.admin.AdminRequest;
@@ -174,14 +175,21 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         attemptTimeout, true));
   }
 
+  /** Returns the active controller's view of the quorum. */
+  public QuorumStatusResponse quorumStatus() {
+    return call(
+        new Call<>("/raft/v1/status", null, QuorumStatusResponse.class, REGISTER_TIMEOUT, attemptTimeout, true));
+  }
+
   /**
    * A request to the active controller, with its timeouts.
    *
+   * @param request the body of a POST request, or null for a GET request
    * @param limit the overall timeout, including retries
    * @param attempt the timeout of one attempt
    * @param idempotent whether the request may be retried after its response was lost
    */
-  private record Call<T>(String path, Object request, Class<T> type, Duration limit, Duration attempt,
+  private record Call<T>(String path, @Nullable Object request, Class<T> type, Duration limit, Duration attempt,
       boolean idempotent) {}
 
   /** The state of one request across its attempts. */
@@ -341,7 +349,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private @Nullable PeerResponse exchange(Call<?> call, Controller controller, Duration limit)
       throws PeerException, InterruptedException {
     long changes = active.changes();
-    CompletableFuture<PeerResponse> pendingResponse = controller.client().postJson(call.path(), call.request(), limit);
+    Object body = call.request();
+    CompletableFuture<PeerResponse> pendingResponse = body == null
+        ? controller.client().get(call.path(), limit)
+        : controller.client().postJson(call.path(), body, limit);
     while (call.idempotent()) {
       CompletableFuture<Void> controllerChange = active.nextChange();
       boolean elsewhere = active.changes() != changes && active.isElsewhere(controller.address());
@@ -370,6 +381,9 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     if (response.ok()) {
       try {
         T value = response.json(call.type());
+        if (value instanceof QuorumStatusResponse status && !status.active()) {
+          return notActive(controller, status.leader()); // every controller serves its status
+        }
         active.onResponse(controller.address());
         return new Attempt<>(value, false, null, "");
       } catch (IOException e) {
@@ -378,11 +392,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     }
     ErrorReply error = response.error();
     if (error.code() == ErrorCode.NOT_CONTROLLER) {
-      active.failed(controller.address());
-      LeaderAddress leader = error.leader();
-      active.onLeaderHint(leader);
-      return new Attempt<>(null, false, leader == null ? null : new Address(leader.host(), leader.port()),
-          "not the active controller");
+      return notActive(controller, error.leader());
     }
     if (error.code() == ErrorCode.LEADER_NOT_AVAILABLE || error.code() == ErrorCode.CONTROLLER_NOT_AVAILABLE) {
       active.failed(controller.address());
@@ -407,6 +417,13 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
               + "the permission");
     }
     throw new OttlaException(error.code(), error.message());
+  }
+
+  private <T> Attempt<T> notActive(Controller controller, @Nullable LeaderAddress leader) {
+    active.failed(controller.address());
+    active.onLeaderHint(leader);
+    return new Attempt<>(null, false, leader == null ? null : new Address(leader.host(), leader.port()),
+        "not the active controller");
   }
 
   private Controller controller(Address address) {

@@ -1,23 +1,31 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
 import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.security.AutoTopicCreation;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
  * Runs the items of admin requests, such as the topics of a CreateTopics request. Each item is a separate request to
@@ -29,12 +37,46 @@ public final class AdminCalls {
   private static final int ITEMS_PER_BROKER = 16;
   /** The estimated heap size of one item's result, including an error message. */
   private static final int RESULT_BYTES = 512;
+  private static final int MAX_REQUEST_BYTES_FOR_MESSAGE = 16 * 1024;
 
   private final ClientGateways gateways;
   private final Semaphore permits = new Semaphore(ITEMS_PER_BROKER, true);
 
+  /** Handles a request with the caller's access to the cluster. */
+  interface Handler<R extends AbstractRequest> {
+    AbstractResponse handle(KafkaCall call, AuthorizedAdmin cluster, R request);
+  }
+
   public AdminCalls(ClientGateways gateways) {
     this.gateways = gateways;
+  }
+
+  /** Creates an API whose handler can fail the whole request by throwing an {@link OttlaException}. */
+  <R extends AbstractRequest> KafkaApi api(ApiKeys key, int minVersion, int maxVersion, Class<R> type,
+      Handler<R> handler) {
+    return KafkaApi.blocking(key, minVersion, maxVersion, type, (call, request) -> {
+      try {
+        return handler.handle(call, cluster(call), request);
+      } catch (OttlaException e) {
+        // Some error responses repeat the message for each item, so its size would multiply with the request's.
+        boolean small = call.context().transport().requestBytes() <= MAX_REQUEST_BYTES_FOR_MESSAGE;
+        return request.getErrorResponse(Errors.forCode(clusterError(e)).exception(small ? message(e) : null));
+      }
+    });
+  }
+
+  AutoTopicCreation autoTopicCreation() {
+    return gateways.autoTopicCreation();
+  }
+
+  /** Runs an action that sends one request to the controller. */
+  <R> R one(Supplier<R> action) {
+    permits.acquireUninterruptibly();
+    try {
+      return action.get();
+    } finally {
+      permits.release();
+    }
   }
 
   /** Returns the caller's access to the cluster, once this broker's topics and ACLs are recent enough to use. */
@@ -75,6 +117,14 @@ public final class AdminCalls {
         permits.release();
       }
     })).toList();
+  }
+
+  /** Groups per-partition items by topic, as responses do, and keeps their order. */
+  static <T, P, R> List<R> byTopic(Collection<T> items, Function<T, String> topic, Function<T, P> partition,
+      BiFunction<String, List<P>, R> group) {
+    Map<String, List<P>> groups = new LinkedHashMap<>();
+    items.forEach(item -> groups.computeIfAbsent(topic.apply(item), _ -> new ArrayList<>()).add(partition.apply(item)));
+    return groups.entrySet().stream().map(entry -> group.apply(entry.getKey(), entry.getValue())).toList();
   }
 
   /** Returns the error code for a failed operation on a topic. */

@@ -36,6 +36,6 @@ final class AuthorizedOperations {
 
   private static int bits(List<AclOperation> operations, Predicate<AclOperation> allowed) {
     return operations.stream().filter(allowed)
-        .mapToInt(operation -> 1 << org.apache.kafka.common.acl.AclOperation.valueOf(operation.name()).code()).sum();
+        .mapToInt(operation -> 1 << KafkaAcls.toKafka(operation).code()).sum();
   }
 }

@@ -51,7 +51,7 @@ public final class MetadataApis implements KafkaApi.Family {
   @Override
   public List<KafkaApi> apis() {
     return List.of(KafkaApi.blocking(ApiKeys.METADATA, 0, 12, MetadataRequest.class, this::metadata),
-        KafkaApi.blocking(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequest.class, this::describeCluster));
+        calls.api(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequest.class, MetadataApis::describeCluster));
   }
 
   private MetadataResponse metadata(KafkaCall call, MetadataRequest request) {
@@ -81,7 +81,7 @@ public final class MetadataApis implements KafkaApi.Family {
     return new MetadataResponse(response, call.version());
   }
 
-  private static List<TopicLookup.Result> lookUp(KafkaCall call, TopicLookup lookup, MetadataRequest request) {
+  private List<TopicLookup.Result> lookUp(KafkaCall call, TopicLookup lookup, MetadataRequest request) {
     if (request.isAllTopics()) {
       return lookup.all();
     }
@@ -96,7 +96,8 @@ public final class MetadataApis implements KafkaApi.Family {
         throw ErrorCode.INVALID_REQUEST.exception("Metadata requests before version 12 must identify topics by name.");
       }
     }
-    return lookup.find(names, ids);
+    List<TopicLookup.Result> results = lookup.find(names, ids);
+    return request.allowAutoTopicCreation() ? lookup.createUnknown(results, calls.autoTopicCreation()) : results;
   }
 
   private static long sizeOf(TopicLookup.Result result) {
@@ -127,13 +128,13 @@ public final class MetadataApis implements KafkaApi.Family {
         .setErrorCode(KafkaErrors.of(failed.error(), Errors.TOPIC_AUTHORIZATION_FAILED).code());
   }
 
-  private DescribeClusterResponse describeCluster(KafkaCall call, DescribeClusterRequest request) {
+  private static DescribeClusterResponse describeCluster(KafkaCall call, AuthorizedAdmin cluster,
+      DescribeClusterRequest request) {
     DescribeClusterResponseData response = new DescribeClusterResponseData();
     if (request.data().endpointType() != BROKER_ENDPOINTS) {
       return new DescribeClusterResponse(response.setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
           .setErrorMessage("Ottla's controllers do not serve the Kafka protocol. Use bootstrap.servers."));
     }
-    AuthorizedAdmin cluster = calls.cluster(call);
     MetadataImage image = cluster.image();
     for (BrokerRegistration broker : image.brokers().values()) {
       if (!broker.fenced() || request.data().includeFencedBrokers()) {

@@ -49,13 +49,12 @@ public final class TopicApis implements KafkaApi.Family {
 
   @Override
   public List<KafkaApi> apis() {
-    return List.of(KafkaApi.blocking(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequest.class, this::createTopics),
-        KafkaApi.blocking(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequest.class, this::deleteTopics),
-        KafkaApi.blocking(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequest.class, this::createPartitions));
+    return List.of(calls.api(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequest.class, this::createTopics),
+        calls.api(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequest.class, this::deleteTopics),
+        calls.api(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequest.class, this::createPartitions));
   }
 
-  private CreateTopicsResponse createTopics(KafkaCall call, CreateTopicsRequest request) {
-    AuthorizedAdmin cluster = calls.cluster(call);
+  private CreateTopicsResponse createTopics(KafkaCall call, AuthorizedAdmin cluster, CreateTopicsRequest request) {
     ResponseMemory.charge(call, (long) request.data().topics().size() * SETTINGS_BYTES);
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     response.topics().addAll(calls.each(call, request.data().topics(), CreatableTopic::name,
@@ -79,7 +78,7 @@ public final class TopicApis implements KafkaApi.Family {
     return result.setNumPartitions(created.partitions()).setReplicationFactor((short) created.replicationFactor())
         .setConfigs(new ConfigAdmin(cluster).ofNewTopic(topic.name(), settings).stream()
             .map(setting -> new CreatableTopicConfigs().setName(setting.name()).setValue(setting.value())
-                .setConfigSource(KafkaSettings.source(setting.source())))
+                .setConfigSource(KafkaConfigs.source(setting.source())))
             .toList());
   }
 
@@ -93,7 +92,7 @@ public final class TopicApis implements KafkaApi.Family {
       if (setting.value() == null) {
         throw ErrorCode.INVALID_CONFIG.exception("Topic configuration " + setting.name() + " has a null value.");
       }
-      if (!KafkaSettings.isIgnored(setting.name(), setting.value())) {
+      if (!KafkaConfigs.isIgnored(setting.name(), setting.value())) {
         settings.put(setting.name(), setting.value());
       }
     }
@@ -111,8 +110,8 @@ public final class TopicApis implements KafkaApi.Family {
     return assignments.isEmpty() ? null : assignments;
   }
 
-  private DeleteTopicsResponse deleteTopics(KafkaCall call, DeleteTopicsRequest request) {
-    TopicAdmin topics = new TopicAdmin(calls.cluster(call));
+  private DeleteTopicsResponse deleteTopics(KafkaCall call, AuthorizedAdmin cluster, DeleteTopicsRequest request) {
+    TopicAdmin topics = new TopicAdmin(cluster);
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     response.responses().addAll(calls.each(call, request.topics(), topic -> topic, topic -> delete(topics, topic),
         (topic, failure) -> new DeletableTopicResult().setName(topic.name()).setTopicId(topic.topicId())
@@ -131,8 +130,9 @@ public final class TopicApis implements KafkaApi.Family {
         : new DeletableTopicResult().setName(topic.name()).setTopicId(AdminCalls.toKafka(topics.delete(topic.name())));
   }
 
-  private CreatePartitionsResponse createPartitions(KafkaCall call, CreatePartitionsRequest request) {
-    TopicAdmin topics = new TopicAdmin(calls.cluster(call));
+  private CreatePartitionsResponse createPartitions(KafkaCall call, AuthorizedAdmin cluster,
+      CreatePartitionsRequest request) {
+    TopicAdmin topics = new TopicAdmin(cluster);
     return new CreatePartitionsResponse(new CreatePartitionsResponseData()
         .setResults(calls.each(call, request.data().topics(), topic -> topic.name(), topic -> {
           topics.addPartitions(topic.name(), topic.count(), topic.assignments() == null

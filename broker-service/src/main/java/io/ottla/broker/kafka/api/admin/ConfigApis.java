@@ -1,0 +1,183 @@
+package io.ottla.broker.kafka.api.admin;
+
+import io.ottla.broker.admin.ConfigEntry;
+import io.ottla.broker.admin.ResourceConfigs;
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.ListOperation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AlterConfigsRequest;
+import org.apache.kafka.common.requests.AlterConfigsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves DescribeConfigs, AlterConfigs and IncrementalAlterConfigs for topics, brokers and the cluster-wide defaults.
+ * All values come from the metadata, which holds no secret settings.
+ */
+public final class ConfigApis implements KafkaApi.Family {
+  // Estimated heap sizes of one described setting, including its serialized form.
+  private static final int SETTING_BYTES = 160;
+  private static final int DETAILED_SETTING_BYTES = 600;
+  private static final int RESOURCE_BYTES = 300;
+  private static final byte TOPIC = org.apache.kafka.common.config.ConfigResource.Type.TOPIC.id();
+  private static final byte BROKER = org.apache.kafka.common.config.ConfigResource.Type.BROKER.id();
+
+  private final AdminCalls calls;
+
+  public ConfigApis(AdminCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public List<KafkaApi> apis() {
+    return List.of(calls.api(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequest.class, ConfigApis::describe),
+        calls.api(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequest.class, this::replace),
+        calls.api(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, IncrementalAlterConfigsRequest.class, this::alter));
+  }
+
+  private static DescribeConfigsResponse describe(KafkaCall call, AuthorizedAdmin cluster,
+      DescribeConfigsRequest request) {
+    DescribeConfigsRequestData data = request.data();
+    ResourceConfigs configs = new ResourceConfigs(cluster);
+    int settingBytes = data.includeSynonyms() || data.includeDocumentation() ? DETAILED_SETTING_BYTES : SETTING_BYTES;
+    List<DescribeConfigsResult> results = new ArrayList<>();
+    for (DescribeConfigsResource resource : data.resources()) {
+      DescribeConfigsResult result = new DescribeConfigsResult().setResourceType(resource.resourceType())
+          .setResourceName(resource.resourceName());
+      try {
+        result.setConfigs(describe(configs, resource, data)).setErrorMessage(null);
+      } catch (OttlaException e) {
+        result.setErrorCode(error(resource.resourceType(), e)).setErrorMessage(AdminCalls.message(e));
+      }
+      call.memory().add(RESOURCE_BYTES + (long) result.configs().size() * settingBytes);
+      results.add(result);
+    }
+    return new DescribeConfigsResponse(new DescribeConfigsResponseData().setResults(results));
+  }
+
+  private static List<DescribeConfigsResourceResult> describe(ResourceConfigs configs, DescribeConfigsResource wanted,
+      DescribeConfigsRequestData request) {
+    ConfigResource resource = resource(wanted.resourceType(), wanted.resourceName());
+    List<String> names = wanted.configurationKeys();
+    boolean ofTopic = resource.type() == ConfigResource.Type.TOPIC;
+    return Stream.concat(configs.describe(resource).stream(), KafkaConfigs.constants(resource).stream())
+        .filter(entry -> names == null || names.isEmpty() || names.contains(entry.name())).map(entry -> {
+          Optional<ConfigKey> key = ofTopic ? TopicConfigs.key(entry.name()) : TopicConfigs.keyOfDefault(entry.name());
+          return new DescribeConfigsResourceResult().setName(entry.name()).setValue(entry.value())
+              .setReadOnly(!ofTopic && !ClusterConfigs.isDynamic(entry.name()))
+              .setConfigSource(KafkaConfigs.source(entry.source()))
+              .setConfigType(KafkaConfigs.type(key, entry.name()))
+              .setSynonyms(request.includeSynonyms() ? synonyms(entry) : List.of())
+              .setDocumentation(request.includeDocumentation() ? key.map(ConfigKey::meaning).orElse(null) : null);
+        }).toList();
+  }
+
+  private static List<DescribeConfigsSynonym> synonyms(ConfigEntry entry) {
+    return entry.synonyms().stream().map(synonym -> new DescribeConfigsSynonym().setName(synonym.name())
+        .setValue(synonym.value()).setSource(KafkaConfigs.source(synonym.source()))).toList();
+  }
+
+  private AlterConfigsResponse replace(KafkaCall call, AuthorizedAdmin cluster, AlterConfigsRequest request) {
+    ResourceConfigs configs = new ResourceConfigs(cluster);
+    return new AlterConfigsResponse(new AlterConfigsResponseData().setResponses(calls.each(call,
+        request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
+          List<Change> settings =
+              one.configs().stream().map(config -> change(config.name(), OpType.SET, config.value())).toList();
+          configs.replace(resource(one.resourceType(), one.resourceName()), withoutIgnored(settings),
+              request.data().validateOnly());
+          return replaced(one).setErrorMessage(null);
+        }, (one, failure) -> replaced(one).setErrorCode(error(one.resourceType(), failure))
+            .setErrorMessage(AdminCalls.message(failure)))));
+  }
+
+  private static AlterConfigsResponseData.AlterConfigsResourceResponse replaced(
+      AlterConfigsRequestData.AlterConfigsResource resource) {
+    return new AlterConfigsResponseData.AlterConfigsResourceResponse().setResourceType(resource.resourceType())
+        .setResourceName(resource.resourceName());
+  }
+
+  private IncrementalAlterConfigsResponse alter(KafkaCall call, AuthorizedAdmin cluster,
+      IncrementalAlterConfigsRequest request) {
+    ResourceConfigs configs = new ResourceConfigs(cluster);
+    return new IncrementalAlterConfigsResponse(new IncrementalAlterConfigsResponseData().setResponses(calls.each(call,
+        request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
+          List<Change> changes = one.configs().stream()
+              .map(config -> change(config.name(), OpType.forId(config.configOperation()), config.value())).toList();
+          configs.alter(resource(one.resourceType(), one.resourceName()), withoutIgnored(changes),
+              request.data().validateOnly());
+          return altered(one).setErrorMessage(null);
+        }, (one, failure) -> altered(one).setErrorCode(error(one.resourceType(), failure))
+            .setErrorMessage(AdminCalls.message(failure)))));
+  }
+
+  private static IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse altered(
+      IncrementalAlterConfigsRequestData.AlterConfigsResource resource) {
+    return new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
+        .setResourceType(resource.resourceType()).setResourceName(resource.resourceName());
+  }
+
+  private static Change change(String name, @Nullable OpType operation, @Nullable String value) {
+    if (operation == null || (value == null && operation != OpType.DELETE)) {
+      throw ErrorCode.INVALID_REQUEST.exception("Configuration " + name + " has a null value or an unknown operation.");
+    }
+    return switch (operation) {
+      case SET -> new Change(name, value);
+      case DELETE -> new Change(name, null);
+      case APPEND -> new Change(name, value, ListOperation.APPEND);
+      case SUBTRACT -> new Change(name, value, ListOperation.SUBTRACT);
+    };
+  }
+
+  private static List<Change> withoutIgnored(List<Change> changes) {
+    return changes.stream()
+        .filter(change -> change.value() == null || !KafkaConfigs.isIgnored(change.name(), change.value()))
+        .toList();
+  }
+
+  private static ConfigResource resource(byte type, String name) {
+    if (type == TOPIC) {
+      return ConfigResource.topic(name);
+    }
+    if (type != BROKER) {
+      throw ErrorCode.INVALID_REQUEST
+          .exception("Resources of type " + org.apache.kafka.common.config.ConfigResource.Type.forId(type)
+              + " have no settings in Ottla; use TOPIC or BROKER.");
+    }
+    try {
+      return name.isEmpty() ? ConfigResource.CLUSTER : ConfigResource.broker(Integer.parseInt(name));
+    } catch (NumberFormatException e) {
+      throw ErrorCode.INVALID_REQUEST.exception("A broker's resource name must be its id, not '" + name + "'.");
+    }
+  }
+
+  private static short error(byte type, OttlaException failure) {
+    return type == TOPIC ? AdminCalls.topicError(failure) : AdminCalls.clusterError(failure);
+  }
+}
