@@ -8,6 +8,8 @@ import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.lifecycle.HealthSource;
+import io.ottla.broker.kafka.ClientSoftware;
+import io.ottla.broker.kafka.KafkaMetrics;
 import io.ottla.broker.metrics.BrokerMetrics;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.metrics.GroupMemoryMetrics;
@@ -85,6 +87,8 @@ final class OwnMetrics {
     new ErrorCounters(registry);
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
+    new KafkaMetrics(registry, List.of("KAFKA"), 1);
+    new ClientSoftware(registry);
     bindSecurity(registry);
     SortedMap<String, Metric> all = new TreeMap<>();
     for (Meter meter : registry.getMeters()) {

@@ -1,9 +1,11 @@
 package io.ottla.broker.kafka;
 
 import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.common.config.ConfigException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -11,26 +13,60 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.jspecify.annotations.Nullable;
 
-/** The APIs and versions that this broker serves. */
+/** The APIs and versions that this broker serves. Immutable. */
 final class ApiTable {
-  static final short API_VERSIONS_MAX = 4;
-  private final Map<ApiKeys, KafkaApi> apis = new EnumMap<>(ApiKeys.class);
+  private record Versions(int min, int max) {}
 
-  ApiTable(List<KafkaApi.Family> families) {
-    families.forEach(family -> family.apis().forEach(api -> apis.put(api.key(), api)));
+  private final Map<ApiKeys, KafkaApi> handlers = new EnumMap<>(ApiKeys.class);
+  private final Map<ApiKeys, Versions> versions = new EnumMap<>(ApiKeys.class);
+
+  /** @param caps the value of {@code kafka.api.max.versions} */
+  ApiTable(List<KafkaApi.Family> families, List<String> caps) {
+    versions.put(ApiKeys.API_VERSIONS, new Versions(0, 4));
+    versions.put(ApiKeys.SASL_HANDSHAKE, new Versions(0, 1));
+    versions.put(ApiKeys.SASL_AUTHENTICATE, new Versions(0, 2));
+    for (KafkaApi api : families.stream().flatMap(family -> family.apis().stream()).toList()) {
+      if (versions.put(api.key(), new Versions(api.minVersion(), api.maxVersion())) != null) {
+        throw new IllegalStateException("the Kafka API " + api.key().name + " has two handlers");
+      }
+      handlers.put(api.key(), api);
+    }
+    caps.forEach(this::cap);
   }
 
+  private void cap(String entry) {
+    String[] parts = entry.split(":", -1);
+    String setting = "kafka.api.max.versions=" + entry;
+    if (parts.length != 2 || !parts[1].matches("\\d{1,4}")) {
+      throw new ConfigException(setting + " must be the name of an API and a version, such as Fetch:11");
+    }
+    ApiKeys key = versions.keySet().stream().filter(one -> one.name.equalsIgnoreCase(parts[0])).findFirst()
+        .orElseThrow(() -> new ConfigException(setting + " names no API of this broker; use one of "
+            + versions.keySet().stream().map(one -> one.name).toList()));
+    Versions offered = Objects.requireNonNull(versions.get(key));
+    int max = Integer.parseInt(parts[1]);
+    if (max < offered.min()) {
+      throw new ConfigException(setting + " is below the lowest supported version; use at least " + offered.min());
+    }
+    versions.put(key, new Versions(offered.min(), Math.min(max, offered.max())));
+  }
+
+  boolean offers(ApiKeys key, short version) {
+    Versions offered = versions.get(key);
+    return offered != null && offered.min() <= version && version <= offered.max();
+  }
+
+  /** Returns the API's handler, or null for ApiVersions and SASL, which the connection handles itself. */
   @Nullable
-  KafkaApi find(ApiKeys key, short version) {
-    KafkaApi api = apis.get(key);
-    return api == null || version < api.minVersion() || version > api.maxVersion() ? null : api;
+  KafkaApi handler(ApiKeys key) {
+    return handlers.get(key);
   }
 
+  /** Returns the ApiVersions response. Produce is listed from version 0, or librdkafka would not compress batches. */
   ApiVersionsResponse response(Errors error) {
     ApiVersionsResponseData data = new ApiVersionsResponseData().setErrorCode(error.code());
-    data.apiKeys().add(new ApiVersion().setApiKey(ApiKeys.API_VERSIONS.id).setMaxVersion(API_VERSIONS_MAX));
-    apis.values().forEach(api -> data.apiKeys().add(new ApiVersion().setApiKey(api.key().id)
-        .setMinVersion(api.key() == ApiKeys.PRODUCE ? 0 : api.minVersion()).setMaxVersion(api.maxVersion())));
+    versions.forEach((key, offered) -> data.apiKeys().add(new ApiVersion().setApiKey(key.id)
+        .setMinVersion((short) (key == ApiKeys.PRODUCE ? 0 : offered.min())).setMaxVersion((short) offered.max())));
     return new ApiVersionsResponse(data);
   }
 }

@@ -1,129 +1,200 @@
 package io.ottla.broker.kafka;
 
-import io.ottla.broker.admission.UserLimits;
-import io.ottla.broker.kafka.api.KafkaApi;
-import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.kafka.api.KafkaSession;
-import io.ottla.broker.security.Admission;
-import io.ottla.broker.security.Authenticator;
-import io.ottla.broker.security.ClientTransport;
-import io.ottla.broker.security.RequestContext;
-import io.ottla.broker.security.RequestUsage;
-import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.memory.MemoryUse;
-import java.io.DataInputStream;
+import io.ottla.broker.security.Authentication;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.RequestUtils;
-import org.apache.kafka.common.requests.ResponseHeader;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
-/** Serves the requests of one connection, one at a time. */
-final class KafkaConnection implements KafkaSession, ClientTransport, UserLimits.Connection {
-  private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
+/**
+ * The life cycle and the deadlines of one client connection, which uses blocking I/O on virtual threads. Other threads
+ * end a connection by closing its socket. They never interrupt it, because an interrupt would close the log file that a
+ * handler is reading. Thread-safe.
+ */
+final class KafkaConnection {
+  static final ThreadFactory THREADS =
+      Thread.ofVirtual().name("kafka-connection").inheritInheritableThreadLocals(false).factory();
+  static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+  static final long AUTHENTICATION_TIMEOUT_MS = 30_000;
+  static final long READ_TIMEOUT_MS = 30_000;
+  /** Longer than the read timeout, because a consumer may read a response only at its next poll. */
+  static final long WRITE_TIMEOUT_MS = 120_000;
+
+  private final KafkaServices services;
+  private final KafkaListener listener;
   private final Socket socket;
-  private final Map<Class<?>, Object> state = new ConcurrentHashMap<>();
+  private final KafkaClient client;
+  private final long acceptedMs;
+  private final Transfer reading;
+  private final Transfer writing;
+  private final AtomicInteger requestsInProgress = new AtomicInteger();
+  private final AtomicReference<@Nullable CloseReason> closeReason = new AtomicReference<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile @Nullable ResponseQueue responses;
+  private volatile long lastActiveMs;
+  private volatile boolean stopping;
 
-  KafkaConnection(Socket socket) {
+  KafkaConnection(KafkaServices services, KafkaListener listener, Socket socket) {
+    this.services = services;
+    this.listener = listener;
     this.socket = socket;
+    this.client = new KafkaClient(services, listener, socket.getInetAddress().getHostAddress());
+    this.acceptedMs = services.clock().millis();
+    this.lastActiveMs = acceptedMs;
+    this.reading = new Transfer(services.clock(), READ_TIMEOUT_MS);
+    this.writing = new Transfer(services.clock(), WRITE_TIMEOUT_MS);
   }
 
-  void serve(String listener, ApiTable apis, Authenticator authenticator, Admission admission, MemoryBudget memory) {
-    try (socket) {
+  /** Reads requests until the connection ends, and returns when all of them have completed. */
+  void serve() {
+    try {
       socket.setTcpNoDelay(true);
-      var authentication = authenticator.authenticate(null, socket.getInetAddress().getHostAddress(), this);
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      for (int size = in.readInt(); size >= 8 && size <= 32 << 20; size = in.readInt()) {
-        ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(size));
-        if (frame.getShort(0) == ApiKeys.API_VERSIONS.id) {
-          boolean known = frame.getShort(2) <= ApiTable.API_VERSIONS_MAX;
-          write(new ResponseHeader(frame.getInt(4), (short) 0),
-              apis.response(known ? Errors.NONE : Errors.UNSUPPORTED_VERSION), known ? frame.getShort(2) : 0);
-          continue;
-        }
-        RequestHeader header = RequestHeader.parse(frame);
-        short version = header.apiVersion();
-        KafkaApi api = Objects.requireNonNull(apis.find(header.apiKey(), version), header::toString);
-        AbstractRequest request =
-            AbstractRequest.parseRequest(api.key(), version, new ByteBufferAccessor(frame)).request;
-        RequestContext context = admission.admit(authentication, listener, this);
-        try (RequestUsage _ = context.usage();
-            HeldMemory held = memory.open(api.key() == ApiKeys.FETCH ? MemoryUse.READ : MemoryUse.PRODUCE)) {
-          AbstractResponse response;
-          try {
-            response =
-                api.handler().apply(new KafkaCall(context, version, header.clientId(), held, this), request).join();
-          } catch (RuntimeException e) {
-            LOG.error("event=kafka_request_failed api={}", api.key().name, e);
-            response = request.getErrorResponse(e);
-          }
-          if (!(request instanceof ProduceRequest produce && produce.acks() == 0)) {
-            write(header.toResponseHeader(), response, version);
-          } else if (response == null || response.errorCounts().keySet().stream().anyMatch(e -> e != Errors.NONE)) {
-            return;
-          }
-        }
+      socket.setKeepAlive(true);
+      Socket stream = listener.tls() == null ? socket : handshake();
+      read(stream);
+      if (stream instanceof SSLSocket) {
+        writing.start();
+        // Sends the close_notify alert, without which OpenSSL reports an error.
+        stream.shutdownOutput();
       }
-    } catch (IOException e) {
-      LOG.debug("event=kafka_connection_closed", e);
-    } catch (RuntimeException e) {
-      LOG.warn("event=kafka_connection_failed", e);
+    } catch (IOException | RuntimeException e) {
+      record(e);
+    } finally {
+      closeSocket();
+      client.close();
     }
   }
 
-  private void write(ResponseHeader header, AbstractResponse response, short version) throws IOException {
-    ByteBuffer body = RequestUtils.serialize(header.data(), header.headerVersion(), response.data(), version);
-    socket.getOutputStream()
-        .write(ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body).array());
+  private SSLSocket handshake() throws IOException {
+    try {
+      SSLSocket secured = listener.handshake(socket);
+      client.setCertificate(certificate(secured));
+      return secured;
+    } catch (SSLException e) {
+      // An I/O error as the cause means that the client has disconnected, as a TCP health check does.
+      throw e.getCause() instanceof IOException disconnect && !(disconnect instanceof SSLException)
+          ? disconnect
+          : CloseReason.TLS_HANDSHAKE.because("the TLS handshake failed: " + e.getMessage() + "; this listener uses "
+              + listener.security().protocol());
+    }
   }
 
-  @Override
-  public <T> T state(Class<T> type, Supplier<T> factory) {
-    return type.cast(state.computeIfAbsent(type, _ -> factory.get()));
+  private static @Nullable X509Certificate certificate(SSLSocket secured) {
+    try {
+      return (X509Certificate) secured.getSession().getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException e) {
+      return null;
+    }
   }
 
-  @Override
-  public CompletableFuture<Void> disconnected() {
-    return new CompletableFuture<>();
+  private void read(Socket stream) throws IOException {
+    FrameReader in = new FrameReader(stream.getInputStream(), reading);
+    FrameWriter out = new FrameWriter(stream.getOutputStream(), writing);
+    ResponseQueue queue = new ResponseQueue(out, task -> THREADS.newThread(task).start(), this::close, this::completed);
+    responses = queue;
+    RequestReader requests =
+        new RequestReader(services, client, new RequestReader.Channel(in, out, queue, this::pause));
+    try {
+      while (closed.getCount() > 0) {
+        int size = in.readSize();
+        requestsInProgress.incrementAndGet();
+        if (stopping) {
+          throw CloseReason.STOPPING.because("the broker is stopping");
+        }
+        if (!requests.process(size)) {
+          completed();
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      record(e);
+    }
+    reading.finish();
+    queue.drain();
   }
 
-  @Override
-  public boolean isOpen() {
-    return !socket.isClosed();
+  private void completed() {
+    lastActiveMs = services.clock().millis();
+    requestsInProgress.decrementAndGet();
   }
 
-  @Override
-  public UserLimits.Connection connection() {
-    return this;
+  private void pause(long ms) throws IOException {
+    try {
+      if (closed.await(ms, TimeUnit.MILLISECONDS)) {
+        throw new IOException("the connection is closed");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the connection's thread was interrupted", e);
+    }
   }
 
-  @Override
-  public boolean isClientGone() {
-    return socket.isClosed();
+  /** Closes the connection if a deadline has passed or its credentials are no longer valid. Does not block. */
+  void checkDeadlines(long nowMs, boolean memoryIsScarce) {
+    Authentication authentication = client.sasl().authentication();
+    if (listener.tls() != null && responses == null && nowMs - acceptedMs > HANDSHAKE_TIMEOUT_MS) {
+      close(CloseReason.TLS_HANDSHAKE.because("the TLS handshake took more than " + HANDSHAKE_TIMEOUT_MS + " ms"));
+    } else if (authentication == null && !listener.security().anonymous()
+        && nowMs - acceptedMs > AUTHENTICATION_TIMEOUT_MS) {
+      close(CloseReason.NOT_AUTHENTICATED
+          .because("the client did not authenticate within " + AUTHENTICATION_TIMEOUT_MS + " ms"));
+    } else if (authentication != null && !authentication.stillValid().getAsBoolean()) {
+      close(CloseReason.CREDENTIALS_INVALID.because("the credentials have expired or were revoked"));
+    } else if (reading.isStalled(nowMs, memoryIsScarce)) {
+      close(CloseReason.TOO_SLOW.because("the client did not send the rest of a request in time"));
+    } else if (writing.isStalled(nowMs, memoryIsScarce)) {
+      close(CloseReason.TOO_SLOW.because("the client did not read a response in time"));
+    } else if (requestsInProgress.get() == 0 && nowMs - lastActiveMs > services.maxIdleMs()) {
+      close(CloseReason.IDLE.because("the connection was idle"));
+    }
   }
 
-  @Override
-  public long requestBytes() {
-    return 0;
+  /** Stops reading requests, and closes the connection if none is in progress. May be called repeatedly. */
+  void stop() {
+    stopping = true;
+    if (requestsInProgress.get() == 0) {
+      close(CloseReason.STOPPING.because("the broker is stopping"));
+    }
   }
 
-  @Override
-  public long responseBytes() {
-    return 0;
+  /** Closes the connection without sending the outstanding responses. Does not block. */
+  void close(Exception cause) {
+    record(cause);
+    closeSocket();
+  }
+
+  /** Counts and logs the first cause that ends the connection. */
+  private void record(Exception cause) {
+    CloseReason reason = switch (cause) {
+      case CloseException e -> e.reason();
+      case IOException _ -> CloseReason.CLIENT;
+      default -> CloseReason.INTERNAL_ERROR;
+    };
+    if (closeReason.compareAndSet(null, reason)) {
+      services.metrics().closed(reason).increment();
+      services.log().closed(reason, client.listenerName(), client.host(), String.valueOf(cause.getMessage()),
+          reason == CloseReason.INTERNAL_ERROR ? cause : null);
+    }
+  }
+
+  /** Closes the TCP socket. Closing the TLS socket on top of it could block behind a write. */
+  private void closeSocket() {
+    closed.countDown();
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // The descriptor is released in any case.
+    }
+    ResponseQueue queue = responses;
+    if (queue != null) {
+      queue.abort();
+    }
   }
 }

@@ -1,0 +1,171 @@
+package io.ottla.broker.kafka;
+
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Limits the size of request frames, and applies backpressure by reserving their memory before they are read.
+ * Thread-safe.
+ *
+ * <p>A frame reserves all that it needs in one step and holds nothing while it waits, so connections cannot deadlock.
+ * Any frame that fits may overtake a waiting one. Large frames that are still being received share half of the budget,
+ * so a few clients that announce large frames and stall cannot block requests of the usual size. {@link Transfer} ends
+ * their connections.
+ */
+final class FrameMemory {
+  static final int MAX_UNAUTHENTICATED_BYTES = 64 * 1024;
+  static final int MAX_REQUEST_BYTES = 1024 * 1024;
+  /** JoinGroup and SyncGroup carry the subscriptions and assignments of client-side assignors. */
+  private static final int MAX_GROUP_BYTES = 8 * 1024 * 1024;
+  /** The objects of a request in progress, the stack of its thread, and a small response. */
+  static final int OVERHEAD_BYTES = 4 * 1024;
+  private static final long LARGE_BYTES = 4 * 1024 * 1024;
+  private static final long MAX_WAIT_MS = 60_000;
+  private static final long MAX_POLL_MS = 64;
+
+  /** Blocks a connection's reader. */
+  interface Pause {
+    /** @throws IOException if the connection is closed in the meantime */
+    void pause(long ms) throws IOException;
+  }
+
+  private final MemoryBudget budget;
+  private final int maxProduceBytes;
+  private final long maxReservation;
+  private final AtomicInteger waiting = new AtomicInteger();
+  private long receivingLargeBytes;
+  private long refusedBefore;
+
+  FrameMemory(MemoryBudget budget, int maxProduceBytes) {
+    this.budget = budget;
+    this.maxProduceBytes = maxProduceBytes;
+    this.maxReservation = budget.largestHolding() / 2;
+  }
+
+  /** The memory of one frame and of the objects that are decoded from it. One thread uses it at a time. */
+  final class Reservation implements AutoCloseable {
+    private final HeldMemory held;
+    private final int frameBytes;
+    private long largeBytes;
+
+    private Reservation(HeldMemory held, int frameBytes) {
+      this.held = held;
+      this.frameBytes = frameBytes;
+    }
+
+    long decodingAllowance() {
+      return held.bytes() - frameBytes - OVERHEAD_BYTES;
+    }
+
+    /** Releases the part of the allowance that decoding did not use. */
+    void decoded(long decodedBytes) {
+      endReceiving();
+      held.holdAnyway(frameBytes + decodedBytes + OVERHEAD_BYTES);
+    }
+
+    /** Adds the memory of the encoded response. It cannot wait, because the response's objects are not counted. */
+    void addResponse(long bytes) throws CloseException {
+      if (bytes > OVERHEAD_BYTES && !held.tryHold(held.bytes() + bytes)) {
+        throw CloseReason.NO_MEMORY.because("the memory budget has no space for a response of " + bytes + " bytes");
+      }
+    }
+
+    private boolean tryHold(long bytes) {
+      if (bytes <= LARGE_BYTES) {
+        return held.tryHold(bytes);
+      }
+      synchronized (FrameMemory.this) {
+        if (receivingLargeBytes + bytes > maxReservation || !held.tryHold(bytes)) {
+          return false;
+        }
+        receivingLargeBytes += bytes;
+        largeBytes = bytes;
+        return true;
+      }
+    }
+
+    private void endReceiving() {
+      if (largeBytes > 0) {
+        synchronized (FrameMemory.this) {
+          receivingLargeBytes -= largeBytes;
+          largeBytes = 0;
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      endReceiving();
+      held.close();
+    }
+  }
+
+  /** Throws if the frame exceeds the limit for its type. */
+  void checkSize(ApiKeys key, int size) throws CloseException {
+    long limit = Math.min(maxReservation / 4 * 3, switch (key) {
+      case PRODUCE -> maxProduceBytes;
+      case JOIN_GROUP, SYNC_GROUP -> MAX_GROUP_BYTES;
+      case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> MAX_UNAUTHENTICATED_BYTES;
+      default -> MAX_REQUEST_BYTES;
+    });
+    if (size > limit) {
+      throw CloseReason.REQUEST_TOO_LARGE
+          .because("the " + key.name + " request has " + size + " bytes, and the limit is " + limit);
+    }
+  }
+
+  /** Reserves memory for a frame of a valid size. It polls, because the budget does not report released memory. */
+  Reservation reserve(ApiKeys key, int size, Pause pause) throws IOException {
+    long bytes = Math.min(maxReservation, size + decodingAllowance(key, size) + OVERHEAD_BYTES);
+    Reservation reservation = new Reservation(open(key), size);
+    if (reservation.tryHold(bytes)) {
+      return reservation;
+    }
+    waiting.incrementAndGet();
+    try {
+      long waitedMs = 0;
+      while (waitedMs < MAX_WAIT_MS) {
+        long pauseMs = Math.clamp(waitedMs, 1, MAX_POLL_MS);
+        pause.pause(pauseMs);
+        waitedMs += pauseMs;
+        if (reservation.tryHold(bytes)) {
+          return reservation;
+        }
+      }
+    } finally {
+      waiting.decrementAndGet();
+    }
+    throw CloseReason.NO_MEMORY
+        .because("the " + key.name + " request of " + size + " bytes got no memory within " + MAX_WAIT_MS + " ms");
+  }
+
+  private static long decodingAllowance(ApiKeys key, long size) {
+    long fields = switch (key) {
+      // These requests consist mostly of record batches or tokens.
+      case PRODUCE, API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> Math.min(size, 256 + size / 12);
+      default -> size;
+    };
+    long copied = key == ApiKeys.PRODUCE ? Math.min(size, 64 * 1024) : size;
+    return copied + RequestDecoder.FIELD_BYTES * Math.min(fields, RequestDecoder.MAX_FIELDS);
+  }
+
+  /** Opens an empty reservation. Only Produce counts as a write, so that stalled writes do not block other requests. */
+  HeldMemory open(ApiKeys key) {
+    return budget.open(key == ApiKeys.PRODUCE ? MemoryUse.PRODUCE : MemoryUse.READ);
+  }
+
+  /** Returns whether a request of any protocol has lacked memory since the previous call. */
+  synchronized boolean pollScarcity() {
+    long refused = 0;
+    for (MemoryUse use : MemoryUse.values()) {
+      refused += budget.refused(use);
+    }
+    boolean scarce = waiting.get() > 0 || refused != refusedBefore;
+    refusedBefore = refused;
+    return scarce;
+  }
+}

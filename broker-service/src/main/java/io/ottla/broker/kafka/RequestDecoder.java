@@ -1,0 +1,98 @@
+package io.ottla.broker.kafka;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/**
+ * Decodes one request within a memory allowance. The library checks each length against the rest of the frame, but a
+ * frame full of empty elements still decodes to many times its size. This class therefore charges for each field.
+ */
+final class RequestDecoder extends ByteBufferAccessor {
+  /** The average heap usage of a field, with its share of the enclosing objects. A field has at least one byte. */
+  static final int FIELD_BYTES = 24;
+  /** Bounds the number of topics, partitions or groups in a request, and thereby the size of its response. */
+  static final int MAX_FIELDS = 250_000;
+
+  /** @param decodedBytes the estimated heap usage of the request, without the frame that its records refer to */
+  record Request(RequestHeaderData header, AbstractRequest body, long decodedBytes) {}
+
+  private final long allowance;
+  private long used;
+  private int fields;
+
+  private RequestDecoder(byte[] frame, long allowance) {
+    super(ByteBuffer.wrap(frame));
+    this.allowance = allowance;
+  }
+
+  static Request decode(ApiKeys key, short version, byte[] frame, long allowance) throws CloseException {
+    RequestDecoder in = new RequestDecoder(frame, allowance);
+    try {
+      RequestHeaderData header = new RequestHeaderData(in, key.requestHeaderVersion(version));
+      return new Request(header, AbstractRequest.parseRequest(key, version, in).request, in.used);
+    } catch (RuntimeException e) {
+      String request = "the " + key.name + " request of version " + version;
+      throw in.isExhausted()
+          ? CloseReason.REQUEST_TOO_LARGE.because(request + " has too many elements")
+          : CloseReason.MALFORMED_REQUEST.because(request + " cannot be decoded: " + e);
+    }
+  }
+
+  private boolean isExhausted() {
+    return used > allowance || fields > MAX_FIELDS;
+  }
+
+  private void charge(int bytes) {
+    used += bytes;
+    if (isExhausted()) {
+      throw new IllegalArgumentException("the decoder's allowance is exhausted");
+    }
+  }
+
+  private void chargeField() {
+    fields++;
+    charge(FIELD_BYTES);
+  }
+
+  @Override
+  public byte readByte() {
+    chargeField();
+    return super.readByte();
+  }
+
+  @Override
+  public short readShort() {
+    chargeField();
+    return super.readShort();
+  }
+
+  @Override
+  public int readInt() {
+    chargeField();
+    return super.readInt();
+  }
+
+  @Override
+  public long readLong() {
+    chargeField();
+    return super.readLong();
+  }
+
+  @Override
+  public int readUnsignedVarint() {
+    chargeField();
+    return super.readUnsignedVarint();
+  }
+
+  @Override
+  public byte[] readArray(int length) {
+    if (length < 0 || length > remaining()) {
+      throw new IllegalArgumentException("a field has " + length + " bytes, but only " + remaining() + " remain");
+    }
+    charge(length);
+    return super.readArray(length);
+  }
+}

@@ -1,0 +1,186 @@
+package io.ottla.broker.kafka;
+
+import io.ottla.broker.kafka.Exchange.Received;
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.error.OttlaException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.SaslAuthenticateRequest;
+import org.apache.kafka.common.requests.SaslHandshakeRequest;
+
+/**
+ * Reads and dispatches the requests of one connection. A frame is read only after its client is authenticated, its size
+ * is valid, earlier requests and quotas let it start, and its memory is reserved. The reader responds to ApiVersions
+ * and SASL requests itself, because they change how the next frame is treated. Not thread-safe.
+ */
+final class RequestReader {
+  /** Slows down a client that retries rejected credentials in a loop. */
+  private static final long FAILED_AUTHENTICATION_DELAY_MS = 100;
+
+  /** The two directions of a connection. */
+  record Channel(FrameReader in, FrameWriter out, ResponseQueue responses, FrameMemory.Pause pause) {}
+
+  private final KafkaServices services;
+  private final KafkaClient client;
+  private final Channel channel;
+
+  RequestReader(KafkaServices services, KafkaClient client, Channel channel) {
+    this.services = services;
+    this.client = client;
+    this.channel = channel;
+  }
+
+  /**
+   * Processes the frame whose size has just been read.
+   *
+   * @return true if the request was added to the response queue, and false if it is complete
+   */
+  boolean process(int size) throws IOException {
+    if (client.sasl().expectsBareToken()) {
+      exchangeBareToken(size);
+      return false;
+    }
+    FrameReader.Prefix prefix = channel.in().peek(size);
+    ApiKeys key = ApiKeys.hasId(prefix.apiKey()) ? ApiKeys.forId(prefix.apiKey()) : null;
+    if (key == null || (key != ApiKeys.API_VERSIONS && !services.apis().offers(key, prefix.version()))) {
+      throw CloseReason.UNSUPPORTED_VERSION.because("this broker does not offer version " + prefix.version() + " of "
+          + (key == null ? "the API with key " + prefix.apiKey() : key.name));
+    }
+    services.memory().checkSize(key, size);
+    KafkaApi api = services.apis().handler(key);
+    channel.responses().awaitCapacity(api != null && api.pipelined());
+    if (api == null) {
+      negotiate(key, prefix, size);
+      return false;
+    }
+    Authentication authentication = client.authenticate(key);
+    awaitQuota(authentication, key);
+    Received received = receive(key, prefix.version(), size);
+    Exchange exchange = new Exchange(services, client, api, authentication, received);
+    try {
+      // The credentials may have been revoked while the frame was waiting or arriving.
+      client.authenticate(key);
+      client.reportLibrary(authentication, received.request().header().clientId());
+      if (api.pipelined()) {
+        var _ = exchange.start();
+      }
+    } catch (CloseException | RuntimeException e) {
+      exchange.close();
+      throw e;
+    }
+    channel.responses().add(exchange);
+    return true;
+  }
+
+  /** Pauses while the user is over a quota. A client that honors the throttle time has already waited that long. */
+  private void awaitQuota(Authentication authentication, ApiKeys key) throws IOException {
+    long delayMs = services.admission().delayMs(authentication.caller(), Exchange.byteQuota(key));
+    if (delayMs > 0) {
+      channel.pause().pause(delayMs);
+    }
+  }
+
+  private Received receive(ApiKeys key, short version, int size) throws IOException {
+    FrameMemory.Reservation memory = services.memory().reserve(key, size, channel.pause());
+    try {
+      RequestDecoder.Request request =
+          RequestDecoder.decode(key, version, channel.in().readFrame(size), memory.decodingAllowance());
+      memory.decoded(request.decodedBytes());
+      return new Received(request, size, memory);
+    } catch (IOException | RuntimeException e) {
+      memory.close();
+      throw e;
+    }
+  }
+
+  private void negotiate(ApiKeys key, FrameReader.Prefix prefix, int size) throws IOException {
+    Authentication authentication = client.sasl().authentication();
+    if (authentication != null) {
+      awaitQuota(authentication, key);
+      services.admission().charge(authentication.caller(), Quotas.REQUESTS, 1);
+    }
+    if (!services.apis().offers(key, prefix.version())) {
+      // Every client can decode version 0 of the response, and then retries with a version that the response lists.
+      try (var _ = services.memory().reserve(key, size, channel.pause())) {
+        channel.in().readFrame(size);
+      }
+      write(prefix.correlationId(), services.apis().response(Errors.UNSUPPORTED_VERSION), (short) 0);
+      return;
+    }
+    Received received = receive(key, prefix.version(), size);
+    try (var _ = received.memory()) {
+      long startNanos = System.nanoTime();
+      AbstractResponse response = respond(received.request().body());
+      Map<Errors, Integer> errors = response.errorCounts();
+      services.metrics().completed(key, System.nanoTime() - startNanos, errors);
+      boolean saslFailed = key != ApiKeys.API_VERSIONS && !errors.containsKey(Errors.NONE);
+      if (errors.containsKey(Errors.SASL_AUTHENTICATION_FAILED)) {
+        channel.pause().pause(FAILED_AUTHENTICATION_DELAY_MS);
+      }
+      write(prefix.correlationId(), response, prefix.version());
+      if (saslFailed) {
+        throw CloseReason.AUTHENTICATION_FAILED.because(key.name + " failed with " + errors.keySet());
+      }
+    }
+  }
+
+  private AbstractResponse respond(AbstractRequest request) throws IOException {
+    return switch (request) {
+      case ApiVersionsRequest versions -> apiVersions(versions);
+      case SaslHandshakeRequest handshake -> client.sasl().handshake(handshake);
+      case SaslAuthenticateRequest token -> {
+        try {
+          AbstractResponse response = client.sasl().authenticate(token);
+          client.claimConnection();
+          yield response;
+        } catch (OttlaException e) {
+          throw failedAuthentication(e);
+        }
+      }
+      default -> throw new IllegalStateException("the Kafka API " + request.apiKey().name + " has no handler");
+    };
+  }
+
+  private AbstractResponse apiVersions(ApiVersionsRequest request) {
+    if (!request.isValid()) {
+      return request.getErrorResponse(0, Errors.INVALID_REQUEST.exception());
+    }
+    if (request.version() >= 3) {
+      client.setLibrary(
+          new ClientSoftware.Library(request.data().clientSoftwareName(), request.data().clientSoftwareVersion()));
+    }
+    return services.apis().response(Errors.NONE);
+  }
+
+  private void exchangeBareToken(int size) throws IOException {
+    services.memory().checkSize(ApiKeys.SASL_AUTHENTICATE, size);
+    try (var _ = services.memory().reserve(ApiKeys.SASL_AUTHENTICATE, size, channel.pause())) {
+      ByteBuffer reply = client.sasl().evaluate(channel.in().readFrame(size));
+      client.claimConnection();
+      channel.out().write(List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, reply.remaining()), reply));
+    } catch (OttlaException e) {
+      throw failedAuthentication(e);
+    }
+  }
+
+  private CloseException failedAuthentication(OttlaException failure) throws IOException {
+    channel.pause().pause(FAILED_AUTHENTICATION_DELAY_MS);
+    return CloseReason.AUTHENTICATION_FAILED.because(String.valueOf(failure.getMessage()));
+  }
+
+  private void write(int correlationId, AbstractResponse response, short version) throws IOException {
+    List<ByteBuffer> parts = new ArrayList<>(1);
+    new ResponseEncoder(correlationId, response, version).encode(parts);
+    channel.out().write(parts);
+  }
+}
