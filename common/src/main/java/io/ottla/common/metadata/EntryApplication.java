@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.ProducerIds;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
+import io.ottla.common.metadata.MetadataRecord.ScramRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
@@ -185,6 +186,8 @@ final class EntryApplication {
 
   private void apply(SecurityRecord change) {
     require(level >= MetadataLevel.SECURITY, "security records are not supported at metadata level " + level, change);
+    require(level >= MetadataLevel.KAFKA_PROTOCOL || !(change instanceof ScramRecord),
+        "SCRAM records are not supported at metadata level " + level, change);
     security = SecurityRecords.apply(security, change, index);
   }
 

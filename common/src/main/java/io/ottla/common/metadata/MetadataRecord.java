@@ -3,6 +3,8 @@ package io.ottla.common.metadata;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.ScramCredential;
+import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.security.User;
 import java.util.Collections;
 import java.util.List;
@@ -150,11 +152,12 @@ public sealed interface MetadataRecord {
   /** Creates or replaces a user. */
   record UserRecord(User user) implements SecurityRecord {}
 
-  /** Removes a user and the user's API keys. */
+  /** Removes a user with the user's API keys and SCRAM credentials. */
   record RemoveUser(String name) implements SecurityRecord {}
 
   record ApiKeyRecord(ApiKey key) implements SecurityRecord {}
 
+  /** Removes an API key and its SCRAM credentials. */
   record RemoveApiKey(String id) implements SecurityRecord {}
 
   record AclRecord(Acl acl) implements SecurityRecord {}
@@ -163,4 +166,22 @@ public sealed interface MetadataRecord {
 
   /** Sets a quota, or removes it if the value is null. */
   record QuotaRecord(QuotaEntity entity, String key, @Nullable Double value) implements SecurityRecord {}
+
+  /** A change to SCRAM credentials. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher. */
+  sealed interface ScramRecord extends SecurityRecord {}
+
+  /** Creates or replaces a SCRAM credential of an existing user or API key. */
+  record ScramCredentialRecord(ScramCredential credential) implements ScramRecord {}
+
+  /** Removes one of a user's own SCRAM credentials. An API key's credentials are removed only with the key. */
+  record RemoveScramCredential(String user, ScramMechanism mechanism) implements ScramRecord {}
+
+  /** Sets the cluster's random secret for decoy credentials. It is written once, with the first credential. */
+  record ScramSeed(String seed) implements ScramRecord {
+    /** Omits the seed, because this text may be logged. */
+    @Override
+    public String toString() {
+      return "ScramSeed";
+    }
+  }
 }

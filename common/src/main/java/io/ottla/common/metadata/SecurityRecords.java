@@ -5,10 +5,16 @@ import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
 import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
+import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
+import io.ottla.common.metadata.MetadataRecord.ScramCredentialRecord;
+import io.ottla.common.metadata.MetadataRecord.ScramRecord;
+import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.ScramCredential;
+import io.ottla.common.security.ScramImage;
 import io.ottla.common.security.SecurityImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,17 +31,29 @@ public final class SecurityRecords {
     var keys = before.keys();
     var acls = before.acls();
     var quotas = before.quotas();
+    var scram = before.scram();
     switch (change) {
       case UserRecord(var user) -> users = users.plus(user.name(), user);
       case RemoveUser(String name) -> {
         users = users.minus(name);
-        keys = keys.minusAll(keys.values().stream().filter(key -> key.user().equals(name)).map(ApiKey::id).toList());
+        scram = scram.without(scram.ofUser(name));
+        for (ApiKey key : keys.values().stream().filter(key -> key.user().equals(name)).toList()) {
+          keys = keys.minus(key.id());
+          scram = scram.without(scram.ofKey(key));
+        }
       }
       case ApiKeyRecord(var key) -> {
         require(users.containsKey(key.user()), "unknown user", change);
+        ApiKey replaced = keys.get(key.id());
+        if (replaced != null && !replaced.equals(key)) {
+          scram = scram.without(scram.ofKey(replaced));
+        }
         keys = keys.plus(key.id(), key);
       }
-      case RemoveApiKey(String id) -> keys = keys.minus(id);
+      case RemoveApiKey(String id) -> {
+        scram = scram.without(before.key(id).map(scram::ofKey).orElse(List.of()));
+        keys = keys.minus(id);
+      }
       case AclRecord(var acl) -> acls = acls.plus(acl);
       case RemoveAcl(var acl) -> acls = acls.minus(acl);
       case QuotaRecord(var entity, String key, var value) -> {
@@ -43,8 +61,22 @@ public final class SecurityRecords {
         TreePMap<String, Double> updated = value == null ? old.minus(key) : old.plus(key, value);
         quotas = updated.isEmpty() ? quotas.minus(entity) : quotas.plus(entity, updated);
       }
+      case ScramRecord part -> scram = applyScram(before, part);
     }
-    return new SecurityImage(index, users, keys, acls, quotas);
+    return new SecurityImage(index, users, keys, acls, quotas, scram);
+  }
+
+  private static ScramImage applyScram(SecurityImage before, ScramRecord change) {
+    ScramImage scram = before.scram();
+    return switch (change) {
+      case ScramCredentialRecord(var credential) -> {
+        require(before.hasOwnerOf(credential), "unknown user or API key", change);
+        yield scram.with(credential);
+      }
+      case RemoveScramCredential(String user, var mechanism) ->
+          new ScramImage(scram.seed(), scram.credentials().minus(new ScramCredential.Id(user, null, mechanism)));
+      case ScramSeed(String seed) -> new ScramImage(seed, scram.credentials());
+    };
   }
 
   /** Returns the records that rebuild the given image from an empty image, in canonical order. */
@@ -55,6 +87,10 @@ public final class SecurityRecords {
     image.acls().forEach(acl -> records.add(new AclRecord(acl)));
     image.quotas().forEach(
         (entity, values) -> values.forEach((key, value) -> records.add(new QuotaRecord(entity, key, value))));
+    if (!image.scram().seed().isEmpty()) {
+      records.add(new ScramSeed(image.scram().seed()));
+    }
+    image.scram().credentials().values().forEach(credential -> records.add(new ScramCredentialRecord(credential)));
     return records;
   }
 

@@ -5,7 +5,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The immutable part of the metadata image that holds users, API keys, ACLs and quotas.
+ * The immutable part of the metadata image that holds users, API keys, SCRAM credentials, ACLs and quotas.
  *
  * @param changedAt the index of the log entry that last changed this image or of the snapshot that it was loaded from,
  *     or 0 if there is none; state derived from the image stays valid while this index is unchanged
@@ -15,9 +15,15 @@ import org.pcollections.TreePSet;
  * @param quotas for each entity, the quota values by key
  */
 public record SecurityImage(long changedAt, TreePMap<String, User> users, TreePMap<String, ApiKey> keys,
-    TreePSet<Acl> acls, TreePMap<QuotaEntity, TreePMap<String, Double>> quotas) {
+    TreePSet<Acl> acls, TreePMap<QuotaEntity, TreePMap<String, Double>> quotas, ScramImage scram) {
   public static final SecurityImage EMPTY = new SecurityImage(0, TreePMap.empty(), TreePMap.empty(), TreePSet.empty(),
       TreePMap.empty());
+
+  /** Creates an image without SCRAM credentials. */
+  public SecurityImage(long changedAt, TreePMap<String, User> users, TreePMap<String, ApiKey> keys, TreePSet<Acl> acls,
+      TreePMap<QuotaEntity, TreePMap<String, Double>> quotas) {
+    this(changedAt, users, keys, acls, quotas, ScramImage.EMPTY);
+  }
 
   public Optional<User> user(String name) {
     return Optional.ofNullable(users.get(name));
@@ -25,5 +31,13 @@ public record SecurityImage(long changedAt, TreePMap<String, User> users, TreePM
 
   public Optional<ApiKey> key(String id) {
     return Optional.ofNullable(keys.get(id));
+  }
+
+  /** Returns whether the credential's user exists and, if the credential names an API key, has that key. */
+  public boolean hasOwnerOf(ScramCredential credential) {
+    String keyId = credential.keyId();
+    return keyId == null
+        ? users.containsKey(credential.user())
+        : key(keyId).filter(key -> key.user().equals(credential.user())).isPresent();
   }
 }

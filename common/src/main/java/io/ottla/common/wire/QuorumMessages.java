@@ -112,6 +112,7 @@ public final class QuorumMessages {
    *
    * @param clusterId the cluster that the data was exported from
    * @param security the request that re-creates the data in an empty cluster
+   * @param level the cluster's metadata level; controllers that predate level 3 omit it
    */
-  public record CredentialsResponse(String clusterId, AlterSecurityRequest security) {}
+  public record CredentialsResponse(String clusterId, AlterSecurityRequest security, int level) {}
 }

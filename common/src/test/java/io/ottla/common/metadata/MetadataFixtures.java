@@ -19,6 +19,8 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.ScramCredential;
+import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.security.User;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +90,18 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.ProducerIds(4, 8, Long.MAX_VALUE));
     records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
     records.addAll(oneOfEachOfSecurity());
+    records.addAll(oneOfEachOfScram());
     return records;
+  }
+
+  /** The credentials belong to the user and the API key of {@link #oneOfEachOfSecurity}. */
+  public static List<MetadataRecord.SecurityRecord> oneOfEachOfScram() {
+    return List.of(new MetadataRecord.ScramSeed("5eed"),
+        new MetadataRecord.ScramCredentialRecord(
+            new ScramCredential("älice", null, ScramMechanism.SCRAM_SHA_256, "c2FsdA==", 4096, "c3RvcmVk", "c2VydmVy")),
+        new MetadataRecord.ScramCredentialRecord(
+            new ScramCredential("älice", "k1", ScramMechanism.SCRAM_SHA_512, "c2FsdA==", 8192, "c3RvcmVk", "c2VydmVy")),
+        new MetadataRecord.RemoveScramCredential("älice", ScramMechanism.SCRAM_SHA_256));
   }
 
   public static List<MetadataRecord.SecurityRecord> oneOfEachOfSecurity() {

@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.metadata.MetadataLevel.UnsupportedLevelException;
+import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
+import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
@@ -25,6 +29,7 @@ class SecurityRecordsTest {
   private static final MetadataImage RAISED = next(MetadataImage.EMPTY,
       new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
   private static final List<SecurityRecord> ALL = oneOfEachOfSecurity();
+  private static final List<SecurityRecord> SCRAM = MetadataFixtures.oneOfEachOfScram();
 
   /** What is not removed again: user, key, entry, quota. */
   private static MetadataImage filled() {
@@ -84,6 +89,49 @@ class SecurityRecordsTest {
     String entry = """
         [{"type":"FeatureLevel","version":1,"name":"metadata.level","level":9},{"type":"Novelty","version":1}]""";
     assertThatThrownBy(() -> MetadataJson.decode(entry.getBytes(UTF_8))).isInstanceOf(UnsupportedLevelException.class);
+  }
+
+  /** A user and an API key with one SCRAM credential each. */
+  private static MetadataImage withScram() {
+    return next(next(filled(), new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)),
+        SCRAM.subList(0, 3).toArray(MetadataRecord[]::new));
+  }
+
+  private static List<String> scramAfter(MetadataRecord change) {
+    return next(withScram(), change).security().scram().credentials().keySet().stream().map(String::valueOf).toList();
+  }
+
+  @Test
+  void scramCredentialsAreRemovedWithTheirUserOrApiKey() {
+    assertThat(scramAfter(SCRAM.getLast())).containsExactly("SCRAM-SHA-512 of key k1 of user älice");
+    assertThat(scramAfter(new RemoveApiKey("k1"))).containsExactly("SCRAM-SHA-256 of user älice");
+    assertThat(scramAfter(new ApiKeyRecord(new ApiKey("k1", "älice", "another", "", 0, ApiKey.NEVER))))
+        .containsExactly("SCRAM-SHA-256 of user älice");
+    assertThat(scramAfter(new RemoveUser("älice"))).isEmpty();
+  }
+
+  @Test
+  void aSnapshotAndTheDigestIncludeScramCredentials() throws IOException {
+    MetadataImage image = withScram();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ImageSnapshot.write(image, out);
+    MetadataImage read = ImageSnapshot.read(new ByteArrayInputStream(out.toByteArray()), image.index(), 0);
+    assertThat(read.security()).isEqualTo(image.security());
+    assertThat(read.security().scram().credentials()).hasSize(2);
+    assertThat(next(image, SCRAM.getLast()).digest()).isNotEqualTo(image.digest());
+  }
+
+  @Test
+  void aScramCredentialNeedsLevelThreeAndAnOwner() {
+    assertThatThrownBy(() -> next(filled(), SCRAM.get(1))).isInstanceOf(MetadataReplayException.class)
+        .hasMessageContaining("SCRAM records are not supported at metadata level 2");
+    assertThatThrownBy(() -> next(withScram(), new RemoveApiKey("k1"), SCRAM.get(2)))
+        .isInstanceOf(MetadataReplayException.class).hasMessageContaining("unknown user or API key");
+  }
+
+  @Test
+  void theTextOfScramRecordsAndImagesHasNoSecret() {
+    assertThat(SCRAM + " " + withScram().security()).doesNotContain("5eed", "c2FsdA", "c3RvcmVk", "c2VydmVy");
   }
 
   @Test

@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 public class ClusterControl {
   private final ControlSettings settings;
   private final BrokerControl brokers;
+  private final RandomSource random;
   private final TopicControl topics;
   private final PartitionControl partitions;
   private final int maxEntryRecords;
@@ -89,6 +90,7 @@ public class ClusterControl {
   ClusterControl(ControlSettings settings, RandomSource random, int maxEntryRecords) {
     this.settings = settings;
     this.brokers = new BrokerControl(settings, maxEntryRecords);
+    this.random = random;
     this.topics = new TopicControl(random);
     this.partitions = new PartitionControl(maxEntryRecords);
     this.maxEntryRecords = maxEntryRecords;
@@ -225,7 +227,7 @@ public class ClusterControl {
             ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign);
         case DecommissionBrokerRequest decommission -> Decommissioning.decide(image, decommission);
         case UnregisterBrokerRequest unregister -> Decommissioning.decide(image, unregister);
-        case AlterSecurityRequest alter -> SecurityControl.alter(image, alter);
+        case AlterSecurityRequest alter -> SecurityControl.alter(image, alter, random);
         case UpdateFeaturesRequest update -> FeatureControl.update(image, update);
       };
     } catch (OttlaException rejection) {

@@ -13,6 +13,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
+import io.ottla.common.random.RandomSource;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
@@ -43,13 +44,10 @@ final class SecurityControl {
     this.security = image.security();
   }
 
-  static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterSecurityRequest request) {
-    if (image.level() < MetadataLevel.SECURITY) {
-      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, "Users, API keys, ACLs and quotas require "
-          + MetadataLevel.FEATURE + " " + MetadataLevel.SECURITY + ", but the cluster has " + image.level()
-          + ". To raise the level, run: ottla features upgrade.");
-    }
-    return new SecurityControl(image).alter(request);
+  static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterSecurityRequest request,
+      RandomSource random) {
+    MetadataLevel.requireAtLeast(MetadataLevel.SECURITY, image.level(), "Users, API keys, ACLs and quotas");
+    return new SecurityControl(image).alter(request, random);
   }
 
   /** Returns the records that create a user with all permissions on all resources. */
@@ -63,7 +61,7 @@ final class SecurityControl {
     return records;
   }
 
-  private Decision<AlterTopicConfigsResponse> alter(AlterSecurityRequest request) {
+  private Decision<AlterTopicConfigsResponse> alter(AlterSecurityRequest request, RandomSource random) {
     request.users().forEach(this::alter);
     for (ApiKey key : request.newKeys()) {
       if (security.user(key.user()).isEmpty() && !isCreatedByRequest(key.user(), request)) {
@@ -89,6 +87,7 @@ final class SecurityControl {
       }
       records.add(new QuotaRecord(quota.entity(), quota.key(), quota.value()));
     }
+    records.addAll(ScramControl.alter(image, records, request, random));
     if (records.isEmpty()) {
       return Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index());
     }

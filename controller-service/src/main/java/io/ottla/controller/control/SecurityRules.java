@@ -72,8 +72,9 @@ final class SecurityRules {
   }
 
   /**
-   * Returns whether the ACLs allow an enabled user or a group to alter the cluster. A group is assumed to have members,
-   * because the controller does not know group memberships or externally authenticated users.
+   * Returns whether the ACLs allow a group, or an enabled user with a password or a SCRAM credential, to alter the
+   * cluster. A group is assumed to have members, because the controller does not know group memberships or externally
+   * authenticated users.
    */
   static boolean hasAdministrator(SecurityImage security) {
     List<Acl> changes = security.acls().stream().filter(acl -> acl.type() == ResourceType.CLUSTER
@@ -82,6 +83,7 @@ final class SecurityRules {
         .filter(principal -> principal.startsWith("Group:") && Principals.problem(principal, "").isEmpty())
         .anyMatch(group -> mayChange(changes, group))
         || security.users().values().stream().filter(User::enabled)
+            .filter(user -> user.hasPassword() || !security.scram().ofUser(user.name()).isEmpty())
             .anyMatch(user -> mayChange(changes, "User:" + user.name()));
   }
 

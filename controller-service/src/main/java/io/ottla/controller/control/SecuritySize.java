@@ -20,7 +20,7 @@ final class SecuritySize {
     long size = characters(after);
     if (size > MAX_CHARACTERS && size > characters(before)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG,
-          "The names and descriptions of all users, API keys, ACLs and quotas would have " + size
+          "The names, descriptions and SCRAM salts of all users, API keys, ACLs and quotas would have " + size
               + " characters, and the limit is " + MAX_CHARACTERS + ". Delete entries, or use prefixed ACLs.");
     }
   }
@@ -29,6 +29,9 @@ final class SecuritySize {
     return image.users().keySet().stream().mapToLong(String::length).sum()
         + image.keys().values().stream().mapToLong(key -> key.user().length() + (long) key.description().length()).sum()
         + image.acls().stream().mapToLong(acl -> acl.name().length() + (long) acl.principal().length()).sum()
-        + image.quotas().keySet().stream().mapToLong(entity -> String.valueOf(entity.user()).length()).sum();
+        + image.quotas().keySet().stream().mapToLong(entity -> String.valueOf(entity.user()).length()).sum()
+        + image.scram().credentials().values().stream()
+            .mapToLong(one -> one.user().length() + (long) one.salt().length())
+            .sum();
   }
 }

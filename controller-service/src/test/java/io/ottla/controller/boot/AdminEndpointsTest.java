@@ -172,7 +172,8 @@ final class AdminEndpointsTest {
         List.of(), List.of(new QuotaChange(new QuotaEntity("alice", null, null), "request_rate", 1e7)));
     ok(CREDENTIALS, all, AlterTopicConfigsResponse.class);
     PeerResponse told = PeerClient.await(client.get(CREDENTIALS, CALL));
-    assertThat(told.json(CredentialsResponse.class)).isEqualTo(new CredentialsResponse(clusterId, all));
+    assertThat(told.json(CredentialsResponse.class))
+        .isEqualTo(new CredentialsResponse(clusterId, all, MetadataLevel.SUPPORTED.max()));
     refused(CREDENTIALS, AlterSecurityRequest.of(new UserChange("bob", UserAction.UPDATE, "x", null)),
         ErrorCode.UNKNOWN_USER);
   }

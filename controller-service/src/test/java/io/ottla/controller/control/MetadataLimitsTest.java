@@ -65,7 +65,8 @@ class MetadataLimitsTest {
 
   private void quota(String user, @Nullable Double value) {
     apply(SecurityControl.alter(image, AlterSecurityRequest
-        .ofQuotas(List.of(new QuotaChange(new QuotaEntity(user, null, null), "request_rate", value)))).records());
+        .ofQuotas(List.of(new QuotaChange(new QuotaEntity(user, null, null), "request_rate", value))),
+        new SeededSource(1)).records());
   }
 
   @Test

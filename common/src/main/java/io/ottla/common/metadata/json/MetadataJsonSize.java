@@ -15,8 +15,11 @@ import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
+import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
+import io.ottla.common.metadata.MetadataRecord.ScramCredentialRecord;
+import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
@@ -25,6 +28,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.User;
 import java.util.Collection;
 import java.util.Map;
@@ -85,6 +89,10 @@ final class MetadataJsonSize {
       case RemoveAcl(Acl acl) -> bound(acl);
       case QuotaRecord(QuotaEntity entity, String key, Double _) ->
           text(entity.user()) + text(entity.clientId()) + text(entity.ip()) + text(key);
+      case ScramCredentialRecord(ScramCredential credential) -> text(credential.user()) + text(credential.keyId())
+          + text(credential.salt()) + text(credential.storedKey()) + text(credential.serverKey());
+      case RemoveScramCredential remove -> text(remove.user());
+      case ScramSeed(String seed) -> text(seed);
     };
   }
 

@@ -16,8 +16,11 @@ import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
+import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
+import io.ottla.common.metadata.MetadataRecord.ScramCredentialRecord;
+import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
@@ -27,6 +30,7 @@ import io.ottla.common.metadata.json.StrictMapper.Typed;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.User;
 import java.io.IOException;
 import java.util.List;
@@ -74,6 +78,9 @@ final class RecordJson {
       case RemoveAcl(Acl acl) -> new Typed("RemoveAcl", acl);
       case QuotaRecord(QuotaEntity entity, String key, Double value) -> new Typed("Quota",
           new Quota(entity.user(), entity.clientId(), entity.ip(), key, value == null ? null : value.toString()));
+      case ScramCredentialRecord(ScramCredential credential) -> new Typed("ScramCredential", credential);
+      case RemoveScramCredential remove -> new Typed("RemoveScramCredential", remove);
+      case ScramSeed seed -> new Typed("ScramSeed", seed);
     };
   }
 
@@ -96,6 +103,9 @@ final class RecordJson {
       case "Acl" -> new AclRecord(in.fields(Acl.class));
       case "RemoveAcl" -> new RemoveAcl(in.fields(Acl.class));
       case "Quota" -> quota(in.fields(Quota.class));
+      case "ScramCredential" -> new ScramCredentialRecord(in.fields(ScramCredential.class));
+      case "RemoveScramCredential" -> in.fields(RemoveScramCredential.class);
+      case "ScramSeed" -> in.fields(ScramSeed.class);
       default -> throw new MetadataReplayException("unknown type " + type);
     };
   }

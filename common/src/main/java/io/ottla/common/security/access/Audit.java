@@ -86,7 +86,9 @@ public final class Audit {
         one -> LOG.warn("event=alarm kind=CHANGED_WITHOUT_LOGIN source={} change=\"{}\"", host, whole(one)));
   }
 
-  /** Returns the audit entries for a request: one for each user, API key, ACL and quota of a batch. */
+  /**
+   * Returns the audit entries for a request: one for each user, API key, SCRAM credential, ACL and quota of a batch.
+   */
   public static List<String> describe(AdminRequest<?> request) {
     if (!(request instanceof AlterSecurityRequest change)) {
       return List.of(request.toString());
@@ -95,6 +97,8 @@ public final class Audit {
     change.users().forEach(one -> entries.add("user " + one));
     change.newKeys().forEach(one -> entries.add("new key " + one));
     change.removedKeys().forEach(one -> entries.add("removed key " + one));
+    change.newScramCredentials().forEach(one -> entries.add("new credential " + one));
+    change.removedScramCredentials().forEach(one -> entries.add("removed credential " + one.id()));
     change.newAcls().forEach(one -> entries.add("new entry " + one));
     change.removedAcls().forEach(one -> entries.add("removed entry " + one));
     change.quotas().forEach(one -> entries.add("quota " + one));

@@ -36,7 +36,8 @@ class MetadataJsonTest {
     assertThat(MetadataJson.encode(MetadataJson.decode(bytes))).isEqualTo(bytes);
     assertThat(records.stream().map(Object::getClass).distinct())
         .hasSize(MetadataRecord.class.getPermittedSubclasses().length - 1
-            + MetadataRecord.SecurityRecord.class.getPermittedSubclasses().length);
+            + MetadataRecord.SecurityRecord.class.getPermittedSubclasses().length - 1
+            + MetadataRecord.ScramRecord.class.getPermittedSubclasses().length);
   }
 
   /** The stored form is a contract with logs already written; a change here needs a new version of the record. */
@@ -102,7 +103,7 @@ class MetadataJsonTest {
         PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
         PartitionChange.removing PartitionChange.replicas Quota.clientId Quota.ip Quota.user Quota.value \
-        RegisterBroker.rack""");
+        RegisterBroker.rack ScramCredential.keyId""");
   }
 
   private static List<String> goldenEntries() throws IOException {

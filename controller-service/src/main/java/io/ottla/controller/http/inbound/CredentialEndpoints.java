@@ -1,14 +1,15 @@
 package io.ottla.controller.http.inbound;
 
 import io.ottla.common.http.InternalExchange;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.security.access.Audit;
 import io.ottla.common.wire.QuorumMessages.CredentialsResponse;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 
 /**
- * Exports password hashes and API key hashes for backups, and applies security changes for operators who are locked
- * out. Reading requires a secret that nodes use to authenticate each other, and writing requires the controllers'
- * secret. Both operations are audited. Client listeners never expose the hashes.
+ * Exports password hashes, API key hashes and SCRAM credentials for backups, and applies security changes for operators
+ * who are locked out. Reading requires a secret that nodes use to authenticate each other, and writing requires the
+ * controllers' secret. Both operations are audited. Client listeners never expose the hashes.
  */
 final class CredentialEndpoints {
   private static final String PATH = "/cluster/v1/credentials";
@@ -19,9 +20,10 @@ final class CredentialEndpoints {
 
   static void addTo(ControllerRoutes routes) {
     routes.add("GET", PATH, (in, controller) -> {
-      AlterSecurityRequest all = AlterSecurityRequest.recreating(ControllerRoutes.await(controller.read()).security());
+      MetadataImage image = ControllerRoutes.await(controller.read());
       Audit.credentialsRead(in.getRemoteAddr());
-      return new CredentialsResponse(controller.identity().clusterId(), all);
+      return new CredentialsResponse(controller.identity().clusterId(),
+          AlterSecurityRequest.recreating(image.security()), image.level());
     });
     routes.add("POST", PATH, (in, controller) -> {
       AlterSecurityRequest request = InternalExchange.json(in, MAX_BODY_BYTES, AlterSecurityRequest.class);
