@@ -179,6 +179,34 @@ class BackupCommandsTest {
     assertThat(run("restore", place, "--only-users").out()).contains("0 access control entries, 0 quotas");
   }
 
+  private static String withScram(String security, String user, String salt) {
+    return security.replaceFirst("}$", ",\"newScramCredentials\":[{\"user\":\"" + user
+        + "\",\"keyId\":null,\"mechanism\":\"SCRAM_SHA_256\",\"salt\":\"" + salt + "\"}]}");
+  }
+
+  @Test
+  void scramCredentialsAreRestoredAtLevelThreeButNotForANamesake() {
+    String saved = withScram(security(user("alice", ""), "", ACL, ""), "alice", "old");
+    controllersTell("c1", saved);
+    String place = home.resolve("backup").toString();
+    run("backup", place);
+    SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(okJson("{}")));
+
+    controllersTell("c1", security("", "", "", ""));
+    assertThat(run("restore", place).err()).contains("no topic was restored", "ottla features upgrade");
+    SERVER.verify(0, postRequestedFor(urlPathEqualTo(CREDENTIALS)));
+
+    controllersTell("c1", security("", "", "", "") + ",\"level\":3");
+    assertThat(run("restore", place, "--only-users").lines())
+        .contains("these SCRAM credentials are valid again: SCRAM_SHA_256 of alice");
+    SERVER.verify(1, postRequestedFor(urlPathEqualTo(CREDENTIALS)).withRequestBody(equalToJson(saved)));
+
+    controllersTell("c1", withScram(security(user("alice", ""), "", "", ""), "alice", "new") + ",\"level\":3");
+    assertThat(run("restore", place, "--only-users").err()).contains("user alice already exists");
+    SERVER.verify(1, postRequestedFor(urlPathEqualTo(CREDENTIALS))
+        .withRequestBody(equalToJson(security("", "", ACL.replace("\"*\"", "\"0.0.0.0\""), ""))));
+  }
+
   @Test
   void noTopicIsMadeBeforeItsRights() throws IOException {
     String place = backup();

@@ -67,11 +67,44 @@ class SecurityCommandsTest {
     run("users", "password", "a b", "--new-password-file", secret);
     run("users", "disable", "a b");
     assertThat(run("users", "list")).contains("a b").contains("disabled");
-    assertThat(run("users", "list", "--json")).isEqualTo("[{\"user\":\"a b\",\"enabled\":false}]\n");
+    assertThat(run("users", "list", "--json")).isEqualTo("[{\"user\":\"a "
+        + "b\",\"enabled\":false,\"password\":true,\"scram\":[]}]\n");
     assertThat(run("users", "delete", "a b")).isEqualTo("deleted a b\n");
     Outcome nobodyThere = SERVER.run(new Cli(home), "users", "create", "b");
     assertThat(nobodyThere.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(nobodyThere.err()).contains("there is no terminal to prompt for one");
+  }
+
+  @Test
+  void scramCredentialsAreRequestedRemovedAndListed() throws IOException {
+    String secret = file("p", "a phrase of words\n");
+    String both = "\"scram_mechanisms\":[\"SCRAM-SHA-256\",\"SCRAM-SHA-512\"]";
+    SERVER.stubFor(post(C + "/users").withRequestBody(equalToJson("{" + both + "}", false, true))
+        .willReturn(jsonResponse("{}", 201)));
+    SERVER.stubFor(put(C + "/users/a/password").withRequestBody(equalToJson("{" + both + "}", false, true))
+        .willReturn(noContent()));
+    SERVER.stubFor(put(C + "/users/b/password")
+        .withRequestBody(equalToJson("{\"password\":\"a phrase of words\",\"scram_mechanisms\":[]}"))
+        .willReturn(noContent()));
+    SERVER.answer(C + "/users", "{\"data\":[{\"user_name\":\"a\",\"has_password\":false," + both + "}]}");
+
+    run("users", "create", "a", "--scram", "--new-password-file", secret);
+    run("users", "password", "a", "--scram", "--new-password-file", secret);
+    run("users", "password", "b", "--no-scram", "--new-password-file", secret);
+    assertThat(run("users", "list")).contains("SCRAM-SHA-256,SCRAM-SHA-512").doesNotContain("password");
+    assertThat(
+        SERVER.run(new Cli(home), "users", "password", "a", "--scram", "--no-scram", "--new-password-file", secret)
+            .exitCode())
+        .isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void aMetadataDumpMasksScramCredentials() {
+    SERVER.answer("/cluster/v1/metadata", """
+        {"commitIndex":1,"entries":[{"index":1,"records":[{"type":"ScramSeed","seed":"hidden"},
+        {"type":"ScramCredential","user":"a","salt":"hidden","storedKey":"hidden","serverKey":"hidden"}]}]}""");
+    assertThat(new Cli(home).run("metadata", "dump", "--controller", SERVER.baseUrl()).out())
+        .contains("ScramCredential").doesNotContain("hidden");
   }
 
   @Test

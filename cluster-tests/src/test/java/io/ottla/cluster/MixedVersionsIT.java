@@ -18,14 +18,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Nodes of two versions work in one cluster. The older one is this build without the newest level of the metadata, so
- * that it does not know the records of users: they are written only after every node has been replaced and the level
- * was raised.
+ * that it does not know the records of SCRAM credentials: they are written only after every node has been replaced and
+ * the level was raised.
  */
 class MixedVersionsIT {
-  private static final String OLDER = "-Dottla.metadata.level.newest=1";
+  private static final String OLDER = "-Dottla.metadata.level.newest=2";
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration CALL = Duration.ofSeconds(20);
   private static final String USER = "{\"user_name\":\"alice\",\"password\":\"a phrase of words\"}";
+  private static final String SCRAM_USER = """
+      {"user_name":"bob","password":"a phrase of words","scram_mechanisms":["SCRAM-SHA-256"]}""";
 
   @RegisterExtension
   final ClusterHarness cluster = ClusterHarness.of(3, 2).with("broker.session.timeout.ms", "9000")
@@ -69,10 +71,12 @@ class MixedVersionsIT {
     replace(cluster.controllers().getFirst());
     replace(first);
     writes("mixed");
-    assertThat(post(first, "/users", USER).status()).isEqualTo(409);
+    assertThat(post(first, "/users", USER).status()).isEqualTo(201);
+    assertThat(post(first, "/api-keys", "{\"user_name\":\"alice\"}").status()).isEqualTo(201);
+    assertThat(post(first, "/users", SCRAM_USER).text()).contains("ottla features upgrade");
     Reply tooEarly = post(first, "/features:upgrade", "{}");
     assertThat(tooEarly.status()).as(tooEarly.text()).isEqualTo(409);
-    assertThat(tooEarly.text()).contains("supports metadata.level 1 to 1");
+    assertThat(tooEarly.text()).contains("supports metadata.level 1 to 2");
 
     cluster.controllers().stream().skip(1).forEach(this::replace);
     assertThat(post(first, "/features:upgrade", "{}").text()).contains("broker " + second.id() + " supports");
@@ -81,13 +85,13 @@ class MixedVersionsIT {
     Reply raised = post(second, "/features:upgrade", "{}");
     assertThat(raised.status()).as(raised.text()).isEqualTo(200);
     assertThat(raised.json().path("level").asInt()).isEqualTo(3);
-    assertThat(post(first, "/users", USER).status()).isEqualTo(201);
+    assertThat(post(first, "/users", SCRAM_USER).status()).isEqualTo(201);
     writes("new");
     cluster.awaitEqualMetadata(LIMIT);
 
-    endsAsOlder(second, "Broker " + second.id() + " supports metadata.level 1 to 1, and the cluster has 3: start");
+    endsAsOlder(second, "Broker " + second.id() + " supports metadata.level 1 to 2, and the cluster has 3: start");
     endsAsOlder(cluster.controllers().getFirst(),
-        "The cluster has metadata.level 3, and this version supports 1 to 1: start a newer version.");
+        "The cluster has metadata.level 3, and this version supports 1 to 2: start a newer version.");
     writes("without them", first);
   }
 

@@ -1,11 +1,14 @@
 package io.ottla.broker.admin;
 
+import io.ottla.broker.admin.SecurityView.UserSummary;
 import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
-import io.ottla.common.security.User;
+import io.ottla.common.security.ScramCredential;
+import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import io.ottla.common.wire.admin.AlterSecurityRequest.UserAction;
@@ -16,6 +19,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +41,16 @@ public final class SecurityAdmin {
     this.cluster = cluster;
   }
 
-  public User createUser(String name, String password) {
-    cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.CREATE, verifier(password), true)));
-    return new User(name, "", true);
+  /** Creates a user, with a SCRAM credential for each of the given mechanisms. */
+  public UserSummary createUser(String name, String password, Set<ScramMechanism> scram) {
+    requireLevelFor(cluster, scram);
+    UserChange user = new UserChange(name, UserAction.CREATE, verifier(password), true);
+    cluster.administer(AlterSecurityRequest.of(user).withScram(
+        scramCredentials(cluster, name, null, password, scram), List.of()));
+    return new UserSummary(name, true, true, scram.stream().sorted().toList());
   }
 
-  public User setEnabled(String name, boolean enabled) {
+  public UserSummary setEnabled(String name, boolean enabled) {
     cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.UPDATE, null, enabled)));
     return SecurityView.user(cluster.image().security(), name);
   }
@@ -65,10 +73,37 @@ public final class SecurityAdmin {
       this.user = user;
     }
 
-    public void set(String password) {
-      SecurityView.user(cluster.image().security(), user);
-      cluster.administer(AlterSecurityRequest.of(new UserChange(user, UserAction.UPDATE, verifier(password), null)));
+    /**
+     * Replaces the password and all of the user's own SCRAM credentials.
+     *
+     * @param scram the mechanisms for which the new password is valid, or null for those that the user has now
+     */
+    public void set(String password, @Nullable Set<ScramMechanism> scram) {
+      UserSummary known = SecurityView.user(cluster.image().security(), user);
+      Set<ScramMechanism> mechanisms = scram == null ? Set.copyOf(known.scramMechanisms()) : scram;
+      requireLevelFor(cluster, mechanisms);
+      UserChange change = new UserChange(user, UserAction.UPDATE, verifier(password), null);
+      cluster.administer(AlterSecurityRequest.of(change).withScram(
+          scramCredentials(cluster, user, null, password, mechanisms), List.of()));
     }
+  }
+
+  private static void requireLevelFor(AuthorizedAdmin cluster, Set<ScramMechanism> mechanisms) {
+    if (!mechanisms.isEmpty()) {
+      ScramAdmin.requireLevel(cluster);
+    }
+  }
+
+  /** Derives credentials with new salts. A credential that replaces another keeps its iteration count. */
+  private static List<ScramCredential> scramCredentials(AuthorizedAdmin cluster, String user, @Nullable String keyId,
+      String secret, Set<ScramMechanism> mechanisms) {
+    return mechanisms.stream().sorted().map(mechanism -> {
+      ScramCredential.Id id = new ScramCredential.Id(user, keyId, mechanism);
+      ScramCredential old = cluster.image().security().scram().credentials().get(id);
+      int iterations = old == null ? ScramCredential.MIN_ITERATIONS : old.iterations();
+      byte[] salt = ScramCredential.saltOf(random(ScramCredential.SALT_ENTROPY_BYTES));
+      return ScramCredential.of(id, salt, iterations, mechanism.saltedPassword(secret, salt, iterations));
+    }).toList();
   }
 
   private static String verifier(String password) {
@@ -78,14 +113,20 @@ public final class SecurityAdmin {
     return PasswordVerifier.of(password, RANDOM);
   }
 
-  /** Creates an API key for a user. If {@code lifetimeMs} is null, the key never expires. */
+  /**
+   * Creates an API key for a user. If {@code lifetimeMs} is null, the key never expires. The key gets SCRAM credentials
+   * whenever the metadata level supports them, because a random secret cannot be guessed from them.
+   */
   public NewKey createKey(String user, String description, @Nullable Long lifetimeMs) {
     // The URL-safe alphabet needs no escaping in a header.
     String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random(SECRET_BYTES));
     long nowMs = System.currentTimeMillis();
     ApiKey key = new ApiKey(HexFormat.of().formatHex(random(KEY_ID_BYTES)), user, ApiKey.hashOf(secret), description,
         nowMs, lifetimeMs == null ? ApiKey.NEVER : nowMs + lifetimeMs);
-    cluster.administer(AlterSecurityRequest.ofKeys(List.of(key), List.of()));
+    Set<ScramMechanism> scram =
+        cluster.image().level() >= MetadataLevel.KAFKA_PROTOCOL ? Set.of(ScramMechanism.values()) : Set.of();
+    cluster.administer(AlterSecurityRequest.ofKeys(List.of(key), List.of())
+        .withScram(scramCredentials(cluster, user, key.id(), secret, scram), List.of()));
     return new NewKey(key, secret);
   }
 

@@ -6,10 +6,13 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.ScramCredential;
+import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.security.SecurityImage;
-import io.ottla.common.security.User;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Admin operations that read users, API keys, ACLs and quotas. The constructor requires DESCRIBE on the cluster. */
 public final class SecurityView {
@@ -20,17 +23,29 @@ public final class SecurityView {
     this.image = cluster.image().security();
   }
 
-  public List<User> users() {
-    return List.copyOf(image.users().values());
+  /** A user, without any hash. */
+  public record UserSummary(String name, boolean enabled, boolean hasPassword, List<ScramMechanism> scramMechanisms) {}
+
+  public List<UserSummary> users() {
+    return image.users().keySet().stream().map(this::user).toList();
   }
 
-  public User user(String name) {
+  public UserSummary user(String name) {
     return user(image, name);
   }
 
-  static User user(SecurityImage image, String name) {
+  static UserSummary user(SecurityImage image, String name) {
     return image.user(name)
+        .map(user -> new UserSummary(name, user.enabled(), user.hasPassword(),
+            image.scram().ofUser(name).stream().map(ScramCredential::mechanism).toList()))
         .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("User " + name + " cannot be found."));
+  }
+
+  /** Returns the iteration count of each of the user's own SCRAM credentials. An unknown user has none. */
+  public SortedMap<ScramMechanism, Integer> scramIterations(String user) {
+    SortedMap<ScramMechanism, Integer> iterations = new TreeMap<>();
+    image.scram().ofUser(user).forEach(credential -> iterations.put(credential.mechanism(), credential.iterations()));
+    return iterations;
   }
 
   public List<ApiKey> keys() {

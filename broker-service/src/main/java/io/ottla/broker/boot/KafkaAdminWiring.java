@@ -9,6 +9,7 @@ import io.ottla.broker.kafka.api.admin.LogDirApis;
 import io.ottla.broker.kafka.api.admin.MetadataApis;
 import io.ottla.broker.kafka.api.admin.PartitionApis;
 import io.ottla.broker.kafka.api.admin.QuotaApis;
+import io.ottla.broker.kafka.api.admin.ScramApis;
 import io.ottla.broker.kafka.api.admin.TopicApis;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -17,7 +18,7 @@ import org.springframework.context.annotation.Import;
 /** Spring configuration of the Kafka APIs for metadata and administration. */
 @Configuration(proxyBeanMethods = false)
 @Import({AdminCalls.class, MetadataApis.class, TopicApis.class, ConfigApis.class, AclApis.class, QuotaApis.class,
-    PartitionApis.class, LogDirApis.class, ClusterApis.class})
+    PartitionApis.class, LogDirApis.class, ClusterApis.class, ScramApis.class})
 class KafkaAdminWiring {
   @Bean
   StatusAdmin.Sources statusSources(BrokerNode node) {

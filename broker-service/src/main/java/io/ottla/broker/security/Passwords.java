@@ -53,10 +53,11 @@ final class Passwords implements AutoCloseable {
    * @throws OttlaException BUSY if the queue of pending checks is full
    */
   CompletableFuture<Boolean> matches(@Nullable User user, String password) {
-    String verifier = user == null ? DUMMY_VERIFIER : user.verifier();
+    boolean exists = user != null && user.hasPassword();
+    String verifier = user != null && exists ? user.verifier() : DUMMY_VERIFIER;
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     try {
-      threads.execute(() -> check(verifier, password, user != null, result));
+      threads.execute(() -> check(verifier, password, exists, result));
     } catch (RejectedExecutionException e) {
       throw new OttlaException(ErrorCode.BUSY, "Too many passwords are waiting to be verified. Retry the request.");
     }

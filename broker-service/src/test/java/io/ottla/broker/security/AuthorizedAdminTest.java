@@ -65,7 +65,7 @@ class AuthorizedAdminTest {
         () -> brokers.decommission(9), () -> brokers.describeDecommission(9), () -> brokers.cancelDecommission(9),
         () -> new SecurityView(cluster).user("u"), () -> new SecurityView(cluster).key("k"),
         () -> new SecurityAdmin(cluster).deleteUser("u"), () -> new SecurityAdmin(cluster).deleteKey("k"),
-        () -> new SecurityAdmin.PasswordChange(cluster, "u").set("a phrase of some words"));
+        () -> new SecurityAdmin.PasswordChange(cluster, "u").set("a phrase of some words", null));
   }
 
   private static void allFail(List<ThrowingCallable> calls, ErrorCode... codes) {

@@ -2,15 +2,21 @@ package io.ottla.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.ControllerOptions;
 import io.ottla.cli.command.CredentialOptions;
 import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +28,8 @@ import picocli.CommandLine.Parameters;
         "  ottla acls add --allow-principal User:alice --topic orders", "", "Use `ottla acls` to grant permissions."})
 public final class UsersCommand extends CommandGroup {
   private static final String NEW_PASSWORD = "File that contains the password. Default: prompt for it.";
+  private static final String SCRAM = "Let Kafka clients use the password with SCRAM-SHA-256 and SCRAM-SHA-512.";
+  private static final List<String> SCRAM_MECHANISMS = List.of("SCRAM-SHA-256", "SCRAM-SHA-512");
 
   @Command(name = "list", description = "List users.",
       footer = {"", "Examples:", "  ottla users list", "  ottla users list --json | jq -r .[].user"})
@@ -30,35 +38,61 @@ public final class UsersCommand extends CommandGroup {
     JsonNode users = server.client(context()).list("/users");
     if (json) {
       ArrayNode array = Json.array();
-      users.forEach(user -> array.addObject().put("user", user.path("user_name").asText()).put("enabled",
-          user.path("is_enabled").asBoolean()));
+      users.forEach(user -> array.addObject().put("user", user.path("user_name").asText())
+          .put("enabled", user.path("is_enabled").asBoolean()).put("password", hasPassword(user))
+          .putArray("scram").addAll(user.path("scram_mechanisms").valueStream().toList()));
       console().print(Json.compact(array));
       return;
     }
-    Table table = new Table("USER", "STATE");
+    Table table = new Table("USER", "STATE", "CREDENTIALS");
     users.forEach(
         user -> table.row(user.path("user_name").asText(),
-            user.path("is_enabled").asBoolean() ? "enabled" : "disabled"));
+            user.path("is_enabled").asBoolean() ? "enabled" : "disabled", credentials(user)));
     table.printTo(console());
+  }
+
+  /** Older brokers omit the field, and all their users have a password. */
+  private static boolean hasPassword(JsonNode user) {
+    return user.path("has_password").asBoolean(true);
+  }
+
+  private static String credentials(JsonNode user) {
+    return Stream.concat(hasPassword(user) ? Stream.of("password") : Stream.empty(),
+        user.path("scram_mechanisms").valueStream().map(JsonNode::asText)).collect(Collectors.joining(","));
   }
 
   @Command(name = "create", description = "Create a user. A new user has no permissions.",
       footer = {"", "Examples:", "  ottla users create alice",
-          "  ottla users create alice --new-password-file alice.password"})
+          "  ottla users create alice --new-password-file alice.password --scram"})
   void create(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
-      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file) {
-    server.client(context()).change("POST", "/users",
-        Json.object().put("user_name", user).put("password", password(file, user)));
+      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file,
+      @Option(names = "--scram", description = SCRAM) boolean scram) {
+    ObjectNode body = Json.object().put("user_name", user).put("password", password(file, user));
+    if (scram) {
+      SCRAM_MECHANISMS.forEach(body.putArray("scram_mechanisms")::add);
+    }
+    server.client(context()).change("POST", "/users", body);
     console().print("created " + user);
   }
 
-  @Command(name = "password", description = "Change a user's password.",
+  @Command(name = "password", description = "Change a user's password, also for the user's SCRAM mechanisms.",
       footer = {"", "Examples:", "  ottla users password alice",
           "  ottla users password alice --new-password-file alice.password"})
   void password(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
-      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file) {
-    server.client(context()).change("PUT", path(user) + "/password",
-        Json.object().put("password", password(file, user)));
+      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file,
+      @Option(names = "--scram", description = SCRAM) boolean scram,
+      @Option(names = "--no-scram", description = "Remove the user's SCRAM credentials.") boolean noScram) {
+    if (scram && noScram) {
+      throw new CommandFailure(ExitCode.USAGE, "--scram and --no-scram cannot be combined");
+    }
+    ObjectNode body = Json.object().put("password", password(file, user));
+    if (scram || noScram) {
+      ArrayNode mechanisms = body.putArray("scram_mechanisms");
+      if (scram) {
+        SCRAM_MECHANISMS.forEach(mechanisms::add);
+      }
+    }
+    server.client(context()).change("PUT", path(user) + "/password", body);
     console().print("changed the password of " + user);
   }
 
@@ -87,8 +121,8 @@ public final class UsersCommand extends CommandGroup {
       footer = {"", "Examples:", "  ottla users reset admin",
           "  ottla users reset admin --controller controller-1:9090", "",
           "Use this command when no administrator can authenticate. It requires the controllers' secret. It creates "
-              + "the user if necessary, enables the user, and removes the user's API keys and the ACLs that deny the "
-              + "user changes to the cluster. The controllers log the reset."})
+              + "the user if necessary, enables the user, and removes the user's API keys, the user's SCRAM "
+              + "credentials and the ACLs that deny the user changes to the cluster. The controllers log the reset."})
   void reset(@Mixin ControllerOptions controllers, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file)
       throws InterruptedException {

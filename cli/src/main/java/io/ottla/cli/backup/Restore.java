@@ -125,8 +125,12 @@ public final class Restore {
   }
 
   private ObjectNode missingUsers(JsonNode cluster) throws InterruptedException {
-    return StoredCredentials.missing(cluster.path(StoredCredentials.FIELD), credentials.read(client.clusterId()),
-        console::printErr);
+    ObjectNode missing = StoredCredentials.missing(cluster.path(StoredCredentials.FIELD),
+        credentials.read(client.clusterId()), console::printErr);
+    if (StoredCredentials.hasScram(missing)) {
+      credentials.requireScramSupport();
+    }
+    return missing;
   }
 
   private void restoreUsers(ObjectNode missing) throws InterruptedException {

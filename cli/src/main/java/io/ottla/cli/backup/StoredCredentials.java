@@ -3,6 +3,7 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Json;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,10 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
- * Helpers for a backup's users, API keys, ACLs and quotas, in the JSON format of
+ * Helpers for a backup's users, API keys, SCRAM credentials, ACLs and quotas, in the JSON format of
  * {@link io.ottla.cli.client.Credentials}.
  */
 final class StoredCredentials {
@@ -29,7 +29,8 @@ final class StoredCredentials {
     USER("users", "users", "/name", "/name"),
     KEY("newKeys", "API keys", "/user", "/id"),
     ACL("newAcls", "access control entries", "/principal", ""),
-    QUOTA("quotas", "quotas", "/entity/user", "/key /entity/user /entity/clientId /entity/ip");
+    QUOTA("quotas", "quotas", "/entity/user", "/key /entity/user /entity/clientId /entity/ip"),
+    SCRAM("newScramCredentials", "SCRAM credentials", "/user", "/mechanism /keyId /user");
 
     private final String field;
     private final String label;
@@ -53,7 +54,7 @@ final class StoredCredentials {
     }
 
     private String identity(JsonNode one) {
-      return Arrays.stream(identity.split(" ")).map(one::at).filter(part -> !part.isNull())
+      return Arrays.stream(identity.split(" ")).map(one::at).filter(part -> !part.isNull() && !part.isMissingNode())
           .map(part -> part.isTextual() ? part.asText() : part.toString()).collect(Collectors.joining(" of "));
     }
   }
@@ -63,21 +64,31 @@ final class StoredCredentials {
 
   /** Returns a summary with the number of users, API keys, ACLs and quotas. */
   static String count(JsonNode credentials) {
-    return Arrays.stream(Kind.values()).map(kind -> credentials.path(kind.field).size() + " " + kind.label)
+    return Stream.of(Kind.USER, Kind.KEY, Kind.ACL, Kind.QUOTA)
+        .map(kind -> credentials.path(kind.field).size() + " " + kind.label)
         .collect(Collectors.joining(", "));
+  }
+
+  static boolean hasScram(JsonNode credentials) {
+    return !credentials.path(Kind.SCRAM.field).isEmpty();
   }
 
   static ObjectNode acls(ObjectNode credentials) {
     return credentials.deepCopy().retain(Kind.ACL.field);
   }
 
-  /** Returns messages that list the restored users and API keys, which may have been revoked since the backup. */
+  /** Returns messages that list the restored users and credentials, which may have been revoked since the backup. */
   static List<String> describeRestored(JsonNode credentials) {
-    return Stream.of(Kind.USER, Kind.KEY).filter(kind -> !credentials.path(kind.field).isEmpty())
-        .map(kind -> "these " + kind.label + " are valid again: " + StreamSupport
-            .stream(credentials.path(kind.field).spliterator(), false).map(kind::identity)
-            .collect(Collectors.joining(", ")))
-        .toList();
+    List<String> messages = new ArrayList<>();
+    for (Kind kind : List.of(Kind.USER, Kind.KEY, Kind.SCRAM)) {
+      // The list of API keys also covers their SCRAM credentials.
+      String names = credentials.path(kind.field).valueStream().filter(one -> !one.hasNonNull("keyId"))
+          .map(kind::identity).collect(Collectors.joining(", "));
+      if (!names.isEmpty()) {
+        messages.add("these " + kind.label + " are valid again: " + names);
+      }
+    }
+    return messages;
   }
 
   /**
@@ -121,14 +132,21 @@ final class StoredCredentials {
     return missing;
   }
 
-  /** Returns the names of the cluster's users that have no identical entry in the backup. */
+  /**
+   * Returns the names of the cluster's users that have no identical entry in the backup. The entries of all users
+   * without a password look alike, so such a user also conflicts by having a SCRAM credential that the backup lacks.
+   */
   private static Set<String> conflictingUsers(JsonNode stored, JsonNode existing) {
     Set<JsonNode> same = new HashSet<>();
     stored.path(Kind.USER.field).forEach(same::add);
+    stored.path(Kind.SCRAM.field).forEach(same::add);
+    Set<String> withOtherScram = existing.path(Kind.SCRAM.field).valueStream().filter(one -> !same.contains(one))
+        .map(Kind.SCRAM::owner).collect(Collectors.toSet());
     Set<String> conflictingUsers = new HashSet<>();
     existing.path(Kind.USER.field).forEach(user -> {
-      if (!same.contains(user)) {
-        conflictingUsers.add(Kind.USER.identity(user));
+      String name = Kind.USER.identity(user);
+      if (!same.contains(user) || (user.path("verifier").asText().isEmpty() && withOtherScram.contains(name))) {
+        conflictingUsers.add(name);
       }
     });
     return conflictingUsers;

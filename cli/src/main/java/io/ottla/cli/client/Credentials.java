@@ -27,6 +27,7 @@ public final class Credentials {
    * is almost always enough, and then the changes are atomic.
    */
   private static final int MAX_CHANGES_PER_REQUEST = 5_000;
+  private static final int SCRAM_LEVEL = 3;
 
   private final Supplier<ActiveController> controllers;
 
@@ -74,8 +75,8 @@ public final class Credentials {
    */
   public void create(JsonNode wanted) throws InterruptedException {
     List<Entry<String, JsonNode>> changes = new ArrayList<>();
-    // A key's user must be created before the key.
-    for (String kind : List.of("users", "newAcls", "quotas", "newKeys")) {
+    // A user must be created before the user's keys, and both before their SCRAM credentials.
+    for (String kind : List.of("users", "newAcls", "quotas", "newKeys", "newScramCredentials")) {
       wanted.path(kind).forEach(one -> changes.add(Map.entry(kind, one)));
     }
     for (int from = 0; from < changes.size(); from += MAX_CHANGES_PER_REQUEST) {
@@ -83,6 +84,15 @@ public final class Credentials {
       changes.subList(from, Math.min(changes.size(), from + MAX_CHANGES_PER_REQUEST))
           .forEach(change -> list(request, change.getKey()).add(change.getValue()));
       write(request);
+    }
+  }
+
+  /** Fails unless the cluster can store SCRAM credentials. Older controllers would silently ignore them. */
+  public void requireScramSupport() throws InterruptedException {
+    if (read().path("level").asInt() < SCRAM_LEVEL) {
+      throw new CommandFailure(ExitCode.FAILED,
+          "the backup has SCRAM credentials, which require metadata.level " + SCRAM_LEVEL,
+          "upgrade all nodes, then run: ottla features upgrade");
     }
   }
 

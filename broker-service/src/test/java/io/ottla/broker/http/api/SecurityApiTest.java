@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -12,6 +13,8 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.ScramCredential;
+import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import io.ottla.common.wire.admin.AlterSecurityRequest.UserAction;
@@ -19,6 +22,7 @@ import io.ottla.common.wire.admin.AlterSecurityRequest.UserChange;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.formats.security.PasswordVerifier;
 import java.net.http.HttpResponse;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +135,48 @@ class SecurityApiTest {
     json(ApiServer.send("DELETE",
         C + "acls?resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY&host=0:0:0:0:0:0:0:1", J, ""), 200);
     assertThat(onlyChange().removedAcls()).containsExactly(stored);
+  }
+
+  private static void assertDerivedFrom(String secret, ScramCredential credential) {
+    byte[] salt = Base64.getDecoder().decode(credential.salt());
+    assertThat(credential).isEqualTo(ScramCredential.of(credential.id(), salt, credential.iterations(),
+        credential.mechanism().saltedPassword(secret, salt, credential.iterations())));
+  }
+
+  @Test
+  void scramCredentialsNeedLevelThreeAndKnownMechanisms() throws Exception {
+    String user = "{\"user_name\":\"bob\",\"password\":\"a phrase of words\",\"scram_mechanisms\":[%s]}";
+    assertThat(json(ApiServer.post(C + "users", J, user.formatted("\"SCRAM-SHA-256\"")), 409).path("message").asText())
+        .contains("ottla features upgrade");
+    json(ApiServer.post(C + "users", J, user.formatted("\"SCRAM-SHA-1\"")), 400);
+    json(ApiServer.post(C + "users", J, user.formatted("null")), 400);
+    assertThat(cluster.untouched()).isTrue();
+    json(ApiServer.post(C + "api-keys", J, "{\"user_name\":\"alice\"}"), 201);
+    assertThat(onlyChange().newScramCredentials()).isEmpty();
+  }
+
+  @Test
+  void aNewPasswordReplacesScramCredentialsAndANewApiKeyGetsThem() throws Exception {
+    ScramCredential old = ScramCredential.of(new ScramCredential.Id("alice", null, ScramMechanism.SCRAM_SHA_512),
+        new byte[16], 5_000, new byte[64]);
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+        new MetadataRecord.ScramCredentialRecord(old)));
+    assertThat(ApiServer.get(C + "users/alice").body()).contains("\"scram_mechanisms\":[\"SCRAM-SHA-512\"]")
+        .doesNotContain(old.salt(), old.storedKey(), old.serverKey());
+
+    ApiServer.send("PUT", C + "users/alice/password", J, "{\"password\":\"a phrase of words\"}");
+    assertThat(onlyChange().newScramCredentials()).singleElement().satisfies(credential -> {
+      assertThat(credential.toString()).isEqualTo(old.toString());
+      assertThat(credential.salt()).isNotEqualTo(old.salt());
+      assertDerivedFrom("a phrase of words", credential);
+    });
+
+    cluster.changes.clear();
+    JsonNode key = json(ApiServer.post(C + "api-keys", J, "{\"user_name\":\"alice\"}"), 201);
+    assertThat(onlyChange().newScramCredentials()).hasSize(2).allSatisfy(credential -> {
+      assertThat(credential.keyId()).isEqualTo(key.path("key_id").asText());
+      assertDerivedFrom(key.path("secret").asText(), credential);
+    });
   }
 
   @Test

@@ -44,7 +44,7 @@ public final class ApiKeysController {
 
   @Operation(operationId = "createApiKey", summary = "Create an API key", description = """
       The key has the permissions of its user. Send `key_id` and `secret` as Basic credentials, or send \
-      `Authorization: Bearer KEY_ID.SECRET`.""")
+      `Authorization: Bearer KEY_ID.SECRET`. Kafka clients use them with SASL PLAIN or SCRAM.""")
   @ApiResponse(responseCode = "201", description = "The key. Only this response contains the secret.")
   @ApiDoc(headers = ResponseHeader.LOCATION, example = """
       {'user_name':'alice','description':'nightly import','lifetime_ms':7776000000}""")

@@ -25,6 +25,8 @@ final class SecurityRequests {
   static final String DEFAULT_USER = "`<default>` applies to each user that has no such quota.";
   private static final String LENGTH = "'password' must have " + PasswordVerifier.MIN_LENGTH + " to "
       + PasswordVerifier.MAX_LENGTH + " characters.";
+  private static final String SCRAM = "The mechanisms with which Kafka clients can use this password: "
+      + "`SCRAM-SHA-256`, `SCRAM-SHA-512`, both or neither. ";
   private static final long CENTURY_MS = 3_155_760_000_000L;
 
   private SecurityRequests() {
@@ -58,7 +60,9 @@ final class SecurityRequests {
   record CreateUser(
       @NotNull(message = "'user_name' is missing.") String userName,
       @NotNull(message = "'password' is missing.")
-      @Size(min = PasswordVerifier.MIN_LENGTH, max = PasswordVerifier.MAX_LENGTH, message = LENGTH) String password) {
+      @Size(min = PasswordVerifier.MIN_LENGTH, max = PasswordVerifier.MAX_LENGTH, message = LENGTH) String password,
+      @Schema(description = SCRAM + "Defaults to none.")
+      @Nullable List<String> scramMechanisms) {
 
     @Override
     public String toString() {
@@ -69,7 +73,9 @@ final class SecurityRequests {
   @Schema(name = "SetPasswordRequest")
   record SetPassword(
       @NotNull(message = "'password' is missing.")
-      @Size(min = PasswordVerifier.MIN_LENGTH, max = PasswordVerifier.MAX_LENGTH, message = LENGTH) String password) {
+      @Size(min = PasswordVerifier.MIN_LENGTH, max = PasswordVerifier.MAX_LENGTH, message = LENGTH) String password,
+      @Schema(description = SCRAM + "Defaults to the mechanisms that the user has now.")
+      @Nullable List<String> scramMechanisms) {
 
     @Override
     public String toString() {

@@ -2,18 +2,26 @@ package io.ottla.broker.http.api.v3.security;
 
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
+import io.ottla.broker.admin.SecurityView.UserSummary;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
-import io.ottla.common.security.User;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.security.ScramMechanism;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.validation.Valid;
 import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -46,7 +54,8 @@ public final class UsersController {
   @PostMapping
   ResponseEntity<UserResource> create(SecurityAdmin security, Resources at,
       @Valid @RequestBody SecurityRequests.CreateUser body) {
-    UserResource user = resource(at, security.createUser(body.userName(), body.password()));
+    UserResource user = resource(at, security.createUser(body.userName(), body.password(),
+        Objects.requireNonNullElse(mechanisms(body.scramMechanisms()), Set.of())));
     return ResponseEntity.created(URI.create(user.metadata().self())).body(user);
   }
 
@@ -67,7 +76,7 @@ public final class UsersController {
   }
 
   @Operation(operationId = "deleteUser", summary = "Delete a user",
-      description = "Also deletes the user's API keys. ACLs that name the user remain.")
+      description = "Also deletes the user's API keys and SCRAM credentials. ACLs that name the user remain.")
   @ApiResponse(responseCode = "204", description = "The user can no longer authenticate.")
   @DeleteMapping("/{user}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
@@ -76,21 +85,33 @@ public final class UsersController {
   }
 
   @Operation(operationId = "setPassword", summary = "Change the password of a user")
-  @ApiResponse(responseCode = "204", description = "The old password is no longer accepted.")
+  @ApiResponse(responseCode = "204", description = "The old password is no longer accepted, also with SCRAM.")
   @ApiDoc(example = "{'password':'another phrase of words'}")
   @PutMapping("/{user}/password")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void setPassword(SecurityAdmin.PasswordChange change, @Valid @RequestBody SecurityRequests.SetPassword body) {
-    change.set(body.password());
+    change.set(body.password(), mechanisms(body.scramMechanisms()));
+  }
+
+  private static @Nullable Set<ScramMechanism> mechanisms(@Nullable List<String> names) {
+    return names == null
+        ? null
+        : names.stream().map(name -> ScramMechanism.ofSaslName(name).orElseThrow(() -> ErrorCode.MALFORMED_BODY
+            .exception("'scram_mechanisms' may contain only SCRAM-SHA-256 and SCRAM-SHA-512.")))
+            .collect(Collectors.toSet());
   }
 
   @ApiDoc(example = """
       {'kind':'KafkaUser','metadata':{'self':'/users/alice','resource_name':'/user=alice'},'cluster_id':'c1',
-      'user_name':'alice','is_enabled':true}""")
-  record UserResource(String kind, Metadata metadata, String clusterId, String userName, boolean isEnabled) {}
+      'user_name':'alice','is_enabled':true,'has_password':true,'scram_mechanisms':['SCRAM-SHA-512']}""")
+  record UserResource(String kind, Metadata metadata, String clusterId, String userName, boolean isEnabled,
+      @Schema(description = "False if the user was created with only a SCRAM credential.") boolean hasPassword,
+      @Schema(
+          description = "The mechanisms for which the user has a SCRAM credential.") List<String> scramMechanisms) {}
 
-  private static UserResource resource(Resources at, User user) {
+  private static UserResource resource(Resources at, UserSummary user) {
     return new UserResource("KafkaUser", at.metadata("/users/" + user.name(), "/user=" + user.name()), at.clusterId(),
-        user.name(), user.enabled());
+        user.name(), user.enabled(), user.hasPassword(),
+        user.scramMechanisms().stream().map(ScramMechanism::saslName).toList());
   }
 }
