@@ -13,6 +13,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.Caller;
+import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
 import io.ottla.common.security.access.Audit;
@@ -39,6 +40,8 @@ public final class Authenticator implements AutoCloseable {
   private static final String BASIC = name(Mechanism.BASIC);
   private static final String BEARER = name(Mechanism.BEARER);
   private static final String MTLS = name(Mechanism.MTLS);
+  private static final String SCRAM = "scram";
+  private static final String NAME_TOO_LONG = "The user name is longer than " + MAX_NAME + " characters.";
 
   private final ClientSecurity settings;
   private final Supplier<SecurityImage> image;
@@ -80,6 +83,10 @@ public final class Authenticator implements AutoCloseable {
       counter(name(mechanism), true);
       counter(name(mechanism), false);
     });
+    if (settings.mechanisms().contains(Mechanism.BASIC)) {
+      counter(SCRAM, true);
+      counter(SCRAM, false);
+    }
   }
 
   private static Mac newHmac() {
@@ -110,7 +117,46 @@ public final class Authenticator implements AutoCloseable {
       }
       return new Authentication(Caller.anonymous(host), false, () -> true);
     }
-    VerifiedIdentity identity = identity(credentials, host, connection);
+    return authentication(identity(credentials, host, connection), host);
+  }
+
+  /**
+   * Starts a SCRAM exchange for a user name or the ID of an API key. The result does not reveal whether the name
+   * exists.
+   *
+   * @throws OttlaException AUTHENTICATION_FAILED if the name is too long
+   */
+  public ScramChallenge scramChallenge(ScramMechanism mechanism, String name, String host) {
+    if (name.length() > MAX_NAME) {
+      throw rejectScram(host, NAME_TOO_LONG);
+    }
+    return new ScramChallenge(image.get(), mechanism, name);
+  }
+
+  /**
+   * Completes a SCRAM exchange. A proof is valid for only one exchange, so it is never cached.
+   *
+   * @param authMessage the transcript of the exchange that the client has signed ({@code AuthMessage} in RFC 5802)
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED after repeated failures
+   */
+  public Authentication authenticate(ScramChallenge challenge, byte[] authMessage, byte[] proof, String host) {
+    Supplier<VerifiedIdentity> verification =
+        () -> challenge.verify(authMessage, proof, image.get(), wallClock.getAsLong());
+    return authentication(recorded(SCRAM, challenge.name(), host, () -> {
+      if (challenge.isForApiKey()) {
+        return verification.get();
+      }
+      requirePasswordsEnabled();
+      return passwords.withBackOff(challenge.name(), host, verification);
+    }), host);
+  }
+
+  /** Counts and audits a SCRAM message that the adapter cannot accept, and returns the exception to throw. */
+  public OttlaException rejectScram(String host, String reason) {
+    return recordFailure(SCRAM, "", host, new RejectedCredentials(reason));
+  }
+
+  private Authentication authentication(VerifiedIdentity identity, String host) {
     return new Authentication(caller(identity, host), identity.isByPassword(), () -> isValid(identity),
         identity.endMs());
   }
@@ -132,28 +178,39 @@ public final class Authenticator implements AutoCloseable {
         && (!identity.isByPassword() || passwords.admits(identity.name(), fingerprint, host, connection))) {
       return identity;
     }
-    String mechanism = claim.mechanism();
+    identity = recorded(claim.mechanism(), claim.name(), host, () -> switch (credentials) {
+      case Password password -> password(password, fingerprint, host, connection);
+      case Bearer bearer -> bearer(bearer.token());
+      case Certificate _ -> certificate(claim.name());
+      case Malformed malformed -> throw new RejectedCredentials(malformed.reason());
+    });
+    cache.put(fingerprint, identity);
+    return identity;
+  }
+
+  /** Runs a verification, and records its outcome in the metrics and the audit log. */
+  private VerifiedIdentity recorded(String mechanism, String name, String host,
+      Supplier<VerifiedIdentity> verification) {
+    VerifiedIdentity identity;
     try {
-      identity = switch (credentials) {
-        case Password password -> password(password, fingerprint, host, connection);
-        case Bearer bearer -> bearer(bearer.token());
-        case Certificate _ -> certificate(claim.name());
-        case Malformed malformed -> throw new RejectedCredentials(malformed.reason());
-      };
+      identity = verification.get();
     } catch (OttlaException e) {
-      counter(mechanism, false).increment();
-      if (e instanceof RejectedCredentials rejected) {
-        Audit.authenticationFailed(rejected.user().isEmpty() ? claim.name() : rejected.user(), host, mechanism,
-            rejected.reason());
-      } else {
-        Audit.authenticationFailed(claim.name(), host, mechanism, e.getMessage());
-      }
-      throw e;
+      throw recordFailure(mechanism, name, host, e);
     }
     counter(mechanism, true).increment();
     Audit.authenticated(caller(identity, host), mechanism);
-    cache.put(fingerprint, identity);
     return identity;
+  }
+
+  private OttlaException recordFailure(String mechanism, String name, String host, OttlaException failure) {
+    counter(mechanism, false).increment();
+    if (failure instanceof RejectedCredentials rejected) {
+      Audit.authenticationFailed(rejected.user().isEmpty() ? name : rejected.user(), host, mechanism,
+          rejected.reason());
+    } else {
+      Audit.authenticationFailed(name, host, mechanism, failure.getMessage());
+    }
+    return failure;
   }
 
   private ByteBuffer fingerprint(Claim claim) {
@@ -176,17 +233,21 @@ public final class Authenticator implements AutoCloseable {
   private VerifiedIdentity password(Password given, ByteBuffer fingerprint, String host, Object connection) {
     String name = given.name();
     if (name.length() > MAX_NAME) {
-      throw new RejectedCredentials("The user name is longer than " + MAX_NAME + " characters.");
+      throw new RejectedCredentials(NAME_TOO_LONG);
     }
     ApiKey key = image.get().keys().get(name);
     if (key != null) {
       return apiKey(key, given.secret());
     }
+    requirePasswordsEnabled();
+    User user = image.get().user(name).filter(User::enabled).orElse(null);
+    return passwords.verify(name, user, given.secret(), fingerprint, host, connection);
+  }
+
+  private void requirePasswordsEnabled() {
     if (!settings.mechanisms().contains(Mechanism.BASIC)) {
       throw new RejectedCredentials("Password authentication is not enabled on this broker.");
     }
-    User user = image.get().user(name).filter(User::enabled).orElse(null);
-    return passwords.verify(name, user, given.secret(), fingerprint, host, connection);
   }
 
   private VerifiedIdentity bearer(String value) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,17 +71,15 @@ final class PasswordAuthenticator implements AutoCloseable {
     // Forget the connection's password, or a client could test guesses on a connection that a proxy has authenticated
     // for another client.
     connections.remove(connection);
-    long waitMs = failures.waitMs(name, host, clock.millis());
-    if (waitMs > 0) {
-      throw new ThrottledException("Too many authentication attempts for this user have failed from this address.",
-          waitMs);
-    }
+    requireNoBackOff(name, host);
     Check check = new Check(fingerprint, user);
     CompletableFuture<Boolean> result = checks.computeIfAbsent(check, _ -> start(name, user, password, host));
     try {
       boolean correct = result.join();
       if (user == null || !correct) {
-        throw new RejectedCredentials(WRONG, name, user == null ? "unknown or disabled user" : "wrong password");
+        throw new RejectedCredentials(WRONG, name, user == null
+            ? "unknown or disabled user"
+            : user.hasPassword() ? "wrong password" : "the user has no password");
       }
     } finally {
       checks.remove(check, result);
@@ -91,6 +90,31 @@ final class PasswordAuthenticator implements AutoCloseable {
     verified.put(name, user);
     connections.put(connection, new Accepted(fingerprint, host));
     return VerifiedIdentity.of(user);
+  }
+
+  /**
+   * Runs a fast verification, such as that of a SCRAM proof, under the same back-off as passwords. Like a cached
+   * password, a success does not reset the failure count.
+   */
+  VerifiedIdentity withBackOff(String name, String host, Supplier<VerifiedIdentity> verification) {
+    // The lock prevents concurrent guesses from all passing the check before the first failure is counted.
+    synchronized (failures) {
+      requireNoBackOff(name, host);
+      try {
+        return verification.get();
+      } catch (RejectedCredentials e) {
+        failures.failed(name, host, clock.millis());
+        throw e;
+      }
+    }
+  }
+
+  private void requireNoBackOff(String name, String host) {
+    long waitMs = failures.waitMs(name, host, clock.millis());
+    if (waitMs > 0) {
+      throw new ThrottledException("Too many authentication attempts for this user have failed from this address.",
+          waitMs);
+    }
   }
 
   private CompletableFuture<Boolean> start(String name, @Nullable User user, String password, String host) {

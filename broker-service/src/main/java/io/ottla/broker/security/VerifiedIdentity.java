@@ -1,6 +1,7 @@
 package io.ottla.broker.security;
 
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
 import java.util.Set;
@@ -14,21 +15,27 @@ import org.jspecify.annotations.Nullable;
  * @param groups {@code Group:name} of each group
  * @param user the user in the metadata at the time of verification; null for tokens and certificates
  * @param key the API key, if the credential is one
+ * @param scram the SCRAM credential, if the client has authenticated with one
  * @param endMs the expiry, in milliseconds since the epoch
  */
-record VerifiedIdentity(String name, Set<String> groups, @Nullable User user, @Nullable ApiKey key, long endMs) {
+record VerifiedIdentity(String name, Set<String> groups, @Nullable User user, @Nullable ApiKey key,
+    @Nullable ScramCredential scram, long endMs) {
   static VerifiedIdentity of(User user) {
-    return new VerifiedIdentity(user.name(), Set.of(), user, null, Long.MAX_VALUE);
+    return new VerifiedIdentity(user.name(), Set.of(), user, null, null, Long.MAX_VALUE);
   }
 
   static VerifiedIdentity of(User user, ApiKey key) {
-    return new VerifiedIdentity(user.name(), Set.of(), user, key,
+    return new VerifiedIdentity(user.name(), Set.of(), user, key, null,
         key.expiresMs() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMs());
   }
 
   /** Creates an identity that a token issuer or a certificate authority asserts. */
   static VerifiedIdentity external(String name, Set<String> groups, long endMs) {
-    return new VerifiedIdentity(name, groups, null, null, endMs);
+    return new VerifiedIdentity(name, groups, null, null, null, endMs);
+  }
+
+  VerifiedIdentity withScram(ScramCredential credential) {
+    return new VerifiedIdentity(name, groups, user, key, credential, endMs);
   }
 
   boolean isByPassword() {
@@ -44,6 +51,7 @@ record VerifiedIdentity(String name, Set<String> groups, @Nullable User user, @N
     boolean enabled = current != null && current.enabled();
     // An API key does not depend on its user's password.
     boolean userValid = user == null ? current == null || enabled : key == null ? user.equals(current) : enabled;
-    return wallMs < endMs && userValid && (key == null || key.equals(now.keys().get(key.id())));
+    return wallMs < endMs && userValid && (key == null || key.equals(now.keys().get(key.id())))
+        && (scram == null || scram.equals(now.scram().credentials().get(scram.id())));
   }
 }

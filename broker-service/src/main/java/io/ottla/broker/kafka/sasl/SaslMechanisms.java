@@ -2,6 +2,7 @@ package io.ottla.broker.kafka.sasl;
 
 import io.ottla.broker.security.Authenticator;
 import io.ottla.common.config.Mechanism;
+import io.ottla.common.security.ScramMechanism;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,9 @@ public final class SaslMechanisms {
     List<SaslMechanism> mechanisms = new ArrayList<>();
     // As over HTTP, API keys are accepted even if passwords are not.
     mechanisms.add(new PlainMechanism(authenticator));
+    for (ScramMechanism scram : ScramMechanism.values()) {
+      mechanisms.add(new ScramSaslMechanism(scram, authenticator));
+    }
     if (enabled.contains(Mechanism.BEARER)) {
       mechanisms.add(new OAuthBearerMechanism(authenticator));
     }
