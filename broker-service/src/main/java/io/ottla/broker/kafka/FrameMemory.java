@@ -22,7 +22,7 @@ final class FrameMemory {
   /** JoinGroup and SyncGroup carry the subscriptions and assignments of client-side assignors. */
   private static final int MAX_GROUP_BYTES = 8 * 1024 * 1024;
   /** The objects of a request in progress, the stack of its thread, and a small response. */
-  static final int OVERHEAD_BYTES = 4 * 1024;
+  static final int OVERHEAD_BYTES = 8 * 1024;
   private static final long LARGE_BYTES = 4 * 1024 * 1024;
   private static final long MAX_WAIT_MS = 60_000;
   private static final long MAX_POLL_MS = 64;

@@ -179,7 +179,8 @@ public final class KafkaServer {
         LOG.warn("event=kafka_listener_not_closed reason=\"{}\"", e.getMessage());
       }
     }
-    for (long waitedMs = 0; waitedMs < DRAIN_MS && !connections.isEmpty(); waitedMs += POLL_MS) {
+    long deadlineMs = services.clock().millis() + DRAIN_MS;
+    while (!connections.isEmpty() && services.clock().millis() < deadlineMs) {
       connections.forEach(KafkaConnection::stop);
       pause();
     }

@@ -18,6 +18,16 @@ class ClientCapacityTest {
   }
 
   @Test
+  void kafkaConnectionsShareTheDescriptorsAndFitThreeTimesTwoThousandIntoASmallHeap() {
+    ClientCapacity small = new ClientCapacity(320 * MIB, 1_000_000, 1, true);
+    assertThat(small.connections()).isEqualTo(new ClientCapacity(320 * MIB, 1_000_000, 1).connections());
+    assertThat(small.kafkaConnections(false)).isGreaterThan(6_000);
+
+    ClientCapacity fewFiles = new ClientCapacity(8192 * MIB, 4_096, 1, true);
+    assertThat(fewFiles.connections() + fewFiles.kafkaConnections(false)).isEqualTo(2_048);
+  }
+
+  @Test
   void idleConnectionsLeaveMemoryForRequests() {
     ClientCapacity small = new ClientCapacity(320 * MIB, 1_000_000, 1);
 

@@ -1,0 +1,94 @@
+package io.ottla.broker.kafka;
+
+import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
+import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.kafka.FrameMemory.Reservation;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class FrameMemoryTest {
+  private static final int MIB = 1 << 20;
+  private static final FrameMemory.Pause MUST_NOT_WAIT = _ -> {
+    throw new IOException("would wait");
+  };
+
+  private final MemoryBudget budget = new MemoryBudget(128 * MIB);
+  private final FrameMemory memory = new FrameMemory(budget, 32 * MIB);
+  private long nowMs;
+
+  @Test
+  void aFrameWaitsForMemoryAndHoldsNoneInTheMeantime() throws IOException {
+    HeldMemory other = budget.open(MemoryUse.PRODUCE);
+    other.hold(other.available());
+    long usedByOther = other.bytes();
+    assertThat(memory.pollScarcity()).isFalse();
+
+    try (Reservation _ = memory.reserve(PRODUCE, MIB, _ -> {
+      assertThat(budget.used(MemoryUse.PRODUCE)).isEqualTo(usedByOther);
+      assertThat(memory.pollScarcity()).isTrue();
+      memory.reserve(METADATA, 100, MUST_NOT_WAIT).close();
+      other.close();
+    })) {
+      assertThat(budget.used(MemoryUse.PRODUCE)).isBetween(1L * MIB, 4L * MIB);
+    }
+    assertThat(budget.used(MemoryUse.PRODUCE)).isZero();
+  }
+
+  @Test
+  void stalledLargeFramesLeaveMemoryForOrdinaryOnes() throws IOException {
+    Reservation stalled = memory.reserve(PRODUCE, 32 * MIB, MUST_NOT_WAIT);
+    assertThatThrownBy(() -> memory.reserve(PRODUCE, 32 * MIB, MUST_NOT_WAIT)).hasMessage("would wait");
+    for (int i = 0; i < 15; i++) {
+      memory.reserve(PRODUCE, MIB, MUST_NOT_WAIT);
+    }
+
+    stalled.close();
+    assertThat(memory.reserve(PRODUCE, 32 * MIB, MUST_NOT_WAIT).decodingAllowance()).isPositive();
+  }
+
+  @Test
+  void aFrameThatNeverGetsMemoryEndsItsConnection() {
+    budget.open(MemoryUse.PRODUCE).holdAnyway(budget.limit());
+
+    assertThatThrownBy(() -> memory.reserve(PRODUCE, 100, ms -> nowMs += ms)).isInstanceOf(CloseException.class);
+    assertThat(nowMs).isBetween(60_000L, 61_000L);
+  }
+
+  @Test
+  void aFrameThatCouldNeverFitIntoASmallBudgetIsTooLarge() {
+    assertThatThrownBy(() -> new FrameMemory(new MemoryBudget(32 * MIB), 32 * MIB).checkSize(PRODUCE, 20 * MIB))
+        .hasMessageContaining("the limit is");
+  }
+
+  @Test
+  void aSlowTransferIsStalledOnlyWhileMemoryIsScarce() {
+    Transfer transfer = new Transfer(() -> nowMs, 30_000);
+    transfer.start();
+    transfer.advance(30 * MIB);
+    for (; nowMs <= Transfer.GRACE_MS; nowMs += 500) {
+      transfer.advance(1);
+    }
+
+    assertThat(transfer.isStalled(nowMs, true)).as("an early burst earns no credit").isTrue();
+    assertThat(transfer.isStalled(nowMs, false)).isFalse();
+    assertThat(transfer.isStalled(nowMs + 30_000, false)).isTrue();
+    transfer.finish();
+    assertThat(transfer.isStalled(nowMs + 30_000, true)).isFalse();
+  }
+
+  @Test
+  void aTransferAtTheMinimumRateIsNeverStalled() {
+    Transfer transfer = new Transfer(() -> nowMs, 30_000);
+    transfer.start();
+    for (nowMs = 1_000; nowMs < 100_000; nowMs += 1_000) {
+      assertThat(transfer.isStalled(nowMs, true)).isFalse();
+      transfer.advance(256 * 1024);
+    }
+  }
+}

@@ -1,0 +1,285 @@
+package io.ottla.broker.kafka;
+
+import static io.ottla.broker.kafka.TestClient.announcement;
+import static io.ottla.broker.kafka.TestClient.apiVersions;
+import static io.ottla.broker.kafka.TestClient.produce;
+import static io.ottla.broker.kafka.TestHandlers.fetched;
+import static io.ottla.broker.kafka.TestHandlers.produced;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.kafka.TestHandlers.Started;
+import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.config.ConfigException;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KafkaServerTest {
+  private final TestHandlers handlers = new TestHandlers();
+  private final TestServer server = new TestServer(Map.of("kafka.api.max.versions", "Metadata:9"), handlers.apis());
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4})
+  void apiVersionsListsProduceFromVersionZeroAndAppliesTheConfiguredCaps(int version) throws IOException {
+    try (TestClient client = server.connect()) {
+      ApiVersionsResponse response = (ApiVersionsResponse) client.call(apiVersions("test"), version);
+
+      assertThat(response.apiVersion(ApiKeys.PRODUCE.id).minVersion()).isZero();
+      assertThat(response.apiVersion(ApiKeys.METADATA.id).maxVersion()).isEqualTo((short) 9);
+    }
+  }
+
+  @Test
+  void aNewerApiVersionsRequestGetsTheTableInVersionZero() throws IOException {
+    try (TestClient client = server.connect()) {
+      client.write(announcement(ApiKeys.API_VERSIONS, 99, 8));
+      ApiVersionsResponseData response =
+          new ApiVersionsResponseData(new ByteBufferAccessor(client.readFrame().position(4)), (short) 0);
+
+      assertThat(response.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+      assertThat(response.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 4);
+      assertThat(client.call(apiVersions("not valid"), 3).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
+      assertThat(client.call(apiVersions("valid"), 3).errorCounts()).containsOnlyKeys(Errors.NONE);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PRODUCE,2,100,UNSUPPORTED_VERSION", "METADATA,10,100,UNSUPPORTED_VERSION",
+      "END_TXN,1,100,UNSUPPORTED_VERSION", "METADATA,9,1048577,REQUEST_TOO_LARGE",
+      "PRODUCE,9,33554433,REQUEST_TOO_LARGE", "API_VERSIONS,3,65537,REQUEST_TOO_LARGE",
+      "METADATA,9,7,MALFORMED_REQUEST", "METADATA,9,8,MALFORMED_REQUEST", "METADATA,9,-1,MALFORMED_REQUEST",
+      "METADATA,9,369295617,WRONG_PROTOCOL", "METADATA,9,1195725856,WRONG_PROTOCOL"})
+  void anInvalidFrameClosesTheConnectionWithoutWaitingForItsBody(ApiKeys key, int version, int size,
+      CloseReason reason) throws IOException {
+    try (TestClient client = server.connect()) {
+      client.write(announcement(key, version, size));
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(reason)).isOne();
+    }
+  }
+
+  @Test
+  void aRequestThatDecodesToTooManyObjectsIsRejected() throws IOException {
+    MetadataRequestData request = new MetadataRequestData();
+    for (int i = 0; i <= RequestDecoder.MAX_FIELDS; i++) {
+      request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(""));
+    }
+    try (TestClient client = server.connect()) {
+      client.send(request, 1);
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
+    }
+  }
+
+  @Test
+  void produceRequestsOverlapAndOtherRequestsRunAlone() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(produce(-1, 100), 7);
+      client.send(produce(-1, 100_000), 8);
+      client.send(new FetchRequestData(), 12);
+      client.send(produce(-1, 100), 9);
+      Started first = handlers.next();
+      Started second = handlers.next();
+
+      second.response().complete(produced());
+      first.response().complete(produced());
+      assertThat(List.of(client.receive().apiKey(), client.receive().apiKey())).containsOnly(ApiKeys.PRODUCE);
+      Started fetch = handlers.next();
+      fetch.response().complete(fetched(List.of()));
+      assertThat(client.receive().apiKey()).isEqualTo(ApiKeys.FETCH);
+      Started last = handlers.next();
+      last.response().complete(produced());
+
+      assertThat(client.receive().apiKey()).isEqualTo(ApiKeys.PRODUCE);
+      assertThat(List.of(first, second, fetch, last)).extracting(one -> (int) one.call().version())
+          .containsExactly(7, 8, 12, 9);
+    }
+  }
+
+  @Test
+  void aProduceWithoutAcksGetsNoResponseAndItsFailureClosesTheConnection() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(produce(0, 100), 9);
+      handlers.next().response().complete(produced());
+      assertThat(client.metadata().apiKey()).isEqualTo(ApiKeys.METADATA);
+
+      client.send(produce(0, 100), 9);
+      handlers.next().response().completeExceptionally(new OttlaException(ErrorCode.NOT_LEADER, "Not the leader."));
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.PRODUCE_FAILED)).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NOT_AUTHORIZED,TOPIC_AUTHORIZATION_FAILED", "INDETERMINATE,REQUEST_TIMED_OUT"})
+  void aFailedHandlerProducesAnErrorResponse(ErrorCode code, Errors error) throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(produce(-1, 100), 3);
+      handlers.next().response().completeExceptionally(new OttlaException(code, "Failed."));
+
+      assertThat(client.receive().errorCounts()).containsOnlyKeys(error);
+      assertThat(server.meters.get("ottla.kafka.errors").tag("error", error.name()).counter().count()).isOne();
+    }
+  }
+
+  @Test
+  void aWaitingHandlerNoticesThatItsClientHasDisconnected() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(new FetchRequestData(), 12);
+      Started fetch = handlers.next();
+      assertThat(fetch.call().context().transport().isClientGone()).isFalse();
+
+      client.disconnect();
+
+      fetch.response().get(30, TimeUnit.SECONDS);
+      assertThat(fetch.call().context().transport().isClientGone()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 12})
+  void recordsArriveIntactFromBuffersOfAnySizeAndKind(int version) throws Exception {
+    Random random = new Random(version);
+    List<ByteBuffer> partitions = new ArrayList<>();
+    for (int size : new int[] {0, 1, 30_000, 30_000, 30_000, 300_000, 7, 40_000}) {
+      byte[] bytes = new byte[size + 3];
+      random.nextBytes(bytes);
+      partitions.add(ByteBuffer.wrap(bytes).slice(3, size));
+      partitions.add(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
+    }
+    try (TestClient client = server.connect()) {
+      client.send(new FetchRequestData(), version);
+      FetchResponse sent = fetched(partitions);
+      handlers.next().response().complete(sent);
+
+      assertThat(client.receive().data()).isEqualTo(sent.data());
+    }
+  }
+
+  @Test
+  void aQuotaIsReportedAsThrottleTimeAndNeverRejects() throws Exception {
+    try (TestClient client = server.connect()) {
+      server.setQuota(Quotas.PRODUCE, 1_000);
+      client.send(produce(-1, 3_000), 9);
+      handlers.next().response().complete(produced());
+      assertThat(client.receive().throttleTimeMs()).isBetween(2_000, 2_100);
+      assertThat(client.metadata().throttleTimeMs()).as("other APIs have no byte quota").isZero();
+
+      server.setQuota(Quotas.CONSUME, 1_000);
+      client.send(new FetchRequestData(), 12);
+      handlers.next().response().complete(fetched(List.of(ByteBuffer.allocate(5_000))));
+      assertThat(client.receive().throttleTimeMs()).isBetween(4_000, 4_100);
+
+      server.setQuota(Quotas.REQUESTS, 1);
+      assertThat(client.metadata().throttleTimeMs()).isZero();
+      assertThat(client.metadata().throttleTimeMs()).isEqualTo(1_000);
+    }
+  }
+
+  @Test
+  void aConnectionIsIdleOnlyWithoutRequestsInProgress() throws Exception {
+    try (TestClient idle = server.connect(); TestClient waiting = server.connect()) {
+      waiting.send(new FetchRequestData(), 12);
+      Started fetch = handlers.next();
+
+      server.advance(600_001);
+
+      assertThat(idle.isClosedByServer()).isTrue();
+      fetch.response().complete(fetched(List.of()));
+      assertThat(waiting.receive().apiKey()).isEqualTo(ApiKeys.FETCH);
+    }
+  }
+
+  @Test
+  void aClientThatDoesNotReadItsResponseIsDisconnected() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(new FetchRequestData(), 12);
+      ByteBuffer records = ByteBuffer.allocate(1 << 20);
+      handlers.next().response().complete(fetched(Collections.nCopies(100, records)));
+      assertThat(client.isClosedByServer()).as("the response has started").isFalse();
+
+      // The socket buffers accept data for a short time.
+      while (server.closed(CloseReason.TOO_SLOW) == 0) {
+        server.advance(KafkaConnection.WRITE_TIMEOUT_MS + 1);
+      }
+      assertThat(server.closed(CloseReason.IDLE)).isZero();
+    }
+  }
+
+  @Test
+  void aStartingBrokerAndAFullListenerCloseNewConnections() throws IOException {
+    server.brokerStarted = false;
+    try (TestClient early = server.connect()) {
+      assertThat(early.isClosedByServer()).isTrue();
+    }
+    server.brokerStarted = true;
+    List<TestClient> clients = new ArrayList<>();
+    for (int i = 0; i <= 100; i++) {
+      clients.add(server.connect());
+    }
+
+    assertThat(clients.getLast().isClosedByServer()).isTrue();
+    assertThat(clients.get(99).metadata().apiKey()).isEqualTo(ApiKeys.METADATA);
+    assertThat(server.memory.connectionBytes()).isEqualTo(100 * 6 * 1024);
+    for (TestClient client : clients) {
+      client.close();
+    }
+  }
+
+  @Test
+  void aStoppingServerStillSendsTheResponsesInProgress() throws Exception {
+    try (TestClient idle = server.connect(); TestClient producer = server.connect()) {
+      producer.send(produce(-1, 100), 9);
+      Started produce = handlers.next();
+
+      CompletableFuture<Void> stopped = CompletableFuture.runAsync(server.server::stop);
+      assertThat(idle.isClosedByServer()).isTrue();
+      produce.response().complete(produced());
+
+      assertThat(producer.receive().apiKey()).isEqualTo(ApiKeys.PRODUCE);
+      assertThat(producer.isClosedByServer()).isTrue();
+      stopped.join();
+    }
+  }
+
+  @Test
+  void aPortInUseAndAWrongVersionCapFailTheStartWithARemedy() {
+    String listeners = "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,KAFKA://127.0.0.1:" + server.server.port();
+    assertThatThrownBy(() -> new TestServer(Map.of("listeners", listeners)))
+        .hasMessageStartingWith("cannot listen on 127.0.0.1:").hasMessageContaining("choose another address");
+    for (String cap : List.of("Fetch", "Fetch:x", "Fetsh:11", "Fetch:3")) {
+      assertThatThrownBy(() -> new TestServer(Map.of("kafka.api.max.versions", cap), handlers.apis()))
+          .isInstanceOf(ConfigException.class).hasMessageStartingWith("kafka.api.max.versions=" + cap);
+    }
+  }
+}
