@@ -101,10 +101,10 @@ public final class GroupAdmin {
 
   /** Returns the group's lag in each selected partition that has a consumer or a stored offset, sorted by partition. */
   public List<Lag> lags(String group, Predicate<TopicPartition> selected) {
-    Map<TopicPartition, String> consumers = new HashMap<>();
+    Map<TopicPartition, MemberDescription> consumers = new HashMap<>();
     groups.call(new GroupCall.DescribeGroup(group)).members().stream()
         .sorted(Comparator.comparing((MemberDescription member) -> !member.subscription().isShared()))
-        .forEach(member -> member.assigned().forEach(partition -> consumers.putIfAbsent(partition, member.id())));
+        .forEach(member -> member.assigned().forEach(partition -> consumers.putIfAbsent(partition, member)));
     memory.addUpToAll(consumers.size() * LAG_BYTES);
     Map<TopicPartition, Long> positions = groups.call(new GroupCall.Committed(group, true)).stream()
         .collect(Collectors.toMap(OffsetCommit::partition, one -> one.position().offset()));
@@ -119,7 +119,7 @@ public final class GroupAdmin {
         .forEach((topic, numbers) -> records.ranges(topic, numbers, memory)
             .forEach((number, range) -> ranges.put(new TopicPartition(topic, number), range)));
     return partitions.stream()
-        .map(one -> new Lag(one, positions.get(one), ranges.get(one), consumers.getOrDefault(one, ""))).toList();
+        .map(one -> new Lag(one, positions.get(one), ranges.get(one), consumers.get(one))).toList();
   }
 
   /**
@@ -127,10 +127,22 @@ public final class GroupAdmin {
    *
    * @param position the committed offset, or else the offset at which the group started; null if there is neither
    * @param range the partition's readable offsets, or null if its leader does not respond
-   * @param consumer the id of the member that consumes the partition, or an empty string
+   * @param member the member that consumes the partition, if any
    */
   public record Lag(TopicPartition partition, @Nullable Long position, @Nullable PartitionOffsets range,
-      String consumer) {
+      @Nullable MemberDescription member) {
+    /** Returns the id of the member that consumes the partition, or an empty string. */
+    public String consumer() {
+      return member == null ? "" : member.id();
+    }
+
+    public String clientId() {
+      return member == null ? "" : member.clientId();
+    }
+
+    public @Nullable String instanceId() {
+      return member == null ? null : member.instanceId();
+    }
 
     /** Returns the lag, or null if the group's offset or the partition's offset range is unknown. */
     public @Nullable Long lag() {

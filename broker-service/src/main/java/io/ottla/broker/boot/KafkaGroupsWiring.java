@@ -1,7 +1,20 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.group.KafkaGroupSettings;
+import io.ottla.broker.kafka.api.groups.GroupApis;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.time.MonotonicClock;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Spring configuration of the Kafka APIs for consumer groups. */
 @Configuration(proxyBeanMethods = false)
-class KafkaGroupsWiring {}
+class KafkaGroupsWiring {
+  @Bean
+  GroupApis groupApis(ClientGateways gateways, NodeConfig config) {
+    NodeConfig.GroupDefaults groups = config.groups();
+    return new GroupApis(gateways, new KafkaGroupSettings(groups.initialDelayMs(), groups.minSessionMs(),
+        groups.maxSessionMs(), groups.heartbeatMs()), MonotonicClock.system());
+  }
+}

@@ -20,12 +20,11 @@ import io.ottla.broker.coordinator.GroupCall.OfMember;
 import io.ottla.broker.coordinator.GroupCall.Seek;
 import io.ottla.broker.coordinator.GroupCall.StartAt;
 import io.ottla.broker.coordinator.GroupCall.Subscribe;
-import io.ottla.broker.group.CoordinatorResult;
-import io.ottla.broker.group.CoordinatorResult.Accepted;
-import io.ottla.broker.group.CoordinatorResult.Rejected;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.CommittedOffset;
+import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
@@ -36,6 +35,7 @@ import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
+import io.ottla.broker.group.Progress;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
@@ -250,7 +250,10 @@ final class CoordinatorShard {
     }
   }
 
-  /** Responds to each request whose wait has timed out, using the group's current state. */
+  /**
+   * Responds to each request whose wait has timed out, using the group's current state. A {@link GroupCall.Local}
+   * operation is always due, and decides itself whether it keeps waiting.
+   */
   private void completeOverdue() {
     long nowMs = time.get().monotonicMs();
     List<PendingCall> due = waiting.values().stream().flatMap(List::stream).filter(call -> call.isDue(nowMs)).toList();
@@ -294,8 +297,17 @@ final class CoordinatorShard {
 
   private void execute(PendingCall pending) {
     try {
-      CoordinatorResult<?> decision = decide(pending.call(), time.get());
-      if (decision.result() instanceof Accepted<?>(Object value) && isUnchanged(pending.call(), value)
+      Progress.Waiting<?> suspended = pending.suspended();
+      CoordinatorResult<?> decision =
+          suspended == null ? decide(pending.call(), time.get()) : suspended.resume().apply(time.get());
+      if (decision.result() instanceof Accepted<?>(Progress.Waiting<?> next)) {
+        pending.suspend(next);
+        if (!pending.response().isDone()) {
+          waiting.computeIfAbsent(pending.call().group(), _ -> new ArrayList<>()).add(pending);
+        }
+      } else if (decision.result() instanceof Accepted<?>(Progress.Done<?> done)) {
+        completions.add(() -> pending.completeWhenCommitted(decision.map(_ -> done.value()), leadership));
+      } else if (decision.result() instanceof Accepted<?>(Object value) && isUnchanged(pending.call(), value)
           && !pending.isDue(time.get().monotonicMs())) {
         waiting.computeIfAbsent(pending.call().group(), _ -> new ArrayList<>()).add(pending);
       } else {
@@ -381,6 +393,7 @@ final class CoordinatorShard {
       case ListGroups _ -> groups.groups(now);
       case DescribeGroup of -> groups.describe(of.group(), now);
       case DeleteGroup delete -> groups.deleteGroup(delete.group());
+      case GroupCall.Local<?> local -> local.operation().apply(groups, now);
     };
   }
 
@@ -413,13 +426,7 @@ final class CoordinatorShard {
 
   private static CoordinatorResult<List<OffsetCommit>>
       committed(CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> decision) {
-    CoordinatorResult.Result<List<OffsetCommit>> result = switch (decision.result()) {
-      case Accepted(SortedMap<TopicPartition, CommittedOffset> offsets) -> new Accepted<>(offsets.entrySet().stream()
-          .map(one -> new OffsetCommit(one.getKey(), one.getValue().position(), one.getValue().metadata(),
-              one.getValue().isStart()))
-          .toList());
-      case Rejected(ErrorCode error, String message) -> new Rejected<>(error, message);
-    };
-    return new CoordinatorResult<>(result, decision.offset(), decision.appended());
+    return decision.map(offsets -> offsets.entrySet().stream().map(one -> new OffsetCommit(one.getKey(),
+        one.getValue().position(), one.getValue().metadata(), one.getValue().isStart())).toList());
   }
 }

@@ -4,17 +4,22 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.MemberSettings;
+import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
+import io.ottla.broker.group.Progress;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,4 +193,18 @@ public sealed interface GroupCall<A> {
 
   /** Deletes a group, provided that none of its members is consuming. */
   record DeleteGroup(String group) implements GroupCall<Boolean> {}
+
+  /**
+   * An operation of a Kafka client. Such a client connects to the group's coordinator itself, so the operation is never
+   * sent to another broker and has no JSON form. It runs under the coordinator's lock.
+   */
+  record Local<A>(String group, BiFunction<GroupCoordinator, Now, CoordinatorResult<Progress<A>>> operation)
+      implements
+        GroupCall<A> {
+    /** Creates an operation that never waits for other members. */
+    public static <A> Local<A> immediate(String group,
+        BiFunction<GroupCoordinator, Now, CoordinatorResult<A>> operation) {
+      return new Local<>(group, (coordinator, now) -> operation.apply(coordinator, now).map(Progress.Done::new));
+    }
+  }
 }

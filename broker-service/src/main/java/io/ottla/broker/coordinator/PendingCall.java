@@ -3,16 +3,19 @@ package io.ottla.broker.coordinator;
 import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.CoordinatorResult.Rejected;
+import io.ottla.broker.group.Progress;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A request that its coordinator has received but not yet responded to. */
 final class PendingCall {
   private final GroupCall<?> call;
   private final long deadlineMs;
   private final CompletableFuture<Object> response = new CompletableFuture<>();
+  private Progress.@Nullable Waiting<?> suspended;
 
   /**
    * @param deadlineMs the time at which the request stops waiting for a group change
@@ -28,6 +31,15 @@ final class PendingCall {
 
   CompletableFuture<Object> response() {
     return response;
+  }
+
+  /** Returns how a {@link GroupCall.Local} operation continues, or null if it has not waited yet. */
+  Progress.@Nullable Waiting<?> suspended() {
+    return suspended;
+  }
+
+  void suspend(Progress.Waiting<?> next) {
+    suspended = next;
   }
 
   /** Returns whether the request should stop waiting, because its future is already done or its deadline has passed. */

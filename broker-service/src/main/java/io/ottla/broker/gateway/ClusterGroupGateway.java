@@ -128,7 +128,9 @@ public final class ClusterGroupGateway implements GroupGateway {
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
     try {
       MetadataImage image = view.image();
-      return coordinator(image, partition(call, image)).call(call, ATTEMPT_MS + call.waitMs());
+      boolean isLocal = call instanceof GroupCall.Local || call instanceof GroupCall.ListGroups;
+      return (isLocal ? coordinator(image, view.brokerId()) : coordinator(image, partition(call, image))).call(call,
+          ATTEMPT_MS + call.waitMs());
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }

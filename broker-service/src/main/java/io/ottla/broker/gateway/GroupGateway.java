@@ -19,7 +19,8 @@ public interface GroupGateway {
 
   /**
    * Sends a request to the coordinator asynchronously and without retries, so that the caller can also wait for other
-   * events. The future fails with an {@link io.ottla.common.error.OttlaException}.
+   * events. The future fails with an {@link io.ottla.common.error.OttlaException}. {@link GroupCall.Local} and
+   * {@link GroupCall.ListGroups} go to the coordinators on this broker.
    */
   <A> CompletableFuture<A> begin(GroupCall<A> call);
 

@@ -10,8 +10,12 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -84,6 +88,26 @@ class CoordinatorContext {
   @Nullable
   CommittedOffset committed(Group group, TopicIdPartition partition) {
     return group.offsets().get(partition);
+  }
+
+  /** Returns whether a Kafka member's offset request is from its current generation or epoch. */
+  boolean isCurrentEpoch(int given, int current) {
+    return given >= 0 && given == current;
+  }
+
+  /** Returns whether every member of a classic group has joined, and has thus stopped or reported its consumption. */
+  boolean haveAllJoined(Group group, Set<String> joined) {
+    return joined.size() == group.members().size();
+  }
+
+  /** Returns whether a heartbeat confirms that the member has released the partitions that are being revoked. */
+  boolean hasReleased(Set<TopicIdPartition> revoking, @Nullable Set<TopicIdPartition> reported) {
+    return reported != null && Collections.disjoint(revoking, reported);
+  }
+
+  /** Returns the partitions that the members of a classic group own after its conversion: all that they may hold. */
+  Map<String, SortedSet<TopicIdPartition>> heldAtConversion(Map<String, SortedSet<TopicIdPartition>> held) {
+    return held;
   }
 
   // ---- lifecycle
@@ -212,9 +236,11 @@ class CoordinatorContext {
     return group;
   }
 
+  /** Returns the group of an HTTP consumer. A Kafka client's member is not found, so no request can act in its name. */
   Group groupOf(String groupId, String memberId) {
     Group group = store.group(groupId);
-    if (group == null || !group.members().containsKey(memberId)) {
+    MemberState member = group == null ? null : group.memberState(memberId);
+    if (group == null || member == null || member.kafka() != null) {
       throw new OttlaException(ErrorCode.UNKNOWN_MEMBER_ID, "Consumer instance not found.");
     }
     return group;
@@ -244,5 +270,11 @@ class CoordinatorContext {
       throw new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + partition + " not found.");
     }
     return new TopicIdPartition(topic.id(), partition.partition());
+  }
+
+  /** Returns the partitions with their topic names, sorted, and without the partitions of deleted topics. */
+  List<TopicPartition> named(Collection<TopicIdPartition> partitions) {
+    return partitions.stream().flatMap(partition -> topics().topic(partition.topicId()).stream()
+        .map(topic -> new TopicPartition(topic.name(), partition.partition()))).sorted().toList();
   }
 }

@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.common.error.ErrorCode;
+import java.util.function.Function;
 
 /**
  * The result of a coordinator operation. It may depend on records that are not committed yet, so the response must wait
@@ -12,6 +13,15 @@ import io.ottla.common.error.ErrorCode;
  * @param appended whether this operation itself appended records
  */
 public record CoordinatorResult<A>(Result<A> result, long offset, boolean appended) {
+  /** Returns this result with its return value transformed. */
+  public <B> CoordinatorResult<B> map(Function<A, B> transform) {
+    Result<B> next = switch (result) {
+      case Accepted<A>(A value) -> new Accepted<>(transform.apply(value));
+      case Rejected<A>(ErrorCode error, String message) -> new Rejected<>(error, message);
+    };
+    return new CoordinatorResult<>(next, offset, appended);
+  }
+
   /** The operation's return value or its error. */
   public sealed interface Result<A> {}
 

@@ -7,11 +7,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The in-memory state of one consumer group. Its persistent state changes only through {@link #apply}. */
@@ -22,6 +23,8 @@ final class Group {
   private Map<TopicIdPartition, String> owners = new HashMap<>();
   private final TargetAssignment target = new TargetAssignment();
   private @Nullable Long emptiedAtMs;
+  private @Nullable KafkaGroupState kafka;
+  private @Nullable RebalanceRound round;
   private long offsetBytes;
   private long memberBytes;
   private @Nullable String user;
@@ -50,7 +53,8 @@ final class Group {
 
   /** Returns the estimated heap cost of the group without its members. */
   long offsetBytes() {
-    return offsets.isEmpty() && emptiedAtMs == null ? 0 : HeapCost.ofGroup(id) + offsetBytes;
+    return offsets.isEmpty() && emptiedAtMs == null && kafka == null ? 0
+        : HeapCost.ofGroup(id) + offsetBytes + HeapCost.ofKafkaGroup(kafka);
   }
 
   /** Returns the estimated heap cost of the members. */
@@ -74,6 +78,39 @@ final class Group {
     return emptiedAtMs;
   }
 
+  /** Returns the state that the group has had since a Kafka client first joined it, or null if none has. */
+  @Nullable
+  KafkaGroupState kafka() {
+    return kafka;
+  }
+
+  KafkaGroupState requireKafka() {
+    return Objects.requireNonNull(kafka, "no Kafka client has joined the group");
+  }
+
+  /** Returns whether a member computes the assignment. All members of such a group use the classic protocol. */
+  boolean isClassic() {
+    return kafka != null && kafka.classic();
+  }
+
+  int kafkaEpoch() {
+    return kafka == null ? 0 : kafka.epoch();
+  }
+
+  /** Returns the generation or member epoch that a Kafka member's requests must contain. */
+  int epochOf(Member member) {
+    return isClassic() ? kafkaEpoch() : (int) member.state().epoch();
+  }
+
+  @Nullable
+  RebalanceRound round() {
+    return round;
+  }
+
+  void setRound(@Nullable RebalanceRound next) {
+    round = next;
+  }
+
   /** Returns the id of the subscriber that owns the partition, or null. A manual assignment confers no ownership. */
   @Nullable
   String owner(TopicIdPartition partition) {
@@ -86,19 +123,21 @@ final class Group {
   }
 
   boolean hasNothing() {
-    return members.isEmpty() && offsets.isEmpty() && emptiedAtMs == null;
+    return members.isEmpty() && offsets.isEmpty() && emptiedAtMs == null && kafka == null;
   }
 
   /** Returns whether this change of the topics may change the group's target assignment. */
   boolean dependsOn(Topics before, Topics after) {
-    return members.values().stream().map(Member::state).filter(MemberState::isActive)
+    return !isClassic() && members.values().stream().map(Member::state).filter(MemberState::isActive)
         .anyMatch(state -> !(state.subscription() instanceof Subscription.Names(SortedSet<String> names))
+            || !state.regex().isEmpty()
             || names.stream().anyMatch(name -> !before.topic(name).equals(after.topic(name))));
   }
 
   void apply(GroupEntry entry) {
     switch (entry) {
       case GroupEntry.Emptied(String _, @Nullable Long atMs) -> emptiedAtMs = atMs;
+      case GroupEntry.OfKafkaGroup(String _, @Nullable KafkaGroupState state) -> kafka = state;
       case GroupEntry.OfMember(String _, String member, @Nullable MemberState state) -> apply(member, state);
       case GroupEntry.OfOffset(String _, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
         CommittedOffset before = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);
@@ -136,7 +175,8 @@ final class Group {
   static boolean sameActiveSubscription(@Nullable MemberState one, @Nullable MemberState other) {
     boolean active = one != null && one.isActive();
     return active == (other != null && other.isActive())
-        && (!active || (one != null && other != null && one.subscription().equals(other.subscription())));
+        && (!active || (one != null && other != null && one.subscription().equals(other.subscription())
+            && one.regex().equals(other.regex()) && one.assignor().equals(other.assignor())));
   }
 
   /** Returns the member's target assignment, assuming that the member has the given state. */
@@ -152,22 +192,27 @@ final class Group {
       return Collections.emptySortedSet();
     }
     boolean isProposal = !sameActiveSubscription(memberState(memberId), state);
-    return target.of(memberId, topics, isProposal, () -> subscriptions(topics, memberId, state), owners);
+    return target.of(memberId, topics, isProposal, () -> active(memberId, state), owners);
   }
 
-  /** Returns each active member's subscribed topics, as if member {@code changedId} had the state {@code changed}. */
-  private SortedMap<String, List<Topic>> subscriptions(Topics topics, String changedId, MemberState changed) {
-    SortedMap<String, List<Topic>> subscriptions = new TreeMap<>();
-    Map<Topic, Topic> shared = new HashMap<>(); // one object for each topic, however many members subscribe to it
-    BiConsumer<String, MemberState> add = (memberId, state) -> subscriptions.put(memberId,
-        subscribed(state, topics).stream().map(topic -> shared.computeIfAbsent(topic, same -> same)).toList());
+  /** Returns the active members, as if member {@code changedId} had the state {@code changed}. */
+  private SortedMap<String, MemberState> active(String changedId, MemberState changed) {
+    SortedMap<String, MemberState> active = new TreeMap<>();
     members.forEach((memberId, member) -> {
-      if (member.state().isActive() && !memberId.equals(changedId)) {
-        add.accept(memberId, member.state());
+      if (member.state().isActive()) {
+        active.put(memberId, member.state());
       }
     });
-    add.accept(changedId, changed);
-    return subscriptions;
+    active.put(changedId, changed);
+    return active;
+  }
+
+  /** Returns the names of the topics that a member consumes, whether by subscription or by manual assignment. */
+  static List<String> topicsRead(MemberState member, Topics topics) {
+    if (member.subscription() instanceof Subscription.Partitions(SortedSet<TopicPartition> chosen)) {
+      return chosen.stream().map(TopicPartition::topic).distinct().toList();
+    }
+    return member.isActive() ? subscribed(member, topics).stream().map(Topic::name).toList() : List.of();
   }
 
   /** Returns the existing topics that match a member's subscription. */
@@ -188,6 +233,15 @@ final class Group {
         // not part of the group's assignment
       }
     }
-    return found;
+    if (member.regex().isEmpty()) {
+      return found;
+    }
+    Predicate<String> matches = TopicRegex.compile(member.regex())::matches;
+    for (String name : topics.names(member.settings())) {
+      if (matches.test(name)) {
+        topics.topic(name).ifPresent(found::add);
+      }
+    }
+    return found.stream().distinct().toList();
   }
 }

@@ -10,16 +10,21 @@ import io.ottla.broker.group.GroupStore.AppendFailure;
 import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.Murmur2;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that coordinates the groups of one partition of the offsets topic. It runs on the partition's
@@ -36,7 +41,8 @@ import java.util.stream.Stream;
  *
  * <p>Each partition has at most one owner in a group. A partition moves to another member only after its owner has
  * released it. The owner does so with its next poll, which confirms that it has processed the previous records, or when
- * it unsubscribes, leaves the group, or its session expires.
+ * it unsubscribes, leaves the group, or its session expires. Kafka clients release partitions as {@link ClassicGroups}
+ * and {@link ConsumerHeartbeats} describe.
  */
 public final class GroupCoordinator {
   private final CoordinatorContext context;
@@ -47,6 +53,11 @@ public final class GroupCoordinator {
   private final MemberPolls polls;
   private final NewPartitions newPartitions;
   private final OffsetExpiration expiration;
+  private final KafkaMembers kafkaMembers;
+  private final ClassicRebalance rebalance;
+  private final ClassicGroups classic;
+  private final ConsumerHeartbeats heartbeats;
+  private final KafkaOffsets kafkaOffsets;
 
   /**
    * Creates a coordinator in the loading state.
@@ -64,7 +75,13 @@ public final class GroupCoordinator {
     this.sessions = new MemberSessions(context, ownership);
     this.newPartitions = new NewPartitions(context);
     this.offsets = new GroupOffsets(context, ownership, sessions, newPartitions);
-    this.members = new GroupMembers(context, ownership, offsets, newPartitions);
+    this.kafkaMembers = new KafkaMembers(context);
+    ClassicAdapter adapter = new ClassicAdapter(context, kafkaMembers);
+    this.rebalance = new ClassicRebalance(context, kafkaMembers);
+    this.classic = new ClassicGroups(context, kafkaMembers, rebalance, adapter);
+    this.heartbeats = new ConsumerHeartbeats(context, kafkaMembers, adapter);
+    this.kafkaOffsets = new KafkaOffsets(context, kafkaMembers, newPartitions);
+    this.members = new GroupMembers(context, ownership, offsets, newPartitions, adapter);
     this.polls = new MemberPolls(context, ownership, offsets, newPartitions, sessions);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
   }
@@ -84,6 +101,18 @@ public final class GroupCoordinator {
 
   public GroupOffsets offsets() {
     return offsets;
+  }
+
+  public ClassicGroups classic() {
+    return classic;
+  }
+
+  public ConsumerHeartbeats heartbeats() {
+    return heartbeats;
+  }
+
+  public KafkaOffsets kafkaOffsets() {
+    return kafkaOffsets;
   }
 
   // ---- lifecycle
@@ -146,7 +175,7 @@ public final class GroupCoordinator {
   /**
    * Returns and clears the set of groups in which partitions have become free or must be released. For these groups,
    * the caller must call {@link MemberPolls#resumePoll} for each waiting poll, and repeat each request that waits for a
-   * complete {@link Assignment}.
+   * complete {@link Assignment} or has returned {@link Progress.Waiting}.
    */
   public Set<String> takeChangedGroups() {
     Set<String> taken = Set.copyOf(context.changedGroups());
@@ -191,8 +220,16 @@ public final class GroupCoordinator {
   }
 
   private void expireMembers(Group group, Now now) {
+    if (group.isClassic()) {
+      rebalance.expire(group, now);
+      return;
+    }
+    kafkaMembers.expire(group, now);
     List<Runnable> ends = new ArrayList<>();
     group.members().forEach((id, member) -> {
+      if (member.state().kafka() != null) {
+        return;
+      }
       long silentMs = member.silentMs(now.monotonicMs());
       if (silentMs > context.settings().memberTimeoutMs()) {
         ends.add(() -> ownership.expire(group, id, null, now));
@@ -221,7 +258,28 @@ public final class GroupCoordinator {
       state = State.RECONCILING; // requests for this group report the failure
     }
     return new Summary(group.id(), state,
-        group.members().values().stream().noneMatch(member -> member.state().subscription().isShared()));
+        group.members().values().stream().noneMatch(member -> member.state().subscription().isShared()),
+        protocol(group));
+  }
+
+  private static GroupDescription.@Nullable Protocol protocol(Group group) {
+    KafkaGroupState kafka = group.kafka();
+    if (kafka == null) {
+      return null;
+    }
+    List<MemberState> states = group.members().values().stream().map(Member::state).toList();
+    return kafka.classic()
+        ? new GroupDescription.Protocol(kafka.phase(), kafka.protocolType(),
+            states.isEmpty() ? "" : kafka.protocolName(), false)
+        : new GroupDescription.Protocol(null, kafka.protocolType(), TargetAssignment.assignor(states.stream()),
+            states.stream().anyMatch(MemberState::isClassic));
+  }
+
+  public CoordinatorResult<KafkaGroupDescription> describeForKafka(String groupId) {
+    return context.execute(() -> {
+      Group group = context.group(groupId);
+      return KafkaGroupDescription.of(group, summary(group), context.topics());
+    });
   }
 
   public CoordinatorResult<GroupDescription> describe(String groupId, Now now) {
@@ -230,13 +288,32 @@ public final class GroupCoordinator {
 
   private GroupDescription describe(Group group, Now now) {
     List<MemberDescription> described = new ArrayList<>();
-    group.members().forEach((id, member) -> described.add(members.describe(id, member, now)));
-    return new GroupDescription(group.id(), state(group), described);
+    Set<TopicIdPartition> listed = new HashSet<>();
+    group.members().forEach((id, member) -> described.add(members.describe(id, member,
+        group.isClassic() ? assignedByLeader(group, member, listed) : member.state().owned(), now)));
+    return new GroupDescription(group.id(), state(group), described, protocol(group));
+  }
+
+  /**
+   * Returns the partitions in a classic member's assignment. A partition that the leader has assigned to several
+   * members is listed only once, which bounds the size of the description.
+   */
+  private SortedSet<TopicIdPartition> assignedByLeader(Group group, Member member, Set<TopicIdPartition> listed) {
+    KafkaGroupState kafka = group.requireKafka();
+    SortedSet<TopicIdPartition> assigned =
+        kafka.assigned() && kafka.protocolType().equals(ConsumerEmbedding.PROTOCOL_TYPE)
+            ? ConsumerEmbedding.readAssignment(member.state().requireClassic().assignment(), context.topics())
+            : new TreeSet<>();
+    assigned.removeIf(partition -> !listed.add(partition));
+    return assigned;
   }
 
   private State state(Group group) {
     if (!group.isActive()) {
       return State.EMPTY;
+    }
+    if (group.isClassic()) {
+      return group.requireKafka().phase() == GroupDescription.Phase.STABLE ? State.STABLE : State.RECONCILING;
     }
     boolean stable = group.members().entrySet().stream().filter(member -> member.getValue().state().isActive())
         .allMatch(member -> ownership.isAtTarget(group, member.getKey(), member.getValue().state()));
@@ -259,6 +336,9 @@ public final class GroupCoordinator {
         entries.add(new OfMember(groupId, id, null));
       });
       group.offsets().keySet().forEach(partition -> entries.add(new OfOffset(groupId, partition, null)));
+      if (group.kafka() != null) {
+        entries.add(new GroupEntry.OfKafkaGroup(groupId, null));
+      }
       entries.add(new Emptied(groupId, null));
       context.write(entries);
       return true;

@@ -15,6 +15,9 @@ sealed interface GroupEntry {
   /** Records when the group's last member left, in milliseconds since the epoch. */
   record Emptied(String group, @Nullable Long atMs) implements GroupEntry {}
 
+  /** The type and the rebalance state of a group that a Kafka client has joined. */
+  record OfKafkaGroup(String group, @Nullable KafkaGroupState state) implements GroupEntry {}
+
   record OfMember(String group, String member, @Nullable MemberState state) implements GroupEntry {
     @Override
     public long metadataIndex() {

@@ -68,6 +68,7 @@ final class GroupLimits {
   Reservation admit(Group group, List<? extends GroupEntry> entries, List<GroupRecord> records, @Nullable String user) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>(); // a request may name a partition twice; the last entry wins
     long memberGrowth = 0;
+    long kafkaGrowth = 0;
     String memberUser = null;
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i) instanceof OfOffset entry) {
@@ -79,9 +80,13 @@ final class GroupLimits {
         memberGrowth += HeapCost.ofMember(group.id(), member, next) - HeapCost.ofMember(group.id(), member, before);
         memberGrowth -= next.fenced() ? 0 : HeapCost.ofSuspended(group.members().get(member));
         memberUser = next.user();
+      } else if (entries.get(i) instanceof OfMember(String _, String member, @Nullable MemberState _)) {
+        memberGrowth -= HeapCost.ofMember(group.id(), member, group.memberState(member));
+      } else if (entries.get(i) instanceof GroupEntry.OfKafkaGroup entry) {
+        kafkaGrowth = HeapCost.ofKafkaGroup(entry.state()) - HeapCost.ofKafkaGroup(group.kafka());
       }
     }
-    long offsetGrowth = offsets.values().stream().mapToLong(Long::longValue).sum();
+    long offsetGrowth = kafkaGrowth + offsets.values().stream().mapToLong(Long::longValue).sum();
     if (offsetGrowth > 0 && group.offsetBytes() == 0) {
       offsetGrowth += HeapCost.ofGroup(group.id());
     }
@@ -100,7 +105,7 @@ final class GroupLimits {
 
   private void checkMember(Group group, @Nullable MemberState before, MemberState next, int recordBytes) {
     boolean subscribes = before == null || !before.subscription().equals(next.subscription());
-    int max = subscribes ? MAX_SUBSCRIBED_BYTES : MAX_RECORD_BYTES;
+    int max = subscribes && next.kafka() == null ? MAX_SUBSCRIBED_BYTES : MAX_RECORD_BYTES;
     if (recordBytes > max) {
       throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The consumer's subscription and assignment "
           + "take " + recordBytes
@@ -108,7 +113,7 @@ final class GroupLimits {
     }
     String user = next.user();
     int half = (settings.maxMembers() + 1) / 2;
-    if (before == null && user != null
+    if (before == null && next.kafka() == null && user != null
         && group.members().values().stream().filter(member -> user.equals(member.state().user())).count() >= half) {
       throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, user + " already has " + half + " consumers in group '"
           + group.id() + "', which is the limit for one user. Delete consumers that are not needed.");

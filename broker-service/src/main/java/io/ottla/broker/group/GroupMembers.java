@@ -6,8 +6,8 @@ import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 
 /** The membership operations of a {@link GroupCoordinator}, whose threading and lifecycle rules apply. */
 public final class GroupMembers {
@@ -15,15 +15,18 @@ public final class GroupMembers {
   private final Ownership ownership;
   private final GroupOffsets offsets;
   private final NewPartitions newPartitions;
+  private final ClassicAdapter adapter;
 
-  GroupMembers(CoordinatorContext context, Ownership ownership, GroupOffsets offsets, NewPartitions newPartitions) {
+  GroupMembers(CoordinatorContext context, Ownership ownership, GroupOffsets offsets, NewPartitions newPartitions,
+      ClassicAdapter adapter) {
     this.context = context;
     this.ownership = ownership;
     this.offsets = offsets;
     this.newPartitions = newPartitions;
+    this.adapter = adapter;
   }
 
-  /** Creates a member without a subscription. */
+  /** Creates a member without a subscription. A classic group is converted to a consumer group first. */
   public CoordinatorResult<Assignment> create(String groupId, String memberId, MemberSettings settings, Now now) {
     return context.execute(() -> {
       CoordinatorContext.requireName(groupId);
@@ -38,6 +41,9 @@ public final class GroupMembers {
       if (known != null && known.members().size() >= maxMembers) {
         throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
             "The group has reached the limit of " + maxMembers + " members.");
+      }
+      if (known != null) {
+        adapter.convert(known, ErrorCode.ILLEGAL_GROUP_STATE);
       }
       context.write(List.of(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings))));
       Group group = context.group(groupId);
@@ -105,20 +111,16 @@ public final class GroupMembers {
     return context.execute(() -> {
       Member member = Ownership.member(context.groupOf(groupId, memberId), memberId);
       member.renewSession(now.monotonicMs());
-      return describe(memberId, member, now);
+      return describe(memberId, member, member.state().owned(), now);
     });
   }
 
-  MemberDescription describe(String memberId, Member member, Now now) {
+  MemberDescription describe(String memberId, Member member, SortedSet<TopicIdPartition> assigned, Now now) {
     MemberState state = member.state();
-    List<TopicPartition> assigned = new ArrayList<>();
-    for (TopicIdPartition partition : state.owned()) {
-      context.topics().topic(partition.topicId())
-          .ifPresent(topic -> assigned.add(new TopicPartition(topic.name(), partition.partition())));
-    }
+    KafkaMember kafka = state.kafka();
     return new MemberDescription(memberId, state.epoch(), state.fenced(),
         SubscriptionBaseline.without(state.settings()), state.subscription(),
-        assigned.stream().sorted().toList(), member.silentMs(now.monotonicMs()));
+        context.named(assigned), member.silentMs(now.monotonicMs()), kafka == null ? null : kafka.client());
   }
 
   private static void requirePattern(String pattern) {

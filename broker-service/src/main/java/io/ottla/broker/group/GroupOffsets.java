@@ -8,14 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The offset commit and fetch operations of a {@link GroupCoordinator}, whose threading and lifecycle rules apply. */
 public final class GroupOffsets {
-  private static final int MAX_METADATA = 4_096;
+  static final int MAX_METADATA = 4_096;
 
   private final CoordinatorContext context;
   private final Ownership ownership;
@@ -97,7 +96,7 @@ public final class GroupOffsets {
       Group group = context.group(groupId);
       UUID topicId = context.resolve(new TopicPartition(topic, 0)).topicId();
       group.members().forEach((memberId, member) -> {
-        if (reads(member.state(), topic)) {
+        if (Group.topicsRead(member.state(), context.topics()).contains(topic)) {
           throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Cannot delete the offsets of group '" + groupId
               + "' in topic '" + topic + "': consumer '" + memberId + "' reads that topic. Unsubscribe it first.");
         }
@@ -105,20 +104,12 @@ public final class GroupOffsets {
       List<GroupEntry> removals = new ArrayList<>();
       group.offsets().keySet().stream().filter(partition -> partition.topicId().equals(topicId))
           .forEach(partition -> removals.add(new OfOffset(groupId, partition, null)));
-      if (removals.size() == group.offsets().size() && group.emptiedAtMs() != null) {
+      if (removals.size() == group.offsets().size() && group.emptiedAtMs() != null && group.kafka() == null) {
         removals.add(new GroupEntry.Emptied(groupId, null));
       }
       context.write(removals);
       return true;
     });
-  }
-
-  private boolean reads(MemberState member, String topic) {
-    if (member.subscription() instanceof Subscription.Partitions(SortedSet<TopicPartition> chosen)) {
-      return chosen.stream().anyMatch(partition -> partition.topic().equals(topic));
-    }
-    return member.isActive()
-        && Group.subscribed(member, context.topics()).stream().anyMatch(one -> one.name().equals(topic));
   }
 
   /** Returns a group's committed offsets in existing topics, or an empty map for an unknown group. */

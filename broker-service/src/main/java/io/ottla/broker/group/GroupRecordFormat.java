@@ -5,13 +5,10 @@ import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
 import io.ottla.common.id.TopicIdPartition;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,18 +22,23 @@ import org.jspecify.annotations.Nullable;
  *  2 member    group, member              epoch, metadata index, fenced, auto commit, properties, subscription,
  *                                         owned partitions, seeks
  *  3 offset    group, topic id, partition offset, leader epoch, time, is start, metadata index, metadata
+ *  4 kafka     group                      see {@link KafkaRecordFormat}
  *
  *  properties   list of: name, value
  *  subscription 0 | 1, list of names | 2, pattern | 3, list of: topic name, partition
  *  partitions   list of: topic id, list of: the number of partitions skipped before each owned one
  *  seeks        list of: topic id, partition, offset, leader epoch
  * </pre>
+ *
+ * <p>A Kafka client's member record has version 2, in which the fields of {@link KafkaRecordFormat} follow the seeks.
  */
 final class GroupRecordFormat {
   private static final int EMPTIED = 1;
   private static final int MEMBER = 2;
   private static final int OFFSET = 3;
+  private static final int KAFKA_GROUP = 4;
   private static final int VERSION = 1;
+  private static final int KAFKA_MEMBER_VERSION = 2;
 
   private GroupRecordFormat() {
   }
@@ -50,6 +52,9 @@ final class GroupRecordFormat {
       case OfOffset(String group, TopicIdPartition partition, @Nullable CommittedOffset offset) -> new GroupRecord(
           new RecordWriter(OFFSET).text(group).id(partition.topicId()).number(partition.partition()).bytes(),
           offset == null ? null : offset(offset));
+      case GroupEntry.OfKafkaGroup(String group, @Nullable KafkaGroupState state) -> new GroupRecord(
+          new RecordWriter(KAFKA_GROUP).text(group).bytes(),
+          state == null ? null : KafkaRecordFormat.write(new RecordWriter(VERSION), state).bytes());
     };
   }
 
@@ -57,16 +62,16 @@ final class GroupRecordFormat {
     RecordReader key = new RecordReader(record.key());
     byte[] bytes = record.value();
     RecordReader value = bytes == null ? null : new RecordReader(bytes);
-    if (value != null) {
-      int version = value.type();
-      if (version != VERSION) {
-        throw new MalformedGroupRecordException("unknown record version " + version);
-      }
-    }
     int type = key.type();
+    int version = value == null ? VERSION : value.type();
+    if (version != VERSION && !(type == MEMBER && version == KAFKA_MEMBER_VERSION)) {
+      throw new MalformedGroupRecordException("unknown record version " + version);
+    }
     GroupEntry entry = switch (type) {
       case EMPTIED -> new Emptied(key.text(), value == null ? null : value.number());
-      case MEMBER -> new OfMember(key.text(), key.text(), value == null ? null : member(value));
+      case MEMBER -> new OfMember(key.text(), key.text(), value == null ? null : member(value, version));
+      case KAFKA_GROUP ->
+          new GroupEntry.OfKafkaGroup(key.text(), value == null ? null : KafkaRecordFormat.readGroup(value));
       case OFFSET -> new OfOffset(key.text(), new TopicIdPartition(key.id(), key.natural()),
           value == null ? null : offset(value));
       default -> throw new MalformedGroupRecordException("unknown record type " + type);
@@ -102,7 +107,9 @@ final class GroupRecordFormat {
   }
 
   private static byte[] member(MemberState state) {
-    RecordWriter out = new RecordWriter(VERSION).number(state.epoch()).number(state.metadataIndex())
+    KafkaMember kafka = state.kafka();
+    RecordWriter out = new RecordWriter(kafka == null ? VERSION : KAFKA_MEMBER_VERSION).number(state.epoch())
+        .number(state.metadataIndex())
         .flag(state.fenced()).flag(state.settings().autoCommit());
     out.list(state.settings().properties().entrySet(), entry -> out.text(entry.getKey()).text(entry.getValue()));
     switch (state.subscription()) {
@@ -112,23 +119,16 @@ final class GroupRecordFormat {
       case Subscription.Partitions(SortedSet<TopicPartition> partitions) -> out.number(3).list(partitions,
           partition -> out.text(partition.topic()).number(partition.partition()));
     }
-    SortedMap<UUID, List<Integer>> owned = new TreeMap<>();
-    state.owned().forEach(
-        partition -> owned.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>()).add(partition.partition()));
-    out.list(owned.entrySet(), topic -> {
-      int[] before = {-1};
-      out.id(topic.getKey()).list(topic.getValue(), partition -> {
-        out.number(partition - before[0] - 1);
-        before[0] = partition;
-      });
-    });
-    out.list(state.seeks().entrySet(),
+    out.partitions(state.owned()).list(state.seeks().entrySet(),
         seek -> out.id(seek.getKey().topicId()).number(seek.getKey().partition()).number(seek.getValue().offset())
             .number(seek.getValue().leaderEpoch()));
+    if (kafka != null) {
+      KafkaRecordFormat.write(out, kafka);
+    }
     return out.bytes();
   }
 
-  private static MemberState member(RecordReader in) {
+  private static MemberState member(RecordReader in, int version) {
     long epoch = in.number();
     long metadataIndex = in.number();
     boolean fenced = in.flag();
@@ -136,16 +136,11 @@ final class GroupRecordFormat {
     SortedMap<String, String> properties = new TreeMap<>();
     in.list(() -> properties.put(in.text(), in.text()));
     Subscription subscription = subscription(in);
-    SortedSet<TopicIdPartition> owned = new TreeSet<>();
-    in.list(() -> {
-      UUID topic = in.id();
-      int[] partition = {-1};
-      return in.list(() -> owned.add(new TopicIdPartition(topic, partition[0] += 1 + in.natural())));
-    });
+    SortedSet<TopicIdPartition> owned = in.partitions();
     SortedMap<TopicIdPartition, Position> seeks = new TreeMap<>();
     in.list(() -> seeks.put(new TopicIdPartition(in.id(), in.natural()), new Position(in.number(), in.integer())));
     return new MemberState(epoch, metadataIndex, fenced, new MemberSettings(autoCommit, properties), subscription,
-        owned, seeks);
+        owned, seeks, version == KAFKA_MEMBER_VERSION ? KafkaRecordFormat.readMember(in) : null);
   }
 
   private static Subscription subscription(RecordReader in) {

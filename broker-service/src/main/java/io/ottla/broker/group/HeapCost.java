@@ -1,5 +1,7 @@
 package io.ottla.broker.group;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap bytes that group state retains, including object headers, map entries and derived state. */
@@ -10,6 +12,9 @@ final class HeapCost {
   /** The heap bytes per assigned partition: its ownership, target assignment, position and last delivery entries. */
   private static final int OWNED_PARTITION = 500;
   private static final int SEEK = 200;
+  private static final int KAFKA_GROUP = 400;
+  private static final int KAFKA_MEMBER = 400;
+  private static final int PROTOCOL = 80;
   private static final long STRING = 48;
 
   private HeapCost() {
@@ -29,7 +34,29 @@ final class HeapCost {
     return state == null
         ? 0
         : ofGroup(group) + MEMBER + 2 * ofText(member) + state.settings().weight() + state.subscription().weight()
-            + (long) OWNED_PARTITION * state.owned().size() + (long) SEEK * state.seeks().size();
+            + (long) OWNED_PARTITION * state.owned().size() + (long) SEEK * state.seeks().size()
+            + ofKafkaMember(state.kafka());
+  }
+
+  private static long ofKafkaMember(@Nullable KafkaMember member) {
+    if (member == null) {
+      return 0;
+    }
+    MemberClient client = member.client();
+    long bytes = KAFKA_MEMBER + Stream.of(client.clientId(), client.host(), client.instanceId(), client.rack(),
+        member.regex()).filter(Objects::nonNull).mapToLong(HeapCost::ofText).sum();
+    KafkaMember.Classic classic = member.classic();
+    return classic == null
+        ? bytes
+        : bytes + classic.assignment().size() + classic.protocols().stream()
+            .mapToLong(one -> PROTOCOL + ofText(one.name()) + one.metadata().size()).sum();
+  }
+
+  /** Returns the cost of a group's Kafka state, which is kept as long as its offsets and is charged with them. */
+  static long ofKafkaGroup(@Nullable KafkaGroupState state) {
+    return state == null
+        ? 0
+        : KAFKA_GROUP + ofText(state.protocolType()) + ofText(state.protocolName()) + ofText(state.leader());
   }
 
   /** Returns the cost of the partitions and positions saved for a fenced member, or 0 if there are none. */

@@ -23,6 +23,7 @@ final class Member {
   private MemberSessions.@Nullable Expired suspended;
   private MemberState state;
   private long lastActiveMs = NOT_YET;
+  private long rebalanceStartedMs = NOT_YET;
   private long poll;
   private long server;
   private boolean pollIsOpen;
@@ -58,6 +59,21 @@ final class Member {
       lastActiveMs = nowMs;
     }
     return Math.max(0, nowMs - lastActiveMs);
+  }
+
+  /** Records that a Kafka member must rejoin or release partitions. Has no effect while the timer runs. */
+  void startRebalanceTimer(long nowMs) {
+    if (rebalanceStartedMs == NOT_YET) {
+      rebalanceStartedMs = nowMs;
+    }
+  }
+
+  void stopRebalanceTimer() {
+    rebalanceStartedMs = NOT_YET;
+  }
+
+  boolean isRebalanceOverdue(long nowMs, long timeoutMs) {
+    return rebalanceStartedMs != NOT_YET && nowMs - rebalanceStartedMs > timeoutMs;
   }
 
   /** Returns a snapshot of the partitions and positions that the member loses when it is fenced. */

@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that a member was created with.
@@ -18,6 +19,12 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
 
   public MemberSettings {
     properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
+  }
+
+  /** Returns the principal that created the member, or null if authentication is disabled. */
+  @Nullable
+  String user() {
+    return properties.get("principal");
   }
 
   long weight() {

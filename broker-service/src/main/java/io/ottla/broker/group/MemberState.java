@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -18,12 +19,19 @@ import org.jspecify.annotations.Nullable;
  *     it polls again
  * @param owned the partitions that are currently assigned to the member
  * @param seeks the positions set by seeks; each is kept until the member commits in that partition
+ * @param kafka null for an HTTP consumer. The epoch of a Kafka member has 32 bits and comes from the counter in
+ *     {@link KafkaGroupState}
  */
 record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSettings settings, Subscription subscription,
-    SortedSet<TopicIdPartition> owned, SortedMap<TopicIdPartition, Position> seeks) {
+    SortedSet<TopicIdPartition> owned, SortedMap<TopicIdPartition, Position> seeks, @Nullable KafkaMember kafka) {
   MemberState {
     owned = Collections.unmodifiableSortedSet(new TreeSet<>(owned));
     seeks = Collections.unmodifiableSortedMap(new TreeMap<>(seeks));
+  }
+
+  MemberState(long epoch, long metadataIndex, boolean fenced, MemberSettings settings, Subscription subscription,
+      SortedSet<TopicIdPartition> owned, SortedMap<TopicIdPartition, Position> seeks) {
+    this(epoch, metadataIndex, fenced, settings, subscription, owned, seeks, null);
   }
 
   static MemberState created(long epoch, MemberSettings settings) {
@@ -37,7 +45,7 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
   }
 
   MemberState subscribed(Subscription next) {
-    return new MemberState(epoch, metadataIndex, false, settings, next, owned, seeks);
+    return new MemberState(epoch, metadataIndex, false, settings, next, owned, seeks, kafka);
   }
 
   MemberState unfenced() {
@@ -53,16 +61,54 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
   MemberState owning(SortedSet<TopicIdPartition> next, long at, long index) {
     TreeMap<TopicIdPartition, Position> kept = new TreeMap<>(seeks);
     kept.keySet().retainAll(next);
-    return new MemberState(at, index, fenced, settings, subscription, next, kept);
+    return new MemberState(at, index, fenced, settings, subscription, next, kept, kafka);
   }
 
   MemberState seeking(SortedMap<TopicIdPartition, Position> next) {
-    return new MemberState(epoch, metadataIndex, fenced, settings, subscription, owned, next);
+    return new MemberState(epoch, metadataIndex, fenced, settings, subscription, owned, next, kafka);
   }
 
   /** Returns the principal that created the member, or null if authentication is disabled. */
   @Nullable
   String user() {
-    return settings.properties().get("principal");
+    return settings.user();
+  }
+
+  MemberState with(KafkaMember next) {
+    return new MemberState(epoch, metadataIndex, fenced, settings, subscription, owned, seeks, next);
+  }
+
+  KafkaMember requireKafka() {
+    return Objects.requireNonNull(kafka, "the member is an HTTP consumer");
+  }
+
+  boolean isClassic() {
+    return kafka != null && kafka.classic() != null;
+  }
+
+  KafkaMember.Classic requireClassic() {
+    return Objects.requireNonNull(requireKafka().classic(), "the member does not use the classic protocol");
+  }
+
+  @Nullable
+  String instanceId() {
+    return kafka == null ? null : kafka.client().instanceId();
+  }
+
+  String regex() {
+    return kafka == null ? "" : kafka.regex();
+  }
+
+  String assignor() {
+    return kafka == null ? "" : kafka.assignor();
+  }
+
+  /** Returns a modifiable copy of the owned partitions without those that the member was told to release. */
+  SortedSet<TopicIdPartition> assigned() {
+    SortedSet<TopicIdPartition> assigned = new TreeSet<>(owned);
+    if (kafka != null) {
+      assigned.removeAll(kafka.revoking());
+    }
+    return assigned;
   }
 }

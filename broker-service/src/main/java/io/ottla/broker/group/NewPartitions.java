@@ -109,7 +109,8 @@ final class NewPartitions {
   private void addMissingBaselines(Group group, Topics topics) {
     for (String id : new ArrayList<>(group.members().keySet())) {
       MemberState state = Ownership.member(group, id).state();
-      if (!(state.subscription() instanceof Subscription.None) && SubscriptionBaseline.of(state).isEmpty()) {
+      if (state.kafka() == null && !(state.subscription() instanceof Subscription.None)
+          && SubscriptionBaseline.of(state).isEmpty()) {
         try {
           context.write(List.of(new OfMember(group.id(), id, SubscriptionBaseline.taken(state, topics))));
         } catch (AppendFailure e) {

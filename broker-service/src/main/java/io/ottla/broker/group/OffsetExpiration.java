@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class OffsetExpiration {
   private static final long INTERVAL_MS = 60_000;
   private static final int MAX_ENTRIES = 1_000;
+  /** How long an empty Kafka group without offsets stays visible. It equals the interval of Kafka's own cleanup. */
+  private static final long EMPTY_KAFKA_GROUP_MS = 600_000;
 
   private final long retentionMs;
   private @Nullable Topics lastTopics;
@@ -43,13 +45,26 @@ final class OffsetExpiration {
           return due;
         }
       }
-      if (left == 0 && isEmpty && group.emptiedAtMs() != null) {
-        due.add(new Emptied(group.id(), null));
+      if (left == 0 && isEmpty) {
+        addRemoval(group, now, due);
       }
     }
     lastTopics = topics;
     nextMs = now.monotonicMs() + INTERVAL_MS;
     return due;
+  }
+
+  private void addRemoval(Group group, Now now, List<GroupEntry> due) {
+    Long emptiedAtMs = group.emptiedAtMs();
+    if (group.kafka() != null) {
+      if (emptiedAtMs != null && now.earliestMs() - emptiedAtMs <= Math.min(retentionMs, EMPTY_KAFKA_GROUP_MS)) {
+        return;
+      }
+      due.add(new GroupEntry.OfKafkaGroup(group.id(), null));
+    }
+    if (emptiedAtMs != null) {
+      due.add(new Emptied(group.id(), null));
+    }
   }
 
   private boolean isOld(Group group, long committedAtMs, Now now) {

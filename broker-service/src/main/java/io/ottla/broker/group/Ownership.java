@@ -63,7 +63,8 @@ final class Ownership {
     List<GroupEntry> entries = new ArrayList<>(commits);
     if (!before.equals(next)) {
       entries.add(new OfMember(group.id(), memberId, next));
-      if (next == null && group.members().size() == 1 && !(group.offsets().isEmpty() && commits.isEmpty())) {
+      if (next == null && group.members().size() == 1
+          && !(group.offsets().isEmpty() && commits.isEmpty() && group.kafka() == null)) {
         entries.add(new Emptied(group.id(), now.epochMs()));
       }
     }

@@ -1,11 +1,15 @@
 package io.ottla.broker.group;
 
+import io.ottla.common.id.TopicIdPartition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes the fields that {@link RecordWriter} encodes; throws {@link MalformedGroupRecordException} if invalid. */
 final class RecordReader {
@@ -49,9 +53,28 @@ final class RecordReader {
   }
 
   String text() {
-    byte[] text = new byte[length()];
-    bytes.get(text);
-    return new String(text, StandardCharsets.UTF_8);
+    return new String(opaque().bytes(), StandardCharsets.UTF_8);
+  }
+
+  @Nullable
+  String optionalText() {
+    return flag() ? text() : null;
+  }
+
+  Opaque opaque() {
+    byte[] value = new byte[length()];
+    bytes.get(value);
+    return new Opaque(value);
+  }
+
+  SortedSet<TopicIdPartition> partitions() {
+    SortedSet<TopicIdPartition> partitions = new TreeSet<>();
+    list(() -> {
+      UUID topic = id();
+      int[] partition = {-1};
+      return list(() -> partitions.add(new TopicIdPartition(topic, partition[0] += 1 + natural())));
+    });
+    return partitions;
   }
 
   UUID id() {

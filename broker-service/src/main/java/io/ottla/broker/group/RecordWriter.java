@@ -1,10 +1,17 @@
 package io.ottla.broker.group;
 
+import io.ottla.common.id.TopicIdPartition;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the fields of a group record. Numbers are varints with 7 bits per byte, least significant bits first. Strings
@@ -29,10 +36,30 @@ final class RecordWriter {
   }
 
   RecordWriter text(String value) {
-    byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-    number(bytes.length);
-    out.writeBytes(bytes);
+    return opaque(new Opaque(value.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  RecordWriter optionalText(@Nullable String value) {
+    return value == null ? flag(false) : flag(true).text(value);
+  }
+
+  RecordWriter opaque(Opaque value) {
+    number(value.size());
+    out.writeBytes(value.bytes());
     return this;
+  }
+
+  /** Writes each topic id, followed by the number of partitions that are skipped before each of the given ones. */
+  RecordWriter partitions(SortedSet<TopicIdPartition> partitions) {
+    SortedMap<UUID, List<Integer>> byTopic = new TreeMap<>();
+    partitions.forEach(one -> byTopic.computeIfAbsent(one.topicId(), _ -> new ArrayList<>()).add(one.partition()));
+    return list(byTopic.entrySet(), topic -> {
+      int[] before = {-1};
+      id(topic.getKey()).list(topic.getValue(), partition -> {
+        number(partition - before[0] - 1);
+        before[0] = partition;
+      });
+    });
   }
 
   RecordWriter id(UUID value) {

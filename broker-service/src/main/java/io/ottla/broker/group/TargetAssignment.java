@@ -3,13 +3,18 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.Topics.Topic;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +37,15 @@ final class TargetAssignment {
    * @param isProposal whether the subscriptions include a change that is not stored yet
    */
   SortedSet<TopicIdPartition> of(String member, Topics topics, boolean isProposal,
-      Supplier<SortedMap<String, List<Topic>>> subscriptions, Map<TopicIdPartition, String> owners) {
+      Supplier<SortedMap<String, MemberState>> activeMembers, Map<TopicIdPartition, String> owners) {
     if (isProposal || !topics.equals(currentFor)) {
-      SortedMap<String, List<Topic>> wanted = subscriptions.get();
-      UUID next = digest(wanted);
+      SortedMap<String, MemberState> members = activeMembers.get();
+      SortedMap<String, List<Topic>> wanted = subscriptions(members, topics);
+      String assignor = assignor(members.values().stream());
+      UUID next = digest(assignor, wanted);
       if (!next.equals(digest)) {
-        shares = UniformAssignor.assign(wanted, owners);
+        shares = assignor.equals(RangeAssignor.NAME) ? RangeAssignor.assign(wanted, rangeOrder(members))
+            : UniformAssignor.assign(wanted, owners);
         partitions = shares.values().stream().mapToInt(Set::size).sum();
         digest = next;
       }
@@ -46,6 +54,31 @@ final class TargetAssignment {
     SortedSet<TopicIdPartition> share = shares.getOrDefault(member, Collections.emptySortedSet());
     trim(owners.size());
     return share;
+  }
+
+  /** Returns the assignor that most members prefer. The uniform assignor wins a tie. */
+  static String assignor(Stream<MemberState> members) {
+    int lead = members.map(MemberState::assignor).filter(name -> !name.isEmpty())
+        .mapToInt(name -> name.equals(RangeAssignor.NAME) ? 1 : -1).sum();
+    return lead > 0 ? RangeAssignor.NAME : UniformAssignor.NAME;
+  }
+
+  /** Sorts static members by instance id, so that a restart, which changes the member id, keeps their ranges. */
+  private static List<String> rangeOrder(SortedMap<String, MemberState> members) {
+    return members.entrySet().stream()
+        .sorted(Comparator.comparing(one -> Objects.requireNonNullElse(one.getValue().instanceId(), one.getKey())))
+        .map(Map.Entry::getKey).toList();
+  }
+
+  /** Returns each member's subscribed topics. Members with the same subscription and user share one list. */
+  private static SortedMap<String, List<Topic>> subscriptions(SortedMap<String, MemberState> members, Topics topics) {
+    SortedMap<String, List<Topic>> subscriptions = new TreeMap<>();
+    Map<Topic, Topic> shared = new HashMap<>(); // one object for each topic, however many members subscribe to it
+    Map<List<Object>, List<Topic>> resolved = new HashMap<>();
+    members.forEach((id, state) -> subscriptions.put(id,
+        resolved.computeIfAbsent(List.of(state.subscription(), state.regex(), state.settings()), _ -> Group
+            .subscribed(state, topics).stream().map(topic -> shared.computeIfAbsent(topic, same -> same)).toList())));
+    return subscriptions;
   }
 
   void subscriptionsChanged() {
@@ -62,8 +95,8 @@ final class TargetAssignment {
     }
   }
 
-  private static UUID digest(SortedMap<String, List<Topic>> subscriptions) {
-    RecordWriter members = new RecordWriter(0);
+  private static UUID digest(String assignor, SortedMap<String, List<Topic>> subscriptions) {
+    RecordWriter members = new RecordWriter(0).text(assignor);
     subscriptions.forEach((member, topics) -> {
       RecordWriter out = new RecordWriter(0);
       out.list(topics, topic -> out.id(topic.id()).number(topic.partitions()));

@@ -20,6 +20,8 @@ import java.util.TreeSet;
  * would. The result is deterministic.
  */
 final class UniformAssignor {
+  static final String NAME = "uniform";
+
   /** A member and the partitions assigned to it so far. */
   private static final class Share {
     private static final Comparator<Share> BY_SIZE = Comparator.comparingInt((Share share) -> share.partitions.size())

@@ -50,7 +50,7 @@ final class AuthorizedGroups implements GroupGateway {
   private <A> A forward(GroupCall<A> call) {
     return switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
-      case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser()));
+      case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser(access, context)));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
@@ -90,6 +90,7 @@ final class AuthorizedGroups implements GroupGateway {
       case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> DELETE;
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
           null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
+      case GroupCall.Local<?> _ -> throw new IllegalArgumentException("only AuthorizedKafkaGroups may send this");
     };
     return operation == null ? List.of()
         : Stream.concat(Stream.of(new Action(operation, ResourceType.GROUP, call.group())),
@@ -120,7 +121,7 @@ final class AuthorizedGroups implements GroupGateway {
    * Returns the user to charge for the memory of committed offsets, or null if no per-user limit applies.
    * Administrators are exempt, because restoring a backup writes the groups of all users.
    */
-  private @Nullable String limitedUser() {
+  static @Nullable String limitedUser(Access access, RequestContext context) {
     boolean administrator = access.enforcesAcls()
         && access.allows(context, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
     return access.isAuthenticationEnabled() && !administrator ? context.caller().principal() : null;
@@ -145,8 +146,8 @@ final class AuthorizedGroups implements GroupGateway {
   private GroupDescription visible(GroupDescription group) {
     return new GroupDescription(group.group(), group.state(), group.members().stream()
         .map(one -> new MemberDescription(one.id(), one.epoch(), one.fenced(), one.settings(), one.subscription(),
-            one.assigned().stream().filter(this::isVisible).toList(), one.silentMs()))
-        .toList());
+            one.assigned().stream().filter(this::isVisible).toList(), one.silentMs(), one.client()))
+        .toList(), group.protocol());
   }
 
   @Override

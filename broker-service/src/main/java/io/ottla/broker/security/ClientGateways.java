@@ -2,8 +2,10 @@ package io.ottla.broker.security;
 
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.LocalCoordinators;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.security.Caller;
 import java.util.List;
 
 /**
@@ -48,6 +50,13 @@ public final class ClientGateways {
   public GroupGateway groups(RequestContext context) {
     return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> !context.transport().isClientGone()),
         access, context);
+  }
+
+  public AuthorizedKafkaGroups kafkaGroups(RequestContext context) {
+    List<Caller> callers = List.of(context.caller());
+    return new AuthorizedKafkaGroups(new LocalCoordinators(view,
+        gateways.groups(callers, () -> true), gateways.admin(callers), context.transport()::isClientGone), access,
+        context);
   }
 
   public AuthorizedAdmin admin(RequestContext context) {

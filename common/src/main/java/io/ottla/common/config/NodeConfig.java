@@ -279,7 +279,28 @@ public record NodeConfig(
           + "members of its group.")
       int sessionMs,
       @Name("consumer.instance.timeout.ms") @DefaultValue("300000") @Positive(message = COUNT)
-      @Doc("The time in milliseconds without a request after which a consumer is removed.") int instanceMs) {}
+      @Doc("The time in milliseconds without a request after which a consumer is removed.") int instanceMs,
+      @Name("group.initial.rebalance.delay.ms") @DefaultValue("3000")
+      @PositiveOrZero(message = "must be a whole number from 0 to 2147483647")
+      @Doc("The time in milliseconds for which the first rebalance of an empty classic group waits for more Kafka "
+          + "consumers. Each new member restarts the wait.")
+      int initialDelayMs,
+      @Name("group.min.session.timeout.ms") @DefaultValue("6000") @Positive(message = COUNT)
+      @Doc("The lowest `session.timeout.ms` that a Kafka client may request with the classic group protocol.")
+      int minSessionMs,
+      @Name("group.max.session.timeout.ms") @DefaultValue("1800000") @Positive(message = COUNT)
+      @Doc("The highest `session.timeout.ms` that a Kafka client may request with the classic group protocol.")
+      int maxSessionMs,
+      @Name("group.consumer.heartbeat.interval.ms") @DefaultValue("5000") @Positive(message = COUNT)
+      @Doc("The time in milliseconds between the heartbeats of Kafka consumers with `group.protocol=consumer`. It is "
+          + "capped at a third of `group.consumer.session.timeout.ms`.")
+      int heartbeatMs) {
+
+    @AssertTrue(message = "group.min.session.timeout.ms must not exceed group.max.session.timeout.ms")
+    boolean isSessionRangeValid() {
+      return minSessionMs <= maxSessionMs;
+    }
+  }
 
   /** The settings for authentication and TLS between nodes. */
   public record Secrets(

@@ -145,6 +145,27 @@ public enum ErrorCode {
   NOT_SUBSCRIBED(Outcome.REFUSED, false),
   /** A consumer seeks in a partition that is not assigned to it. */
   PARTITION_NOT_ASSIGNED(Outcome.REFUSED, false),
+  /** The request is not from the current generation of its classic group. */
+  ILLEGAL_GENERATION(Outcome.REFUSED, false),
+  /** The member must join its group again. */
+  REBALANCE_IN_PROGRESS(Outcome.REFUSED, false),
+  /** The member's protocol type or assignors do not match those of its group. */
+  INCONSISTENT_GROUP_PROTOCOL(Outcome.REFUSED, false),
+  INVALID_SESSION_TIMEOUT(Outcome.REFUSED, false),
+  GROUP_MAX_SIZE_REACHED(Outcome.REFUSED, false),
+  /** Another member has taken over the instance id of this static member. */
+  FENCED_INSTANCE_ID(Outcome.REFUSED, false),
+  /** A member that has not left its group still has this instance id. */
+  UNRELEASED_INSTANCE_ID(Outcome.REFUSED, false),
+  /** The heartbeat has a wrong epoch, so the member must release its partitions and join again. */
+  FENCED_MEMBER_EPOCH(Outcome.REFUSED, false),
+  /** The offset request has a wrong epoch; the member can retry after its next heartbeat. */
+  STALE_MEMBER_EPOCH(Outcome.REFUSED, false),
+  UNSUPPORTED_ASSIGNOR(Outcome.REFUSED, false),
+  INVALID_REGULAR_EXPRESSION(Outcome.REFUSED, false),
+  OFFSET_METADATA_TOO_LARGE(Outcome.REFUSED, false),
+  GROUP_SUBSCRIBED_TO_TOPIC(Outcome.REFUSED, false),
+  NON_EMPTY_GROUP(Outcome.REFUSED, false),
   REQUEST_TOO_LARGE(Outcome.REFUSED, false),
   /** The content type, charset or content encoding is not supported. */
   UNSUPPORTED_MEDIA_TYPE(Outcome.REFUSED, false),

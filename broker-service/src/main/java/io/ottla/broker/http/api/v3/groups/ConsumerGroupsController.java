@@ -61,14 +61,19 @@ public final class ConsumerGroupsController {
       @Schema(description = "The group has only offsets, or only manually assigned consumers.") boolean isSimple,
       @Schema(description = "The assignment strategy; empty if partitions are not shared.") String partitionAssignor,
       @Schema(description = "EMPTY: no consumer shares partitions. RECONCILING: a rebalance is running.") State state,
-      String type, boolean isMixedConsumerGroup,
+      @Schema(description = "CLASSIC: a Kafka client assigns the partitions. CONSUMER: the coordinator "
+          + "does.") String type,
+      @Schema(
+          description = "A CONSUMER group has members that use Kafka's classic protocol.") boolean isMixedConsumerGroup,
       @Schema(description = "The coordinating broker; null while there is none.") @Nullable Link coordinator,
       Link consumers, Link lagSummary) {}
 
   private static ConsumerGroupResource resource(GroupAdmin groups, Resources at, GroupDescription.Summary summary) {
     String group = summary.group();
+    GroupDescription.Protocol protocol = summary.protocol();
     return new ConsumerGroupResource("KafkaConsumerGroup", metadata(at, group, "", ""), at.clusterId(), group,
-        summary.simple(), summary.simple() ? "" : "uniform", summary.state(), "CONSUMER", false,
+        summary.simple(), summary.assignor(), summary.state(),
+        protocol == null || protocol.phase() == null ? "CONSUMER" : "CLASSIC", protocol != null && protocol.mixed(),
         groups.coordinator(group).map(id -> at.link("/brokers/" + id)).orElse(null),
         at.link(path(group) + "/consumers"), at.link(path(group) + "/lag-summary"));
   }

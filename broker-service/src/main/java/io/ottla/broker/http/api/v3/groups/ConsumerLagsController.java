@@ -72,7 +72,8 @@ public final class ConsumerLagsController {
       @Schema(description = "The offset of the next record; null without a leader.") @Nullable Long logEndOffset,
       @Schema(description = "The readable offsets between the two; null if either is null.") @Nullable Long lag,
       @Schema(description = "Empty if no consumer reads the partition.") String consumerId,
-      @Schema(description = "Always null.") @Nullable String instanceId, String clientId) {}
+      @Schema(description = "The group.instance.id of a Kafka client, or null.") @Nullable String instanceId,
+      String clientId) {}
 
   private static ConsumerLagResource resource(Resources at, String group, Lag lag) {
     TopicPartition partition = lag.partition();
@@ -80,8 +81,8 @@ public final class ConsumerLagsController {
     Metadata metadata = metadata(at, group, "/lags" + partitionPath(partition),
         "/lag=" + partition.topic() + "/partition=" + partition.partition());
     return new ConsumerLagResource("KafkaConsumerLag", metadata, at.clusterId(), group, partition.topic(),
-        partition.partition(), lag.position(), range == null ? null : range.end(), lag.lag(), lag.consumer(), null,
-        lag.consumer());
+        partition.partition(), lag.position(), range == null ? null : range.end(), lag.lag(), lag.consumer(),
+        lag.instanceId(), lag.clientId());
   }
 
   /**
@@ -103,7 +104,8 @@ public final class ConsumerLagsController {
     boolean noNulls = at.confluent();
     Link noConsumer = noNulls ? at.link(path(group) + "/consumers") : null;
     return new ConsumerGroupLagSummaryResource("KafkaConsumerGroupLagSummary",
-        metadata(at, group, "/lag-summary", "/lag-summary"), at.clusterId(), group, consumer, null, consumer,
+        metadata(at, group, "/lag-summary", "/lag-summary"), at.clusterId(), group, consumer,
+        largest.map(Lag::instanceId).orElse(null), largest.map(Lag::clientId).orElse(""),
         where.map(TopicPartition::topic).orElse(noNulls ? "" : null),
         where.map(TopicPartition::partition).orElse(noNulls ? NO_PARTITION : null),
         largest.map(Lag::lag).orElse(noNulls ? NO_LAG : null), total,
@@ -120,7 +122,8 @@ public final class ConsumerLagsController {
       'max_lag_partition':{'related':'/topics/orders/partitions/0'}}""")
   record ConsumerGroupLagSummaryResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       @Schema(description = "The consumer of the partition with the largest lag, or empty.") String maxLagConsumerId,
-      @Schema(description = "Always null.") @Nullable String maxLagInstanceId, String maxLagClientId,
+      @Schema(description = "The group.instance.id of a Kafka client, or null.") @Nullable String maxLagInstanceId,
+      String maxLagClientId,
       @Schema(description = NO_POSITION) @Nullable String maxLagTopicName,
       @Schema(description = NO_POSITION) @Nullable Integer maxLagPartitionId,
       @Schema(description = NO_POSITION) @Nullable Long maxLag,

@@ -6,6 +6,7 @@ import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.partit
 import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.path;
 
 import io.ottla.broker.admin.GroupAdmin;
+import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
@@ -36,7 +37,7 @@ public final class GroupConsumersController {
   @GetMapping
   Collection<ConsumerResource> list(GroupAdmin groups, Resources at, @PathVariable String group) {
     return at.list("KafkaConsumerList", path(group) + "/consumers", groups.describe(group).members(),
-        member -> resource(at, group, member.id()));
+        member -> resource(at, group, member));
   }
 
   @Operation(operationId = "describeGroupConsumer", summary = "Describe a consumer of a group")
@@ -44,7 +45,7 @@ public final class GroupConsumersController {
   @GetMapping("/{consumer}")
   ConsumerResource describe(GroupAdmin groups, Resources at, @PathVariable String group,
       @PathVariable String consumer) {
-    return resource(at, group, groups.describe(group, consumer).id());
+    return resource(at, group, groups.describe(group, consumer));
   }
 
   @Operation(operationId = "listConsumerAssignments", summary = "List the partitions assigned to a consumer")
@@ -75,7 +76,8 @@ public final class GroupConsumersController {
       'consumer_id':'reader-1','instance_id':null,'client_id':'reader-1',
       'assignments':{'related':'/consumer-groups/readers/consumers/reader-1/assignments'}}""")
   record ConsumerResource(String kind, Metadata metadata, String clusterId, String consumerGroupId, String consumerId,
-      @Schema(description = "Always null.") @Nullable String instanceId, String clientId, Link assignments) {}
+      @Schema(description = "The group.instance.id of a Kafka client, or null.") @Nullable String instanceId,
+      String clientId, Link assignments) {}
 
   @ApiDoc(example = """
       {'kind':'KafkaConsumerAssignment',
@@ -87,9 +89,11 @@ public final class GroupConsumersController {
   record ConsumerAssignmentResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       String consumerId, String topicName, int partitionId, Link partition, Link lag) {}
 
-  private static ConsumerResource resource(Resources at, String group, String consumer) {
+  private static ConsumerResource resource(Resources at, String group, GroupDescription.MemberDescription member) {
+    String consumer = member.id();
     Metadata metadata = metadata(at, group, consumerPath(consumer), "/consumer=" + consumer);
-    return new ConsumerResource("KafkaConsumer", metadata, at.clusterId(), group, consumer, null, consumer,
+    return new ConsumerResource("KafkaConsumer", metadata, at.clusterId(), group, consumer, member.instanceId(),
+        member.clientId(),
         new Link(metadata.self() + "/assignments"));
   }
 

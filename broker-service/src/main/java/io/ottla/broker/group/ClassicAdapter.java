@@ -1,0 +1,141 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.group.ClassicMessages.Joined;
+import io.ottla.broker.group.ClassicMessages.Protocol;
+import io.ottla.broker.group.ClassicMessages.Sync;
+import io.ottla.broker.group.ClassicMessages.Synced;
+import io.ottla.broker.group.GroupEntry.OfKafkaGroup;
+import io.ottla.broker.group.GroupEntry.OfMember;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An adapter that lets classic members take part in a consumer group, as in Kafka's online migration. Such a member is
+ * never the leader. Its generation is its member epoch, and each JoinGroup request reports what it still owns.
+ */
+final class ClassicAdapter {
+  private final CoordinatorContext context;
+  private final KafkaMembers members;
+
+  ClassicAdapter(CoordinatorContext context, KafkaMembers members) {
+    this.context = context;
+    this.members = members;
+  }
+
+  /**
+   * Converts a classic group into a consumer group, and does nothing to any other group. Each member keeps every
+   * partition that it may still be consuming until it joins again. The last record makes the conversion take effect.
+   *
+   * @param rejection the error if the members depend on their own assignor
+   */
+  void convert(Group group, ErrorCode rejection) {
+    if (!group.isClassic()) {
+      return;
+    }
+    KafkaGroupState state = group.requireKafka();
+    List<GroupEntry> entries = new ArrayList<>();
+    if (!group.members().isEmpty()) {
+      String assignor = ClassicRebalance.chosenProtocol(group);
+      if (!ConsumerEmbedding.isReplaceable(state.protocolType(), assignor)
+          || group.members().values().stream().anyMatch(member -> subscribed(member.state()).isEmpty())) {
+        throw rejection.exception("The members of group '" + group.id() + "' use the classic protocol with the type '"
+            + state.protocolType() + "' and their own assignor '" + assignor
+            + "', so only classic members can join. Use another group.");
+      }
+      Map<String, SortedSet<TopicIdPartition>> held = context.heldAtConversion(held(group));
+      group.members().forEach((id, member) -> entries.add(new OfMember(group.id(), id,
+          member.state().owning(held.getOrDefault(id, new TreeSet<>()), state.epoch(), context.metadataIndex())
+              .with(member.state().requireKafka()
+                  .withAssignment(member.state().requireClassic().assignment(), true)))));
+    }
+    entries.add(new OfKafkaGroup(group.id(), KafkaGroupState.consumer(state.epoch())));
+    context.write(entries, group.user());
+    group.setRound(null);
+    context.changedGroups().add(group.id());
+  }
+
+  /**
+   * Returns the partitions that each member of a classic group may be consuming: its assignment, and the partitions
+   * that it owned when it last joined, which a cooperative member may still be releasing.
+   */
+  private Map<String, SortedSet<TopicIdPartition>> held(Group group) {
+    Map<TopicIdPartition, String> holders = new HashMap<>();
+    if (group.requireKafka().assigned()) {
+      group.members().forEach((id, member) -> ConsumerEmbedding
+          .readAssignment(member.state().requireClassic().assignment(), context.topics())
+          .forEach(partition -> holders.putIfAbsent(partition, id)));
+    }
+    group.members().forEach((id, member) -> subscribed(member.state()).orElseThrow().owned()
+        .forEach(partition -> holders.putIfAbsent(partition, id)));
+    Map<String, SortedSet<TopicIdPartition>> held = new HashMap<>();
+    holders.forEach((partition, id) -> held.computeIfAbsent(id, _ -> new TreeSet<>()).add(partition));
+    return held;
+  }
+
+  private Optional<ConsumerEmbedding.Subscribed> subscribed(MemberState state) {
+    return ConsumerEmbedding.readSubscription(state.requireClassic().protocols().getFirst().metadata(),
+        context.topics());
+  }
+
+  /**
+   * Releases the partitions that the member no longer reports, and acquires its target partitions that are free.
+   *
+   * @param replaced the id of the static member whose place the joining member takes, or null
+   */
+  Joined join(Group group, String memberId, @Nullable String replaced, MemberState joining, Now now) {
+    Optional<String> assignor = joining.requireClassic().protocols().stream().map(Protocol::name)
+        .filter(name -> ConsumerEmbedding.isReplaceable(ConsumerEmbedding.PROTOCOL_TYPE, name)).findFirst();
+    Optional<ConsumerEmbedding.Subscribed> subscribed = subscribed(joining);
+    if (assignor.isEmpty() || subscribed.isEmpty()) {
+      throw ErrorCode.INCONSISTENT_GROUP_PROTOCOL.exception("The coordinator assigns the partitions of this group, so "
+          + "a classic member must support range, roundrobin, sticky or cooperative-sticky. Use another group.");
+    }
+    if (replaced != null) {
+      members.replace(group, replaced, memberId, joining);
+    }
+    MemberState before = Objects.requireNonNullElse(group.memberState(memberId), joining);
+    SortedSet<TopicIdPartition> target = group.target(memberId, joining, context.topics());
+    SortedSet<TopicIdPartition> revoking = new TreeSet<>(subscribed.get().owned());
+    revoking.removeIf(partition -> target.contains(partition) || !before.owned().contains(partition));
+    SortedSet<TopicIdPartition> owned = members.available(group, memberId, target);
+    owned.addAll(revoking);
+    Member member = members.store(group, memberId, joining.owning(owned, before.epoch(), before.metadataIndex())
+        .with(joining.requireKafka().withRevoking(revoking)), before.epoch() <= 0);
+    member.renewSession(now.monotonicMs());
+    member.stopRebalanceTimer();
+    member.startRebalanceTimer(now.monotonicMs());
+    return new Joined(memberId, (int) member.state().epoch(), ConsumerEmbedding.PROTOCOL_TYPE, assignor.get(), "",
+        false, List.of());
+  }
+
+  Synced sync(Group group, Sync sync) {
+    Member member = Ownership.member(group, sync.sender().memberId());
+    if (member.state().requireClassic().mustRejoin()) {
+      throw ClassicRebalance.inProgress();
+    }
+    member.stopRebalanceTimer();
+    return new Synced(sync.protocolType(), sync.protocolName(),
+        ConsumerEmbedding.writeAssignment(context.named(member.state().assigned())));
+  }
+
+  /** Returns whether the member has partitions to release or acquire. If so, its rebalance timeout starts. */
+  boolean mustRejoin(Group group, String memberId, Now now) {
+    Member member = Ownership.member(group, memberId);
+    MemberState state = member.state();
+    boolean must = state.requireClassic().mustRejoin() || !state.requireKafka().revoking().isEmpty()
+        || !state.owned().equals(members.available(group, memberId, group.target(memberId, state, context.topics())));
+    if (must) {
+      member.startRebalanceTimer(now.monotonicMs());
+    }
+    return must;
+  }
+}

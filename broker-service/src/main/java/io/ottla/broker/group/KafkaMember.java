@@ -1,0 +1,60 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.group.ClassicMessages.Protocol;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link MemberState} that only a Kafka client has.
+ *
+ * @param rebalanceTimeoutMs how long the member may take to rejoin or to release partitions
+ * @param previousEpoch the epoch before the current one, which the member still uses if it has missed a response
+ * @param regex a {@link TopicRegex} that extends the member's subscription, or an empty string
+ * @param assignor the server-side assignor that the member prefers, or an empty string
+ * @param revoking the owned partitions that the member was told to release
+ * @param classic null if the member uses the consumer protocol (KIP-848)
+ */
+record KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoch, String regex, String assignor,
+    SortedSet<TopicIdPartition> revoking, @Nullable Classic classic) {
+  KafkaMember {
+    revoking = Collections.unmodifiableSortedSet(new TreeSet<>(revoking));
+  }
+
+  /**
+   * The state of a member that uses the classic protocol.
+   *
+   * @param protocols the assignors that the member supports, in order of preference
+   * @param assignment what the leader of a classic group last assigned to the member
+   * @param mustRejoin whether the member has not joined since its group was converted to a consumer group
+   */
+  record Classic(int sessionTimeoutMs, List<Protocol> protocols, Opaque assignment, boolean mustRejoin) {
+    Classic {
+      protocols = List.copyOf(protocols);
+    }
+
+    /** Returns the member's metadata for an assignor, or no bytes if the member does not support that assignor. */
+    Opaque metadata(String protocol) {
+      return protocols.stream().filter(one -> one.name().equals(protocol)).map(Protocol::metadata).findFirst()
+          .orElse(Opaque.EMPTY);
+    }
+  }
+
+  KafkaMember withRevoking(SortedSet<TopicIdPartition> next) {
+    return new KafkaMember(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, next, classic);
+  }
+
+  KafkaMember withPreviousEpoch(int epoch) {
+    return new KafkaMember(client, rebalanceTimeoutMs, epoch, regex, assignor, revoking, classic);
+  }
+
+  KafkaMember withAssignment(Opaque assignment, boolean mustRejoin) {
+    Classic before = Objects.requireNonNull(classic);
+    return new KafkaMember(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, revoking,
+        new Classic(before.sessionTimeoutMs(), before.protocols(), assignment, mustRejoin));
+  }
+}

@@ -1,0 +1,155 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.group.ClassicMessages.Sender;
+import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offset operations of Kafka clients on a {@link GroupCoordinator}, whose threading and lifecycle rules apply. They
+ * use the same offsets as {@link GroupOffsets}, but follow Kafka's rules: a commit is fenced by the generation or
+ * member epoch instead of by ownership, and each partition has its own result.
+ */
+public final class KafkaOffsets {
+  private final CoordinatorContext context;
+  private final KafkaMembers members;
+  private final NewPartitions newPartitions;
+
+  KafkaOffsets(CoordinatorContext context, KafkaMembers members, NewPartitions newPartitions) {
+    this.context = context;
+    this.members = members;
+    this.newPartitions = newPartitions;
+  }
+
+  /**
+   * Commits offsets, and returns the errors of the partitions that were left out. A negative offset deletes the stored
+   * one, because it means "no offset" to Kafka clients.
+   *
+   * @param user the authenticated user to charge, or null
+   */
+  public CoordinatorResult<Map<TopicPartition, ErrorCode>> commit(Sender sender, List<OffsetCommit> offsets,
+      @Nullable String user, Now now) {
+    return context.execute(() -> {
+      CoordinatorContext.requireName(sender.group());
+      Group group = members.groupOrEmpty(sender.group());
+      if (sender.generation() >= 0 || group.isActive()) {
+        requireCurrent(group, sender, now);
+      }
+      Map<TopicPartition, ErrorCode> errors = new HashMap<>();
+      SortedMap<TopicIdPartition, OfOffset> commits = new TreeMap<>();
+      for (OffsetCommit offset : offsets) {
+        TopicIdPartition id = find(offset.partition());
+        if (id == null) {
+          errors.put(offset.partition(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        } else if (offset.metadata().length() > GroupOffsets.MAX_METADATA) {
+          errors.put(offset.partition(), ErrorCode.OFFSET_METADATA_TOO_LARGE);
+        } else if (offset.position().offset() >= 0) {
+          commits.put(id, new OfOffset(group.id(), id,
+              new CommittedOffset(offset.position(), offset.metadata(), now.epochMs(), false,
+                  context.metadataIndex())));
+        } else if (group.offsets().containsKey(id)) {
+          commits.put(id, new OfOffset(group.id(), id, null));
+        }
+      }
+      context.write(List.copyOf(commits.values()), user);
+      return errors;
+    });
+  }
+
+  private void requireCurrent(Group group, Sender sender, Now now) {
+    if (group.hasNothing()) {
+      throw ErrorCode.GROUP_ID_NOT_FOUND.exception("Consumer group not found.");
+    }
+    Member member = KafkaMembers.require(group, sender.memberId(), sender.instanceId());
+    requireEpoch(group, member, sender.generation());
+    if (group.isClassic()) {
+      if (group.requireKafka().phase() == GroupDescription.Phase.COMPLETING) {
+        throw ClassicRebalance.inProgress();
+      }
+      member.renewSession(now.monotonicMs());
+    }
+  }
+
+  private void requireEpoch(Group group, Member member, int given) {
+    int current = group.epochOf(member);
+    if (!context.isCurrentEpoch(given, current)) {
+      throw member.state().isClassic()
+          ? ClassicGroups.illegalGeneration(given, current)
+          : ErrorCode.STALE_MEMBER_EPOCH.exception("The request has epoch " + given + ", but the member has " + current
+              + ". Retry after the next heartbeat.");
+    }
+  }
+
+  /**
+   * Returns a group's offsets. They include its start positions, because a member that takes over a partition from an
+   * HTTP consumer would otherwise apply its reset policy and could skip records.
+   *
+   * @param sender has an empty member id unless it is a member that uses the consumer protocol
+   * @param wanted null for all partitions
+   */
+  public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> fetch(Sender sender,
+      @Nullable Collection<TopicPartition> wanted, Now now) {
+    return context.execute(() -> {
+      Group group = members.groupOrEmpty(sender.group());
+      if (!sender.memberId().isEmpty() && sender.generation() >= 0 && !group.isClassic() && !group.hasNothing()) {
+        requireEpoch(group, KafkaMembers.require(group, sender.memberId(), null), sender.generation());
+      }
+      if (newPartitions.isDue(group)) {
+        newPartitions.tryRecord(group, now);
+      }
+      SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
+      for (TopicPartition partition : wanted == null ? context.named(group.offsets().keySet()) : wanted) {
+        TopicIdPartition id = find(partition);
+        CommittedOffset offset = id == null ? null : context.committed(group, id);
+        if (offset != null) {
+          found.put(partition, offset);
+        }
+      }
+      return found;
+    });
+  }
+
+  /** Deletes offsets in topics that no member reads, and returns the errors of the other partitions. */
+  public CoordinatorResult<Map<TopicPartition, ErrorCode>> delete(String groupId,
+      Collection<TopicPartition> partitions) {
+    return context.execute(() -> {
+      Group group = context.group(groupId);
+      if (group.isClassic() && group.isActive()
+          && !group.requireKafka().protocolType().equals(ConsumerEmbedding.PROTOCOL_TYPE)) {
+        throw ErrorCode.NON_EMPTY_GROUP.exception("The group has members whose topics are unknown. Stop them first.");
+      }
+      Set<String> read = new HashSet<>();
+      group.members().values().forEach(member -> read.addAll(Group.topicsRead(member.state(), context.topics())));
+      Map<TopicPartition, ErrorCode> errors = new HashMap<>();
+      List<OfOffset> removals = new ArrayList<>();
+      for (TopicPartition partition : partitions) {
+        TopicIdPartition id = find(partition);
+        if (id == null) {
+          errors.put(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        } else if (read.contains(partition.topic())) {
+          errors.put(partition, ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
+        } else if (group.offsets().containsKey(id)) {
+          removals.add(new OfOffset(groupId, id, null));
+        }
+      }
+      context.write(removals);
+      return errors;
+    });
+  }
+
+  private @Nullable TopicIdPartition find(TopicPartition partition) {
+    return context.topics().topic(partition.topic())
+        .filter(topic -> partition.partition() >= 0 && partition.partition() < topic.partitions())
+        .map(topic -> new TopicIdPartition(topic.id(), partition.partition())).orElse(null);
+  }
+}

@@ -1,0 +1,14 @@
+package io.ottla.broker.group;
+
+import java.util.function.Function;
+
+/** The result of an operation that may have to wait for other members of its group. */
+public sealed interface Progress<A> {
+  record Done<A>(A value) implements Progress<A> {}
+
+  /**
+   * The operation is in purgatory. The caller must resume it on the same coordinator whenever its group has changed,
+   * and may resume it at any other time.
+   */
+  record Waiting<A>(Function<Now, CoordinatorResult<Progress<A>>> resume) implements Progress<A> {}
+}

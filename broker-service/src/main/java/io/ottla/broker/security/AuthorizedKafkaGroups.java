@@ -1,0 +1,218 @@
+package io.ottla.broker.security;
+
+import static io.ottla.common.security.AclOperation.DELETE;
+import static io.ottla.common.security.AclOperation.DESCRIBE;
+import static io.ottla.common.security.AclOperation.READ;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.coordinator.GroupCall.Local;
+import io.ottla.broker.gateway.LocalCoordinators;
+import io.ottla.broker.group.ClassicMessages.Join;
+import io.ottla.broker.group.ClassicMessages.Joined;
+import io.ottla.broker.group.ClassicMessages.Leaver;
+import io.ottla.broker.group.ClassicMessages.Sender;
+import io.ottla.broker.group.ClassicMessages.Sync;
+import io.ottla.broker.group.ClassicMessages.Synced;
+import io.ottla.broker.group.CommittedOffset;
+import io.ottla.broker.group.ConsumerHeartbeats;
+import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.KafkaGroupDescription;
+import io.ottla.broker.group.KafkaGroupSettings;
+import io.ottla.broker.group.MemberSettings;
+import io.ottla.broker.group.OffsetCommit;
+import io.ottla.broker.group.TopicPartition;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.ResourceType;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The group operations of one Kafka request, with Kafka's ACL checks and the audit log. A method throws NOT_AUTHORIZED
+ * if the group is denied. If a topic is denied, the result says so for that topic or its partitions.
+ */
+public final class AuthorizedKafkaGroups {
+  private final LocalCoordinators coordinators;
+  private final Access access;
+  private final RequestContext context;
+
+  /** @param denied the requested topics that the caller may not describe */
+  public record Offsets(SortedMap<TopicPartition, CommittedOffset> found, Set<String> denied) {}
+
+  AuthorizedKafkaGroups(LocalCoordinators coordinators, Access access, RequestContext context) {
+    this.coordinators = coordinators;
+    this.access = access;
+    this.context = context;
+  }
+
+  public Optional<BrokerRegistration> coordinator(String group) {
+    require(DESCRIBE, group);
+    return coordinators.find(group);
+  }
+
+  // ---- membership
+
+  public Joined join(Join join, KafkaGroupSettings settings) {
+    require(READ, join.group());
+    coordinators.requireMetadataLevel();
+    coordinators.requireClient();
+    MemberSettings owner = owner();
+    Joined joined = coordinators
+        .call(new Local<Joined>(join.group(), (groups, now) -> groups.classic().join(join, owner, settings, now)));
+    require(READ, join.group()); // the request may have waited for minutes
+    return joined;
+  }
+
+  public Synced sync(Sync sync) {
+    String group = sync.sender().group();
+    require(READ, group);
+    Synced synced = coordinators.call(new Local<Synced>(group, (groups, now) -> groups.classic().sync(sync, now)));
+    require(READ, group);
+    return synced;
+  }
+
+  public void heartbeat(Sender sender) {
+    require(READ, sender.group());
+    coordinators.call(Local.immediate(sender.group(), (groups, now) -> groups.classic().heartbeat(sender, now)));
+  }
+
+  public Map<Leaver, ErrorCode> leave(String group, List<Leaver> leavers) {
+    require(READ, group);
+    return coordinators.call(Local.immediate(group, (groups, now) -> groups.classic().leave(group, leavers, now)));
+  }
+
+  /**
+   * Returns the reply, or empty if the caller may not describe a topic that the heartbeat subscribes to by name. A
+   * regular expression matches only the topics that the member's user may read.
+   */
+  public Optional<ConsumerHeartbeats.Reply> heartbeat(ConsumerHeartbeats.Heartbeat beat, KafkaGroupSettings settings) {
+    require(READ, beat.group());
+    SortedSet<String> topics = beat.topics();
+    if (topics != null && !denied(DESCRIBE, topics.stream()).isEmpty()) {
+      return Optional.empty();
+    }
+    coordinators.requireMetadataLevel();
+    if (beat.epoch() >= ConsumerHeartbeats.JOIN) {
+      coordinators.requireClient();
+    }
+    MemberSettings owner = owner();
+    return Optional.of(coordinators.call(
+        Local.immediate(beat.group(), (groups, now) -> groups.heartbeats().heartbeat(beat, owner, settings, now))));
+  }
+
+  private MemberSettings owner() {
+    MemberSettings none = new MemberSettings(false, new TreeMap<>());
+    return access.isAuthenticationEnabled() || access.enforcesAcls() ? MemberOwner.set(none, context.caller()) : none;
+  }
+
+  // ---- offsets
+
+  /** Commits offsets and returns the errors by partition. As over HTTP, a commit of a non-member is audited. */
+  public Map<TopicPartition, ErrorCode> commit(Sender sender, List<OffsetCommit> offsets) {
+    require(READ, sender.group());
+    Set<String> denied = denied(READ, offsets.stream().map(one -> one.partition().topic()));
+    List<OffsetCommit> allowed = offsets.stream().filter(one -> !denied.contains(one.partition().topic())).toList();
+    Map<TopicPartition, ErrorCode> errors = notAuthorized(offsets.stream().map(OffsetCommit::partition), denied);
+    if (!allowed.isEmpty()) {
+      coordinators.requireClient();
+      String user = AuthorizedGroups.limitedUser(access, context);
+      Supplier<Map<TopicPartition, ErrorCode>> commit = () -> coordinators.call(
+          Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
+      errors.putAll(sender.generation() >= 0
+          ? commit.get()
+          : AuditedChanges.run(context.caller(), new GroupCall.CommitForGroup(sender.group(), allowed), commit));
+    }
+    return errors;
+  }
+
+  /** @param wanted null for all partitions of the topics that the caller may describe */
+  public Offsets fetch(Sender sender, @Nullable Collection<TopicPartition> wanted) {
+    require(DESCRIBE, sender.group());
+    Set<String> denied = wanted == null ? Set.of() : denied(DESCRIBE, wanted.stream().map(TopicPartition::topic));
+    SortedMap<TopicPartition, CommittedOffset> found = coordinators
+        .call(Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().fetch(sender, wanted, now)));
+    found.keySet().removeIf(one -> wanted == null ? !isVisible(one.topic()) : denied.contains(one.topic()));
+    return new Offsets(found, denied);
+  }
+
+  /** Deletes offsets and returns the errors by partition. */
+  public Map<TopicPartition, ErrorCode> deleteOffsets(String group, Collection<TopicPartition> partitions) {
+    require(DELETE, group);
+    Set<String> denied = denied(READ, partitions.stream().map(TopicPartition::topic));
+    List<TopicPartition> allowed = partitions.stream().filter(one -> !denied.contains(one.topic())).toList();
+    Map<TopicPartition, ErrorCode> errors = notAuthorized(partitions.stream(), denied);
+    errors.putAll(AuditedChanges.run(context.caller(),
+        allowed.isEmpty() ? List.<String>of() : List.of("delete the offsets of group " + group + " in " + allowed),
+        () -> coordinators.call(Local.immediate(group, (groups, _) -> groups.kafkaOffsets().delete(group, allowed)))));
+    return errors;
+  }
+
+  private static Map<TopicPartition, ErrorCode> notAuthorized(Stream<TopicPartition> partitions, Set<String> denied) {
+    Map<TopicPartition, ErrorCode> errors = new HashMap<>();
+    partitions.filter(one -> denied.contains(one.topic())).forEach(one -> errors.put(one, ErrorCode.NOT_AUTHORIZED));
+    return errors;
+  }
+
+  // ---- administration
+
+  /** Returns this broker's groups: all of them if the caller may describe the cluster, else those it may describe. */
+  public List<GroupDescription.Summary> list() {
+    context.authentication().revalidate();
+    boolean all = access.allows(context, DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+    return coordinators.list().stream().filter(one -> all || allows(DESCRIBE, one.group())).toList();
+  }
+
+  /** Describes a group. The caller must check {@link #isVisible} before it reveals a member's partitions. */
+  public KafkaGroupDescription describe(String group) {
+    require(DESCRIBE, group);
+    return coordinators.call(Local.immediate(group, (groups, _) -> groups.describeForKafka(group)));
+  }
+
+  public void delete(String group) {
+    require(DELETE, group);
+    AuditedChanges.run(context.caller(), new GroupCall.DeleteGroup(group),
+        () -> coordinators.call(Local.immediate(group, (groups, _) -> groups.deleteGroup(group))));
+  }
+
+  public boolean allows(AclOperation operation, String group) {
+    return access.allows(context, operation, ResourceType.GROUP, group);
+  }
+
+  public boolean isVisible(String topic) {
+    return access.allows(context, DESCRIBE, ResourceType.TOPIC, topic);
+  }
+
+  private void require(AclOperation operation, String group) {
+    access.require(context, operation, ResourceType.GROUP, group);
+  }
+
+  /** Returns the topics on which the operation is denied. Each denial is counted and audited. */
+  private Set<String> denied(AclOperation operation, Stream<String> topics) {
+    Set<String> denied = new HashSet<>();
+    topics.distinct().forEach(topic -> {
+      try {
+        access.require(context, operation, ResourceType.TOPIC, topic);
+      } catch (OttlaException e) {
+        if (e.code() != ErrorCode.NOT_AUTHORIZED) {
+          throw e;
+        }
+        denied.add(topic);
+      }
+    });
+    return denied;
+  }
+}
