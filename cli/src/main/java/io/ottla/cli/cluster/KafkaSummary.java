@@ -48,7 +48,7 @@ final class KafkaSummary {
       List<String> settings = listeners.values().iterator().next().clientSettings();
       if (!settings.isEmpty()) {
         lines.add("              with " + String.join(" ", settings) + "; for certificates and credentials, see "
-            + "docs/reference/security.md");
+            + "docs/guides/securing-a-cluster.md");
       }
     }
     return lines;
