@@ -89,8 +89,9 @@ final class ArchitectureTest {
   /** Otherwise a client could bypass ACLs, quotas, or the ban on writing to internal topics. */
   @ArchTest
   static final ArchRule PROTOCOL_ADAPTERS_REACH_THE_CLUSTER_ONLY_THROUGH_CLIENT_GATEWAYS = noClasses().that()
-      .resideInAPackage("io.ottla.broker.http.api..").should().dependOnClassesThat()
-      .haveNameMatching(".*\\.(GatewayFactory|Cluster\\w+Gateway|PartitionService|GroupCalls|ControllerCalls)");
+      .resideInAnyPackage("io.ottla.broker.http.api..", "io.ottla.broker.kafka..").should().dependOnClassesThat()
+      .haveNameMatching(
+          ".*\\.(GatewayFactory|Cluster\\w+Gateway|DirectGateway|PartitionService|GroupCalls|ControllerCalls)");
 
   @ArchTest
   static final ArchRule ADMIN_OPERATIONS_DO_NOT_DEPEND_ON_HTTP = noClasses().that()

@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
@@ -39,6 +40,8 @@ import org.slf4j.LoggerFactory;
 public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLog.class);
   private static final int DIGEST_CHUNK_BYTES = 1024 * 1024;
+  /** The most batch headers that an append reads to find the original of a forgotten producer's batch. */
+  private static final int MAX_DUPLICATE_SCAN = 10_000;
 
   private final LogSegments segments;
   private final LeaderEpochCache epochs;
@@ -161,6 +164,20 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   @Override
   public @Nullable ProducerBatch duplicateOf(ByteBuffer batch) {
     return producers.states().duplicateOf(batch);
+  }
+
+  /**
+   * Returns the earlier copy of a valid batch whose producer the log has evicted or expired, or null if a bounded scan
+   * of the batch headers finds none.
+   *
+   * @param oldest see {@link ProducerStates#checkPipelined}
+   */
+  public @Nullable ProducerHeader forgottenDuplicateOf(ByteBuffer batch, boolean oldest) {
+    ProducerHeader retry = ProducerHeader.of(batch, batch.position());
+    return retry == null || !producers.states().mayHaveForgotten(retry, oldest) ? null
+        : segments.reading("cannot search for a retried batch",
+            snapshot -> Optional.ofNullable(TimestampSearch.findOriginal(snapshot, retry, MAX_DUPLICATE_SCAN)))
+            .orElse(null);
   }
 
   public ProducerStates producers() {

@@ -1,13 +1,15 @@
 package io.ottla.broker.partition;
 
-import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
+import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.replica.AppendDecision;
+import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -15,11 +17,11 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.TimestampRules;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -64,31 +66,30 @@ public final class DirectPartition {
     long nowMs = context.clock().forRecords();
     // The log detects the retry of a batch only if the batch survives a leader change.
     int acks = BatchFormat.isIdempotent(sent, sent.position(), sent.limit()) ? -1 : options.acks();
-    ByteBuffer batch;
-    IntFunction<AppendResult> write;
+    Supplier<DelayedProduce> append;
     try {
-      ByteBuffer valid = BatchFormat.compression(sent) == Compression.NONE
+      ByteBuffer batch = BatchFormat.compression(sent) == Compression.NONE
           ? inStoredForm(sent, nowMs, options.memory())
           : decompression.run(() -> inStoredForm(sent, nowMs, options.memory()));
-      batch = valid;
-      write = epoch -> log.appendValidated(valid, epoch, context.clock().forRecords(), oldest);
+      append = () -> partition.appendLocked(batch, batch, nowMs, acks, leader -> append(leader, batch, acks, oldest));
     } catch (OttlaException e) {
-      // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old.
-      if (log.duplicateOf(sent) == null) {
+      // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old. The
+      // exception is a batch without timestamps, whose response would require decoding the rejected records.
+      if (log.duplicateOf(sent) == null || LeaderTime.isMissing(sent, sent.position())) {
         throw e;
       }
-      batch = sent;
-      write = _ -> {
+      append = () -> partition.appendLocked(sent, sent, nowMs, acks, leader -> leader.append(sent, acks, _ -> {
         throw e;
-      };
+      }));
     }
-    return append(batch, acks, write, options.timeoutMs(), startNanos);
+    return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, append);
   }
 
-  private CompletableFuture<AppendOutcome> append(ByteBuffer batch, int acks, IntFunction<AppendResult> write,
-      long timeoutMs, long startNanos) {
-    return partition.appendUnflushed(acks, timeoutMs, startNanos, () -> partition.appendLocked(batch, batch,
-        TimestampRules.NONE, acks, leader -> leader.append(batch, acks, write)));
+  private AppendDecision append(LeaderReplica leader, ByteBuffer batch, int acks, boolean oldest) {
+    ProducerHeader original = log.forgottenDuplicateOf(batch, oldest);
+    return original == null
+        ? leader.append(batch, acks, epoch -> log.appendValidated(batch, epoch, context.clock().forRecords(), oldest))
+        : new AppendDecision.Duplicate(original.firstOffset(), original.lastOffset() + 1, leader.leaderEpoch());
   }
 
   @SuppressWarnings("ReferenceEquality") // tests whether the result is still the client's buffer

@@ -192,6 +192,14 @@ public final class ProducerStates {
     }
   }
 
+  /**
+   * Returns whether {@link #checkPipelined} would accept a batch although this state may have forgotten its original.
+   */
+  public boolean mayHaveForgotten(ProducerHeader header, boolean oldest) {
+    return (header.firstSequence() == 0 ? header.producerId() <= highestEvictedId : oldest)
+        && entry(header.producerId()) == null;
+  }
+
   private static void checkForm(ByteBuffer batches, int at, ProducerHeader header) {
     if (header.epoch() < 0 || header.firstSequence() < 0) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "producer " + header.producerId() + " sent epoch "

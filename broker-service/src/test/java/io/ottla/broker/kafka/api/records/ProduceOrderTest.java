@@ -1,0 +1,202 @@
+package io.ottla.broker.kafka.api.records;
+
+import static io.ottla.broker.kafka.api.records.TestClient.error;
+import static org.apache.kafka.common.protocol.Errors.NONE;
+import static org.apache.kafka.common.protocol.Errors.NOT_ENOUGH_REPLICAS;
+import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
+import static org.apache.kafka.common.protocol.Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.log.Batches;
+import io.ottla.common.process.EventLoop;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** An idempotent producer with several batches in flight loses, duplicates and reorders nothing. */
+@Timeout(120)
+class ProduceOrderTest {
+  private static final long PRODUCER = 7;
+
+  private final TestBroker broker = new TestBroker();
+  private TestClient client = new TestClient(broker);
+  private long otherProducer = PRODUCER;
+
+  @AfterEach
+  void stop() {
+    broker.close();
+  }
+
+  private static ByteBuffer batch(int sequence) {
+    return Batches.produced(TestBroker.NOW, PRODUCER, 0, sequence, Integer.toString(sequence));
+  }
+
+  /** Sends all batches before the broker appends the first one. */
+  private List<Errors> send(int... sequences) {
+    return IntStream.of(sequences).mapToObj(one -> client.begin("t", batch(one))).toList().stream()
+        .map(one -> error(client.await(one))).toList();
+  }
+
+  private List<String> written(String topic) {
+    return broker.values(topic).stream().filter(value -> !value.equals("other")).toList();
+  }
+
+  private void evictProducer(String topic) {
+    TestClient other = new TestClient(broker);
+    while (broker.log(topic).producers().entry(PRODUCER) != null) {
+      other.produce(topic, Batches.produced(TestBroker.NOW, ++otherProducer, 0, 0, "other"));
+    }
+  }
+
+  @Test
+  void aRejectedFirstBatchDoesNotLetItsSuccessorsThrough() {
+    broker.create("t", 1);
+    // The second round matters: the successors are retries by then, but they still follow a rejected batch.
+    for (int round = 0; round < 3; round++) {
+      broker.aclsOutdated = true;
+      CompletableFuture<PartitionProduceResponse> first = client.begin("t", batch(0));
+      broker.aclsOutdated = false;
+      assertThat(send(1, 2, 3, 4)).containsOnly(NOT_LEADER_OR_FOLLOWER);
+      assertThat(error(first.join())).isEqualTo(NOT_LEADER_OR_FOLLOWER);
+    }
+    assertThat(written("t")).isEmpty();
+    assertThat(send(0, 1, 2, 3, 4)).containsOnly(NONE);
+    assertThat(written("t")).containsExactly("0", "1", "2", "3", "4");
+  }
+
+  @Test
+  void aSuccessorIsRejectedAfterTheIsrHasRecovered() {
+    broker.create("t", 1);
+    broker.change("t", List.of(1), null, 2);
+    assertThat(send(0)).containsExactly(NOT_ENOUGH_REPLICAS);
+    broker.change("t", List.of(1), null, 1);
+    assertThat(send(1, 0, 1)).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE, NONE);
+    assertThat(written("t")).containsExactly("0", "1");
+  }
+
+  @Test
+  void aNewLeaderRejectsABatchWhosePredecessorWentToTheOldLeader() {
+    broker.create("t", 1);
+    assertThat(send(2, 3)).containsOnly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send(0, 1, 2, 3)).containsOnly(NONE);
+    assertThat(written("t")).containsExactly("0", "1", "2", "3");
+  }
+
+  @Test
+  void aReconnectDoesNotLetASuccessorThrough() {
+    broker.metadata.create("t", 1, 1);
+    assertThat(send(0)).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    broker.host("t");
+    assertThat(send(1)).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    client = new TestClient(broker);
+    assertThat(send(1)).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(written("t")).isEmpty();
+  }
+
+  @Test
+  void aForgottenProducerContinuesAfterOneRetry() {
+    broker.create("t", 1);
+    assertThat(send(50, 51, 52)).containsOnly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send(50, 51, 52)).containsOnly(NONE);
+    assertThat(written("t")).containsExactly("50", "51", "52");
+  }
+
+  @Test
+  void anEvictedProducerContinuesAndItsRetriesAreNotWrittenTwice() {
+    broker.create("t", 1);
+    assertThat(send(0, 1)).containsOnly(NONE);
+    evictProducer("t");
+    assertThat(client.produce("t", batch(0)).baseOffset()).isZero();
+    assertThat(send(1)).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(client.produce("t", batch(1)).baseOffset()).isEqualTo(1);
+    assertThat(send(2, 3, 2, 3)).containsExactly(NOT_LEADER_OR_FOLLOWER, NOT_LEADER_OR_FOLLOWER, NONE, NONE);
+    assertThat(written("t")).containsExactly("0", "1", "2", "3");
+  }
+
+  @Test
+  void aNewProducerIsAcceptedAlthoughAHigherIdWasEvicted() {
+    broker.create("t", 1);
+    send(0);
+    evictProducer("t");
+    assertThat(error(client.produce("t", Batches.produced(TestBroker.NOW, PRODUCER - 1, 0, 0, "new")))).isEqualTo(NONE);
+    assertThat(written("t")).containsExactly("0", "new");
+  }
+
+  @Test
+  void aRetryThatIsTooOldToVerifyIsNeverReportedAsASuccess() {
+    broker.create("t", 1);
+    send(0, 1, 2, 3, 4, 5);
+    assertThat(send(0, 1, 7)).containsExactly(OUT_OF_ORDER_SEQUENCE_NUMBER, NONE, OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(written("t")).hasSize(6);
+  }
+
+  @Test
+  void aLargeRequestDoesNotOvertakeASmallOneThatWaitsForTheEventLoop() {
+    broker.create("t", 1);
+    String large = "x".repeat(EventLoop.MAX_BYTES);
+    client.begin("t", TestClient.batch("before"));
+    client.begin("t", TestClient.batch(large));
+    client.produce("t", TestClient.batch("after"));
+    assertThat(written("t")).containsExactly("before", large, "after");
+  }
+
+  @Test
+  void aProducerContinuesInMorePartitionsThanItsConnectionTracks() {
+    int partitions = 300;
+    broker.create("t", partitions);
+    ByteBuffer[] batches = Stream.generate(() -> batch(9)).limit(partitions).toArray(ByteBuffer[]::new);
+    client.produce(TestClient.request("t", batches));
+    client.produce(TestClient.request("t", batches));
+    assertThat(client.produce(TestClient.request("t", batches))).extracting(TestClient::error).containsOnly(NONE);
+  }
+
+  /** The producer keeps up to five batches in flight, and after any failure retries them from the oldest. */
+  @Test
+  void everyBatchIsWrittenOnceAndInOrderUnderRejectionsLostResponsesAndEvictions() {
+    int count = 25;
+    for (int seed = 0; seed < 30; seed++) {
+      Random random = new Random(seed);
+      String topic = "seed-" + seed;
+      broker.create(topic, 1);
+      otherProducer = PRODUCER;
+      int acknowledged = 0;
+      while (acknowledged < count) {
+        acknowledged = sendRound(topic, acknowledged, Math.min(count, acknowledged + 1 + random.nextInt(5)), random);
+      }
+      assertThat(written(topic)).as("seed %d", seed)
+          .isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
+    }
+  }
+
+  /** Sends the batches {@code [from, to)}, and returns the first sequence that is not acknowledged afterwards. */
+  private int sendRound(String topic, int from, int to, Random random) {
+    int acknowledged = from;
+    for (int sequence = from; sequence < to; sequence++) {
+      broker.aclsOutdated = random.nextInt(5) == 0;
+      broker.change(topic, List.of(1), null, random.nextInt(8) == 0 ? 2 : 1);
+      Errors error = error(client.produce(topic, batch(sequence)));
+      broker.aclsOutdated = false;
+      broker.change(topic, List.of(1), null, 1);
+      if (random.nextInt(20) == 0) {
+        evictProducer(topic);
+      }
+      if (random.nextInt(8) == 0) {
+        client = new TestClient(broker); // the connection breaks before the response arrives
+        break;
+      }
+      if (error == NONE) {
+        // Like librdkafka, the producer assumes that a success covers all earlier batches.
+        acknowledged = sequence + 1;
+      }
+    }
+    return acknowledged;
+  }
+}

@@ -1,0 +1,297 @@
+package io.ottla.broker.kafka.api.records;
+
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.catalog.MetadataCatalog;
+import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.gateway.direct.DirectGateway;
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.lifecycle.BrokerSession;
+import io.ottla.broker.lifecycle.DirectoryState;
+import io.ottla.broker.lifecycle.Leases;
+import io.ottla.broker.log.Batches;
+import io.ottla.broker.log.Compaction;
+import io.ottla.broker.log.LogBudget;
+import io.ottla.broker.log.LogConfig;
+import io.ottla.broker.log.LogStore;
+import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.partition.DelayedFetch;
+import io.ottla.broker.partition.GroupCommit;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.LogDir;
+import io.ottla.broker.partition.Partition;
+import io.ottla.broker.partition.PartitionContext;
+import io.ottla.broker.partition.PartitionObserver;
+import io.ottla.broker.partition.PendingFetchUpdates;
+import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.replica.PartitionReplica;
+import io.ottla.broker.replica.PartitionView;
+import io.ottla.broker.replica.ReplicationSettings;
+import io.ottla.broker.replica.port.BrokerStates;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.common.config.NodeSettings;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.RecordBatches;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.PatternType;
+import io.ottla.common.security.Permission;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.time.TimeInterval;
+import io.ottla.common.wire.replica.FetchRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * Broker 1 with real logs on a disk in memory. The test runs the event loop, so small produce requests stay queued
+ * until it calls {@link #runLoop}. Clients are the user alice, who may do everything until the test changes the ACLs.
+ */
+final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
+  static final long NOW = Batches.NOW;
+  /** The producer ids below this one are allocated. */
+  static final long ALLOCATED_IDS = 1_000;
+  static final Caller ALICE = Caller.user("alice", "127.0.0.1");
+
+  final MemoryDisk disk = new MemoryDisk();
+  final MetadataLog metadata = MetadataLog.withBrokers(2);
+  final Purgatory purgatory = new Purgatory();
+  final AtomicInteger flushes = new AtomicInteger();
+  final Queue<OptionalLong> producerIds = new ArrayDeque<>();
+  final List<KafkaApi> apis = new ArrayList<>();
+  /** Whether the broker has lost contact with the controllers, so that it cannot authorize requests. */
+  volatile boolean aclsOutdated;
+
+  private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {});
+  private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
+  // The budget is so small that each log keeps only the minimum number of producers.
+  private final LogStore store = new LogStore(disk, LogConfig.DEFAULT.within(LogBudget.of(1 << 18, () -> 0)));
+  private final LogDir dir;
+  private final PartitionContext context;
+  private volatile SecurityImage security = SecurityImage.EMPTY;
+  private long followerRequests;
+
+  TestBroker() {
+    store.start();
+    dir = new LogDir("dir", new UUID(2, 1), store, new DirectoryState(disk), List.of());
+    dir.flushLoop().start();
+    BrokerClock clock = new BrokerClock(() -> 0, () -> NOW, List.of());
+    BrokerSession session = new BrokerSession(1, 600_000, clock, () -> NOW, new MetadataCatalog());
+    Leases.grant(session);
+    context = new PartitionContext(clock, session, this, true, purgatory,
+        this::flush, (_, _) -> {}, (_, _) -> {}, _ -> {}, new LongAdder(),
+        new PartitionObserver() {
+          @Override
+          public void flushed(String logDir, long nanos) {
+            flushes.incrementAndGet();
+          }
+        });
+    metadata.add(new MetadataRecord.ProducerIds(1, brokerEpoch(1), ALLOCATED_IDS));
+    acls(acl(Permission.ALLOW, AclOperation.ALL, PatternType.LITERAL, Acl.ANY));
+    ClientGateways gateways = gateways();
+    Stream.of(new ProduceApis(gateways), new FetchApi(gateways), new LogApis(gateways))
+        .forEach(family -> apis.addAll(family.apis()));
+  }
+
+  /** Flushes synchronously outside the event loop, so that no flush happens at an arbitrary later time. */
+  private void flush(LocalReplica replica) {
+    if (loop.inEventLoop()) {
+      dir.flushLoop().request(replica, loop);
+    } else {
+      GroupCommit.flush(List.of(replica));
+    }
+  }
+
+  private ClientGateways gateways() {
+    AtomicLong ticks = new AtomicLong();
+    GatewayFactory factory = mock(GatewayFactory.class);
+    when(factory.direct()).thenReturn(new DirectGateway(this, id -> {
+      Partition partition = hosted.get(id);
+      return partition == null ? null : partition.direct();
+    }, () -> {
+      // Without an id, the gateway's deadline passes after two attempts.
+      ticks.addAndGet(3_000);
+      return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
+    }, ticks::incrementAndGet, loop));
+    Access access = new Access(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
+        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,"
+            + "INTERNAL://127.0.0.1:2",
+        "authentication.mechanisms", "basic", "super.users", "User:admin", "authorizer", "acl")).security(), () -> {
+          if (aclsOutdated) {
+            throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "outdated");
+          }
+          return security;
+        }, new SimpleMeterRegistry());
+    return new ClientGateways(access, this, factory);
+  }
+
+  static Acl acl(Permission permission, AclOperation operation, PatternType pattern, String topic) {
+    return new Acl(ResourceType.TOPIC, topic, pattern, "User:alice", Acl.ANY, operation, permission);
+  }
+
+  void acls(Acl... acls) {
+    security = new SecurityImage(security.changedAt() + 1, TreePMap.empty(), TreePMap.empty(),
+        TreePSet.from(List.of(acls)), TreePMap.empty());
+  }
+
+  /** Creates a topic whose only replica is this broker. */
+  void create(String topic, int partitions) {
+    metadata.create(topic, partitions, 1);
+    host(topic);
+  }
+
+  /** Opens the replicas of a topic that is in the metadata. */
+  void host(String topic) {
+    for (int number = 0; number < image().topic(topic).orElseThrow().partitions().size(); number++) {
+      TopicIdPartition id = id(topic, number);
+      PartitionLog log = store.create(new PartitionMetadata(id, topic, new UUID(3, hosted.size())));
+      hosted.put(id, new Partition(new LocalReplica(id, topic, dir, log,
+          new PartitionReplica(1, log, 0, new ReplicationSettings(true, 10_000), (_, _) -> {}), context), context));
+      apply(id, 1);
+    }
+  }
+
+  /** Changes the ISR of partition 0, and its leader unless that is null. */
+  void change(String topic, List<Integer> isr, @Nullable Integer leader, int minIsr) {
+    metadata.change(id(topic, 0).topicId(), 0, isr, leader);
+    apply(id(topic, 0), minIsr);
+  }
+
+  private void apply(TopicIdPartition id, int minIsr) {
+    partition(id).replica()
+        .apply(new PartitionView(image().partition(id.topicId(), id.partition()).orElseThrow(), minIsr));
+  }
+
+  /** Reports that broker 2 has received and flushed partition 0 up to these offsets, in leader epoch 0. */
+  void followerHas(String topic, long received, long flushed) {
+    TopicIdPartition id = id(topic, 0);
+    FetchRequest.Partition position =
+        new FetchRequest.Partition(id.topicId(), 0, new UUID(2, 2), 0, received, 0, flushed, 0, 0, 1_000);
+    partition(id).fetch(
+        new FetchRequest(MetadataLog.CLUSTER, 2, brokerEpoch(2), ++followerRequests, 0, 1, 1_000, List.of(position),
+            null),
+        position, new DelayedFetch(2, position, new PendingFetchUpdates(EventLoop.NONE)));
+  }
+
+  /** Changes the settings of partition 0. */
+  void configure(String topic, int segmentBytes, AppendLimits limits, @Nullable Compression codec) {
+    LogConfig before = log(topic).config();
+    log(topic).updateConfig(new LogConfig(segmentBytes, before.indexIntervalBytes(), limits, before.segmentMs(),
+        before.segmentIndexBytes(), before.retention(), codec, limits.keysRequired() ? new Compaction(0, 0, 0) : null,
+        0,
+        before.flushPolicy()));
+  }
+
+  /** Compacts the inactive segments of partition 0. */
+  void compact(String topic) {
+    Cleaning cleaning = Cleaning.begin(log(topic), log(topic).logEndOffset(), TimeInterval.exactly(NOW + 1),
+        new CleaningLimits(1 << 20, _ -> true)).orElseThrow();
+    while (cleaning.hasNext()) {
+      cleaning.swap(cleaning.next().orElseThrow());
+    }
+    cleaning.finish();
+  }
+
+  /** Returns the log of partition 0. */
+  PartitionLog log(String topic) {
+    return partition(id(topic, 0)).replica().log();
+  }
+
+  /** Returns the values in partition 0, whether or not they are committed. */
+  List<String> values(String topic) {
+    PartitionLog log = log(topic);
+    return RecordBatches.records(log.verified(log.read(0, Integer.MAX_VALUE, Long.MAX_VALUE)), 0, Long.MAX_VALUE)
+        .stream()
+        .map(one -> new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)).toList();
+  }
+
+  /** Runs the event loop until it has no tasks. */
+  synchronized void runLoop() {
+    while (!loop.maySleep()) {
+      loop.runIteration();
+    }
+  }
+
+  private Partition partition(TopicIdPartition id) {
+    return Objects.requireNonNull(hosted.get(id));
+  }
+
+  private TopicIdPartition id(String topic, int partition) {
+    return new TopicIdPartition(image().topic(topic).orElseThrow().id(), partition);
+  }
+
+  @Override
+  public int brokerId() {
+    return 1;
+  }
+
+  @Override
+  public long brokerEpoch() {
+    return brokerEpoch(1);
+  }
+
+  @Override
+  public long brokerEpoch(int brokerId) {
+    return image().broker(brokerId).orElseThrow().brokerEpoch();
+  }
+
+  @Override
+  public boolean active(int brokerId) {
+    return true;
+  }
+
+  @Override
+  public String clusterId() {
+    return MetadataLog.CLUSTER;
+  }
+
+  @Override
+  public MetadataImage image() {
+    return metadata.image();
+  }
+
+  @Override
+  public boolean awaitIndex(long index, Duration timeout) {
+    return true;
+  }
+
+  @Override
+  public void close() {
+    dir.flushLoop().close();
+    purgatory.close();
+  }
+}
