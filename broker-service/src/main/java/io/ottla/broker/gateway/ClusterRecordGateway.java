@@ -18,6 +18,7 @@ import io.ottla.broker.gateway.produce.ProduceRequest;
 import io.ottla.broker.gateway.produce.ProduceRules;
 import io.ottla.broker.gateway.produce.ProducerIdSource;
 import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -59,6 +60,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   /** How often a read whose offset is beyond the log end is retried while it waits for the log to reach that offset. */
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
+  /** Shared by all reads of this process, like the heap that it protects. */
+  private static final DecompressionLimit DECOMPRESSION = new DecompressionLimit();
 
   private final BrokerView view;
   private final LeaderRouter router;
@@ -333,6 +336,17 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   public static void visit(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
+    if (RecordBatches.anyCompressed(found.batches())) {
+      DECOMPRESSION.run(() -> {
+        decode(found, visitor);
+        return true;
+      });
+    } else {
+      decode(found, visitor);
+    }
+  }
+
+  private static void decode(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
     try {
       RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), visitor);
     } catch (MalformedBatchException e) {

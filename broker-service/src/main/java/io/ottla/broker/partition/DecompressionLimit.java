@@ -17,12 +17,14 @@ public final class DecompressionLimit {
 
   private final Semaphore permits;
 
-  public DecompressionLimit(long heapBytes, int cpus) {
-    permits = new Semaphore(Math.clamp(heapBytes / HEAP_PER_PERMIT, 1, cpus), true);
+  /** Creates a limit that suits this process's heap and CPUs. */
+  public DecompressionLimit() {
+    Runtime runtime = Runtime.getRuntime();
+    permits = new Semaphore(Math.clamp(runtime.maxMemory() / HEAP_PER_PERMIT, 1, runtime.availableProcessors()), true);
   }
 
   /** Runs a task that decompresses one batch at a time. Throws BUSY if no permit becomes available in time. */
-  <T> T run(Supplier<T> task) {
+  public <T> T run(Supplier<T> task) {
     if (!acquire()) {
       throw new OttlaException(ErrorCode.BUSY,
           "This broker is busy decompressing other batches, so the request was not executed. Retry the request.");

@@ -101,6 +101,10 @@ public final class DirectPartition {
       throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The batch has " + stored.remaining()
           + " bytes in the topic's format, but max.message.bytes is " + config.limits().maxBatchBytes() + ".");
     }
+    if (LeaderTime.isMissing(sent, sent.position())) {
+      // Adding timestamps can grow the records beyond the size that readers decompress.
+      BatchValidator.checkClientBatch(stored, config.limits(), nowMs);
+    }
     if (stored != sent) {
       memory.add(stored.remaining());
     }

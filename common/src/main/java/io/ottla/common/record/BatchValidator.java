@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class BatchValidator {
   /** The most invalid records that are reported for a client's batch, which can contain millions of records. */
   public static final int MAX_RECORD_ERRORS = 100;
+  /** The most headers of a client's record. A header takes two bytes in a batch, but about 100 when it is decoded. */
+  public static final int MAX_HEADERS = 10_000;
 
   private BatchValidator() {
   }
@@ -62,7 +64,7 @@ public final class BatchValidator {
   public static int checkForAppend(ByteBuffer buffer, int at, int limit, AppendLimits limits, long nowMs) {
     int size = checkFrame(buffer, at, limit, limits);
     List<RecordError> rejected = new ArrayList<>();
-    long max = checkRecords(buffer, at, limits, nowMs, rejected, Integer.MAX_VALUE);
+    long max = checkRecords(buffer, at, limits, nowMs, rejected, false);
     if (max != BatchFormat.maxTimestamp(buffer, at)) {
       throw new OttlaException(ErrorCode.INVALID_TIMESTAMP, "largest timestamp is " + max + " but the batch claims "
           + BatchFormat.maxTimestamp(buffer, at));
@@ -88,7 +90,7 @@ public final class BatchValidator {
     List<RecordError> rejected = new ArrayList<>();
     long max;
     try {
-      max = checkRecords(batch, at, limits, nowMs, rejected, MAX_RECORD_ERRORS);
+      max = checkRecords(batch, at, limits, nowMs, rejected, true);
     } catch (OttlaException e) {
       // The checksum is correct, so the client has built the batch this way and would send the same bytes again.
       throw e.code() == ErrorCode.CORRUPT_BATCH ? new OttlaException(ErrorCode.INVALID_REQUEST, e.getMessage()) : e;
@@ -141,7 +143,8 @@ public final class BatchValidator {
 
   /** Adds the invalid records to {@code rejected}, and returns the largest timestamp. */
   private static long checkRecords(ByteBuffer buffer, int at, AppendLimits limits, long nowMs,
-      List<RecordError> rejected, int maxRejected) {
+      List<RecordError> rejected, boolean fromClient) {
+    int maxRejected = fromClient ? MAX_RECORD_ERRORS : Integer.MAX_VALUE;
     int count = BatchFormat.count(buffer, at);
     if (count == 0 || count - 1 != BatchFormat.lastOffsetDelta(buffer, at)) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, count + " records do not fit a last offset delta of "
@@ -160,6 +163,10 @@ public final class BatchValidator {
             ? new RecordError(expected, ErrorCode.INVALID_REQUEST,
                 "The topic is compacted, so every record needs a key.")
             : limits.times().rejection(expected, cursor.timestamp(), nowMs);
+        if (fromClient && cursor.headerCount() > MAX_HEADERS) {
+          rejection = new RecordError(expected, ErrorCode.INVALID_REQUEST,
+              "The record has " + cursor.headerCount() + " headers, and the limit is " + MAX_HEADERS + ".");
+        }
         if (rejection != null) {
           rejected.add(rejection);
         }

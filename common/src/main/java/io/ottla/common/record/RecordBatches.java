@@ -46,6 +46,18 @@ public final class RecordBatches {
     }
   }
 
+  /** Returns whether any of the batches between the buffer's position and limit is compressed. Verifies nothing. */
+  public static boolean anyCompressed(ByteBuffer buffer) {
+    long at = buffer.position();
+    while (buffer.limit() - at >= BatchFormat.RECORDS && BatchFormat.hasPlausibleSize(buffer, (int) at)) {
+      if ((BatchFormat.attributes(buffer, (int) at) & BatchFormat.COMPRESSION_MASK) != 0) {
+        return true;
+      }
+      at += BatchFormat.sizeInBytes(buffer, (int) at);
+    }
+    return false;
+  }
+
   /**
    * Removes the batches without records from a buffer of verified batches, in place, and reduces the buffer's limit. If
    * no batch has records, the buffer is unchanged.

@@ -57,9 +57,10 @@ final class RecordCodec {
     compressed.get(compressed.position(), source);
     try {
       return switch (type) {
-        case GZIP -> readAll(new GZIPInputStream(new ByteArrayInputStream(source)), source.length, limit);
+        case GZIP -> readAll(new BoundedGzipInput(source), source.length, limit);
         case SNAPPY -> SnappyFrames.decompress(source, limit);
-        case LZ4 -> readAll(new LZ4FrameInputStream(new ByteArrayInputStream(source)), source.length, limit);
+        // Like Kafka, read only the first frame. The library allocates up to 8 MiB for each frame, however small.
+        case LZ4 -> readAll(new LZ4FrameInputStream(new ByteArrayInputStream(source), true), source.length, limit);
         case ZSTD -> readAll(new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(source)), source.length, limit);
         case NONE -> ByteBuffer.wrap(source);
         case UNKNOWN -> throw new MalformedBatchException("the batch has an unknown compression code");
@@ -92,6 +93,30 @@ final class RecordCodec {
         read = in.read(bytes, length, bytes.length - length);
       }
       return ByteBuffer.wrap(bytes, 0, length).slice();
+    }
+  }
+
+  /** The JDK's stream skips each empty gzip member recursively, so a long run of them would overflow the stack. */
+  private static final class BoundedGzipInput extends GZIPInputStream {
+    private static final int MAX_DEPTH = 16;
+
+    private int depth;
+
+    BoundedGzipInput(byte[] source) throws IOException {
+      super(new ByteArrayInputStream(source));
+    }
+
+    @Override
+    public int read(byte[] target, int at, int length) throws IOException {
+      if (depth == MAX_DEPTH) {
+        throw new IOException("too many consecutive members are empty");
+      }
+      depth++;
+      try {
+        return super.read(target, at, length);
+      } finally {
+        depth--;
+      }
     }
   }
 

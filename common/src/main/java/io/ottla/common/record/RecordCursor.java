@@ -102,6 +102,10 @@ public final class RecordCursor {
     return valueSize;
   }
 
+  int headerCount() {
+    return headerCount;
+  }
+
   /** Returns a copy of the key. */
   public byte @Nullable [] key() {
     return copy(keyAt, keySize);

@@ -140,6 +140,17 @@ class CompressionTest {
         .isInstanceOf(RecordsTooLargeException.class);
   }
 
+  @ParameterizedTest
+  @EnumSource(value = Compression.class, names = {"GZIP", "LZ4", "ZSTD"})
+  void aBatchOfManyEmptyFramesIsRejected(Compression type) {
+    byte[] frame = RecordCodec.compress(type, new byte[0], 0, 0);
+    ByteBuffer frames = ByteBuffer.allocate(900_000 / frame.length * frame.length);
+    while (frames.hasRemaining()) {
+      frames.put(frame);
+    }
+    assertThat(refusal(withBody(compressed(type, 60), frames.array()))).isEqualTo(ErrorCode.CORRUPT_BATCH);
+  }
+
   @Test
   void aSnappyBlockThatClaimsToBeHugeIsNotBelieved() {
     byte[] zeros = new byte[100_000];

@@ -47,10 +47,10 @@ public final class DirectGateway {
   private final ProducerIdSource producerIds;
   private final MonotonicClock clock;
   private final EventLoop loop;
-  private final Executor workers;
-  private final DecompressionLimit appends;
+  private final Executor workers = new AppendWorkers(2 * Runtime.getRuntime().availableProcessors());
+  private final DecompressionLimit appends = new DecompressionLimit();
   /** A lookup holds its permit during file I/O, so it must not share the permits of the appends. */
-  private final DecompressionLimit lookups;
+  private final DecompressionLimit lookups = new DecompressionLimit();
 
   /** @param hosted returns a partition of which this broker has a replica, or null */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
@@ -60,10 +60,6 @@ public final class DirectGateway {
     this.producerIds = producerIds;
     this.clock = clock;
     this.loop = loop;
-    int cpus = Runtime.getRuntime().availableProcessors();
-    this.workers = new AppendWorkers(2 * cpus);
-    this.appends = new DecompressionLimit(Runtime.getRuntime().maxMemory(), cpus);
-    this.lookups = new DecompressionLimit(Runtime.getRuntime().maxMemory(), cpus);
   }
 
   /** Returns a new producer id, or empty if the controllers have not allocated any within a few seconds. */

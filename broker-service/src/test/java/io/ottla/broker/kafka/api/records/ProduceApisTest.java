@@ -19,12 +19,15 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.TimestampRules;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -165,6 +168,25 @@ class ProduceApisTest {
     assertThat(response.recordErrors()).hasSize(BatchValidator.MAX_RECORD_ERRORS);
     assertThat(response.recordErrors().get(3).batchIndex()).isEqualTo(3);
     assertThat(response.recordErrors().get(3).batchIndexErrorMessage()).contains("needs a key");
+  }
+
+  @Test
+  void aRecordWithTooManyHeadersIsRejected() {
+    BatchBuilder builder = new BatchBuilder(100);
+    builder.add(NOW, null, null, Collections.nCopies(BatchValidator.MAX_HEADERS, new Header("", null)));
+    builder.add(NOW, null, null, Collections.nCopies(BatchValidator.MAX_HEADERS + 1, new Header("", null)));
+    assertThat(client.produce("t", builder.build()).recordErrors()).extracting(one -> one.batchIndex())
+        .containsExactly(1);
+  }
+
+  @Test
+  void aRecordWithoutATimestampGetsTheLeadersTime() {
+    BatchBuilder builder = new BatchBuilder(100);
+    builder.leaderGivesTimes();
+    builder.add(-1, null, new byte[100], List.of());
+    builder.add(7, null, new byte[100], List.of());
+    assertThat(client.produce("t", builder.build(Compression.SNAPPY)).logAppendTimeMs()).isEqualTo(-1);
+    assertThat(RecordBatches.records(stored(), 0, 2)).extracting(one -> one.timestamp()).containsExactly(NOW, 7L);
   }
 
   @Test
