@@ -32,6 +32,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 public final class FetchApi implements KafkaApi.Family {
   /** The default of Kafka's {@code fetch.max.bytes} broker setting. */
   private static final int MAX_BYTES = 55 * 1024 * 1024;
+  /** Bounds how long a fetch outlives a client whose disconnect goes unnoticed. */
+  private static final int MAX_WAIT_MS = 300_000;
 
   private final ClientGateways gateways;
 
@@ -58,7 +60,8 @@ public final class FetchApi implements KafkaApi.Family {
     }
     int maxBytes = Math.min(request.maxBytes(), MAX_BYTES);
     List<FetchResult> results = gateways.partitions(call.context()).fetch(
-        new FetchCommand(positions, maxBytes, Math.min(request.minBytes(), MAX_BYTES), request.maxWaitMs()),
+        new FetchCommand(positions, maxBytes, Math.min(request.minBytes(), MAX_BYTES),
+            Math.min(request.maxWaitMs(), MAX_WAIT_MS)),
         call.memory(), call.session().disconnected());
     boolean readCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
     FetchResponseData response = new FetchResponseData();

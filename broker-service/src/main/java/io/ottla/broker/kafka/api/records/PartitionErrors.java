@@ -17,7 +17,6 @@ final class PartitionErrors {
   static Errors of(ErrorCode code) {
     return switch (code) {
       case BUSY, OVERLOADED, THROTTLED, LEADER_NOT_AVAILABLE, CONTROLLER_NOT_AVAILABLE -> Errors.NOT_LEADER_OR_FOLLOWER;
-      case AUTHENTICATION_FAILED -> Errors.TOPIC_AUTHORIZATION_FAILED;
       default -> KafkaErrors.of(code, Errors.TOPIC_AUTHORIZATION_FAILED);
     };
   }

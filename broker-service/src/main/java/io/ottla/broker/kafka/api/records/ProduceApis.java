@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.direct.PartitionBatch;
 import io.ottla.broker.gateway.direct.ProduceQueue;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.kafka.api.KafkaErrors;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.DirectPartition;
@@ -128,8 +129,8 @@ public final class ProduceApis implements KafkaApi.Family {
       return id.isEmpty() ? noProducerId(Errors.COORDINATOR_LOAD_IN_PROGRESS)
           : new InitProducerIdResponse(new InitProducerIdResponseData().setProducerId(id.getAsLong()));
     } catch (OttlaException e) {
-      return noProducerId(
-          e.code().retriable() ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.CLUSTER_AUTHORIZATION_FAILED);
+      return noProducerId(e.code().retriable() ? Errors.COORDINATOR_LOAD_IN_PROGRESS
+          : KafkaErrors.of(e.code(), Errors.CLUSTER_AUTHORIZATION_FAILED));
     }
   }
 
