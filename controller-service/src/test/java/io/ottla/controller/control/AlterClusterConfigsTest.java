@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
@@ -49,5 +53,34 @@ class AlterClusterConfigsTest {
     assertThat(alter(new Change("log.roll.ms", "5000"), new Change(name, value)).error())
         .contains(ErrorCode.INVALID_CONFIG);
     assertThat(stored()).hasSize(2);
+  }
+
+  @Test
+  void automaticTopicCreationIsAFlagThatIsStoredInCanonicalForm() {
+    assertThat(alter(new Change("auto.create.topics.enable", "1")).error()).contains(ErrorCode.INVALID_CONFIG);
+    alter(new Change("auto.create.topics.enable", " TRUE"));
+    assertThat(stored()).containsEntry("auto.create.topics.enable", "true");
+  }
+
+  @Test
+  void automaticTopicCreationIsNotStoredBeforeEveryNodeSupportsIt() {
+    ClusterControl control = new ClusterControl(
+        ControlSettings.of("c", new TreeMap<>(Map.of("auto.create.topics.enable", "true")), 3_000),
+        new SeededSource(1));
+    MetadataImage upgraded = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY)));
+    control.load(upgraded);
+    control.activate(0);
+    assertThat(control.nextPeriodicTask(0)).isEmpty();
+    assertThat(control
+        .administer(new AlterClusterConfigsRequest(List.of(new Change("auto.create.topics.enable", "true")), false))
+        .error())
+        .contains(ErrorCode.UNSUPPORTED_LEVEL);
+
+    control.appended(2, 1,
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)), 0);
+    assertThat(control.nextPeriodicTask(0))
+        .contains(
+            List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "auto.create.topics.enable", "true")));
   }
 }

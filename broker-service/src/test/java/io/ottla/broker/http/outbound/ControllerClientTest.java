@@ -4,6 +4,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
+import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlEqualTo;
@@ -118,6 +119,18 @@ class ControllerClientTest {
     assertThat(breaker.tryAcquirePermission()).isFalse();
     clock.addAndGet(501);
     assertThat(breaker.tryAcquirePermission()).isTrue();
+  }
+
+  @Test
+  void theQuorumStatusComesFromTheActiveController() {
+    first.stubFor(get("/raft/v1/status").willReturn(status(1, false)));
+    second.stubFor(get("/raft/v1/status").willReturn(status(2, true)));
+    assertThat(client.quorumStatus().nodeId()).isEqualTo(2);
+  }
+
+  private ResponseDefinitionBuilder status(int nodeId, boolean active) {
+    return aResponse().withBody(WireJson.write(
+        Map.of("nodeId", nodeId, "active", active, "leader", new LeaderAddress(2, 4, "127.0.0.1", second.port()))));
   }
 
   @Test
