@@ -45,7 +45,8 @@ public final class LeaderElections {
   /** Elects a partition's leader, and returns whether that was needed. Throws if the election fails. */
   public boolean elect(String topic, int partition) {
     PartitionState state = cluster.image().topic(topic).flatMap(found -> found.partition(partition)).orElseThrow(
-        () -> ErrorCode.UNKNOWN_PARTITION.exception("Partition " + partition + " of topic " + topic + " not found."));
+        () -> ErrorCode.UNKNOWN_PARTITION
+            .exception("The topic does not exist, or has no partition " + partition + "."));
     if (!isNeeded(state)) {
       return false;
     }

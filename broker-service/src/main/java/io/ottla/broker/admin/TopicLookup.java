@@ -104,7 +104,7 @@ public final class TopicLookup {
       return new Found(cluster.topic(name));
     } catch (OttlaException e) {
       boolean invalid = e.code() == ErrorCode.UNKNOWN_TOPIC && TopicName.problem(name).isPresent();
-      return new Failed(name, null, invalid ? ErrorCode.INVALID_TOPIC_NAME : e.code());
+      return new Failed(name, null, invalid ? ErrorCode.INVALID_TOPIC_NAME : topicError(e));
     }
   }
 
@@ -112,7 +112,15 @@ public final class TopicLookup {
     try {
       return new Found(cluster.topic(id));
     } catch (OttlaException e) {
-      return new Failed(null, id, e.code());
+      return new Failed(null, id, topicError(e));
     }
+  }
+
+  /** Rethrows a failure that is not about the topic, because clients treat a topic with an error as missing. */
+  private static ErrorCode topicError(OttlaException failure) {
+    return switch (failure.code()) {
+      case UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID, NOT_AUTHORIZED -> failure.code();
+      default -> throw failure;
+    };
   }
 }

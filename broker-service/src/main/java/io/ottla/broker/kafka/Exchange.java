@@ -137,6 +137,10 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
       if (!expectsResponse()) {
         throw CloseReason.PRODUCE_FAILED.because("a Produce request with acks=0 failed with " + error);
       }
+      if (api.key() == ApiKeys.METADATA) {
+        // The response has no top-level error, so the client would conclude that the cluster has no topics.
+        throw CloseReason.METADATA_FAILED.because("a Metadata request failed with " + error);
+      }
       return received.request().body().getErrorResponse(error);
     }
   }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.kafka.TestHandlers.Started;
+import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.error.ErrorCode;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +151,18 @@ class KafkaServerTest {
 
       assertThat(client.receive().errorCounts()).containsOnlyKeys(error);
       assertThat(server.meters.get("ottla.kafka.errors").tag("error", error.name()).counter().count()).isOne();
+    }
+  }
+
+  @Test
+  void aFailedMetadataRequestClosesTheConnectionInsteadOfListingNoTopics() throws Exception {
+    KafkaApi failing = KafkaApi.blocking(ApiKeys.METADATA, 0, 12, MetadataRequest.class, (_, _) -> {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("The metadata may be out of date.");
+    });
+    try (TestServer outdated = new TestServer(Map.of(), failing); TestClient client = outdated.connect()) {
+      client.send(new MetadataRequestData().setTopics(null), 12);
+
+      assertThat(client.isClosedByServer()).isTrue();
     }
   }
 

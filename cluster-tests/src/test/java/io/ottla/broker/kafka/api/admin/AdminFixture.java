@@ -92,6 +92,7 @@ final class AdminFixture implements BrokerView, AdminGateway {
   /** The failure of every request to the controllers, or null if they respond. */
   volatile @Nullable ErrorCode outage;
   volatile boolean outdated;
+  volatile boolean aclsOutdated;
   private volatile @Nullable MetadataImage stale;
   private final ClusterControl control =
       new ClusterControl(ControlSettings.of("c1", new TreeMap<>(), 3_000), new SecureRandomSource());
@@ -109,7 +110,7 @@ final class AdminFixture implements BrokerView, AdminGateway {
     controllerAcls = new AclEnforcer(security, _ -> {});
     when(factory.admin(any())).thenReturn(this);
     gateways =
-        new ClientGateways(new Access(security, () -> image().security(), new SimpleMeterRegistry()), this, factory);
+        new ClientGateways(new Access(security, this::security, new SimpleMeterRegistry()), this, factory);
     AdminCalls calls = new AdminCalls(gateways);
     StatusAdmin.Sources sources = new StatusAdmin.Sources(AdminFixture::logDirs, AdminFixture::quorum);
     Stream.of(new MetadataApis(calls), new TopicApis(calls), new ConfigApis(calls), new AclApis(calls),
@@ -138,6 +139,13 @@ final class AdminFixture implements BrokerView, AdminGateway {
           "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
           "basic", "super.users", "User:admin", "authorizer", authorizer)).security();
     }
+  }
+
+  private SecurityImage security() {
+    if (aclsOutdated) {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("The ACLs may be out of date.");
+    }
+    return image().security();
   }
 
   private static List<LogDirReport> logDirs() {

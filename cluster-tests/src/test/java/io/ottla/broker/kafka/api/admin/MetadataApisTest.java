@@ -90,6 +90,12 @@ class MetadataApisTest {
   }
 
   @Test
+  void aBrokerThatCannotAuthorizeReportsNoTopicAsMissing() {
+    cluster.aclsOutdated = true;
+    assertThatThrownBy(() -> errors("orders")).isInstanceOf(OttlaException.class);
+  }
+
+  @Test
   void aTopicThatTheCallerMayNotDescribeIsHidden() {
     Uuid secret = AdminCalls.toKafka(cluster.createTopic("secret", List.of(List.of(1))));
     cluster.asAliceWith(AclOperation.READ, ResourceType.TOPIC, "orders");
