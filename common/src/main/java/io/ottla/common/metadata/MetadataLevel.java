@@ -1,7 +1,5 @@
 package io.ottla.common.metadata;
 
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -48,19 +46,6 @@ public final class MetadataLevel {
       throw new UnsupportedLevelException(level);
     }
     return level;
-  }
-
-  /**
-   * Rejects a request that needs a higher level than the cluster has.
-   *
-   * @param feature the plural subject of the error message, such as "SCRAM credentials"
-   * @throws OttlaException UNSUPPORTED_LEVEL if {@code actual} is below {@code required}
-   */
-  public static void requireAtLeast(int required, int actual, String feature) {
-    if (actual < required) {
-      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, feature + " require " + FEATURE + " " + required
-          + ", but the cluster has " + actual + ". To raise the level, run: ottla features upgrade.");
-    }
   }
 
   /**

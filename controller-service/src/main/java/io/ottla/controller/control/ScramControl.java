@@ -43,7 +43,7 @@ final class ScramControl {
   static List<MetadataRecord> alter(MetadataImage image, List<MetadataRecord> earlier, AlterSecurityRequest request,
       RandomSource random) {
     if (!request.newScramCredentials().isEmpty() || !request.removedScramCredentials().isEmpty()) {
-      MetadataLevel.requireAtLeast(MetadataLevel.KAFKA_PROTOCOL, image.level(), "SCRAM credentials");
+      FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "SCRAM credentials");
     } else if (request.users().isEmpty()) {
       return List.of();
     }

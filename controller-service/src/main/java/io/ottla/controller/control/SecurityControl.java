@@ -46,7 +46,7 @@ final class SecurityControl {
 
   static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterSecurityRequest request,
       RandomSource random) {
-    MetadataLevel.requireAtLeast(MetadataLevel.SECURITY, image.level(), "Users, API keys, ACLs and quotas");
+    FeatureControl.requireLevel(image, MetadataLevel.SECURITY, "Users, API keys, ACLs and quotas");
     return new SecurityControl(image).alter(request, random);
   }
 
