@@ -9,11 +9,11 @@ import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,9 @@ final class ClassicAdapter {
   }
 
   /**
-   * Converts a classic group into a consumer group, and does nothing to any other group. Each member keeps every
-   * partition that it may still be consuming until it joins again. The last record makes the conversion take effect.
+   * Converts a classic group into a consumer group, and does nothing to any other group. Each member keeps its
+   * assignment, and no other partition gets an owner until all members have joined again and reported what they are
+   * consuming. The last record makes the conversion take effect.
    *
    * @param rejection the error if the members depend on their own assignor
    */
@@ -51,34 +52,19 @@ final class ClassicAdapter {
             + state.protocolType() + "' and their own assignor '" + assignor
             + "', so only classic members can join. Use another group.");
       }
-      Map<String, SortedSet<TopicIdPartition>> held = context.heldAtConversion(held(group));
-      group.members().forEach((id, member) -> entries.add(new OfMember(group.id(), id,
-          member.state().owning(held.getOrDefault(id, new TreeSet<>()), state.epoch(), context.metadataIndex())
-              .with(member.state().requireKafka()
-                  .withAssignment(member.state().requireClassic().assignment(), true)))));
+      Set<TopicIdPartition> taken = new HashSet<>();
+      group.members().forEach((id, member) -> {
+        MemberState before = member.state();
+        entries.add(new OfMember(group.id(), id,
+            before
+                .owning(group.assignedByLeader(member, context.topics(), taken), state.epoch(), context.metadataIndex())
+                .with(before.requireKafka().withAssignment(before.requireClassic().assignment(), true))));
+      });
     }
     entries.add(new OfKafkaGroup(group.id(), KafkaGroupState.consumer(state.epoch())));
     context.write(entries, group.user());
     group.setRound(null);
     context.changedGroups().add(group.id());
-  }
-
-  /**
-   * Returns the partitions that each member of a classic group may be consuming: its assignment, and the partitions
-   * that it owned when it last joined, which a cooperative member may still be releasing.
-   */
-  private Map<String, SortedSet<TopicIdPartition>> held(Group group) {
-    Map<TopicIdPartition, String> holders = new HashMap<>();
-    if (group.requireKafka().assigned()) {
-      group.members().forEach((id, member) -> ConsumerEmbedding
-          .readAssignment(member.state().requireClassic().assignment(), context.topics())
-          .forEach(partition -> holders.putIfAbsent(partition, id)));
-    }
-    group.members().forEach((id, member) -> subscribed(member.state()).orElseThrow().owned()
-        .forEach(partition -> holders.putIfAbsent(partition, id)));
-    Map<String, SortedSet<TopicIdPartition>> held = new HashMap<>();
-    holders.forEach((partition, id) -> held.computeIfAbsent(id, _ -> new TreeSet<>()).add(partition));
-    return held;
   }
 
   private Optional<ConsumerEmbedding.Subscribed> subscribed(MemberState state) {
@@ -87,7 +73,8 @@ final class ClassicAdapter {
   }
 
   /**
-   * Releases the partitions that the member no longer reports, and acquires its target partitions that are free.
+   * Gives the member its target partitions that are free. It keeps the other partitions that it reports until a later
+   * request no longer does.
    *
    * @param replaced the id of the static member whose place the joining member takes, or null
    */
@@ -104,10 +91,11 @@ final class ClassicAdapter {
     }
     MemberState before = Objects.requireNonNullElse(group.memberState(memberId), joining);
     SortedSet<TopicIdPartition> target = group.target(memberId, joining, context.topics());
-    SortedSet<TopicIdPartition> revoking = new TreeSet<>(subscribed.get().owned());
-    revoking.removeIf(partition -> target.contains(partition) || !before.owned().contains(partition));
     SortedSet<TopicIdPartition> owned = members.available(group, memberId, target);
-    owned.addAll(revoking);
+    owned.addAll(subscribed.get().owned().stream()
+        .filter(partition -> group.owner(partition) == null || before.owned().contains(partition)).toList());
+    SortedSet<TopicIdPartition> revoking = new TreeSet<>(owned);
+    revoking.removeAll(target);
     Member member = members.store(group, memberId, joining.owning(owned, before.epoch(), before.metadataIndex())
         .with(joining.requireKafka().withRevoking(revoking)), before.epoch() <= 0);
     member.renewSession(now.monotonicMs());
@@ -119,7 +107,7 @@ final class ClassicAdapter {
 
   Synced sync(Group group, Sync sync) {
     Member member = Ownership.member(group, sync.sender().memberId());
-    if (member.state().requireClassic().mustRejoin()) {
+    if (member.state().mustRejoin()) {
       throw ClassicRebalance.inProgress();
     }
     member.stopRebalanceTimer();
@@ -131,10 +119,12 @@ final class ClassicAdapter {
   boolean mustRejoin(Group group, String memberId, Now now) {
     Member member = Ownership.member(group, memberId);
     MemberState state = member.state();
-    boolean must = state.requireClassic().mustRejoin() || !state.requireKafka().revoking().isEmpty()
+    boolean must = state.mustRejoin() || !state.requireKafka().revoking().isEmpty()
         || !state.owned().equals(members.available(group, memberId, group.target(memberId, state, context.topics())));
     if (must) {
       member.startRebalanceTimer(now.monotonicMs());
+    } else {
+      member.stopRebalanceTimer();
     }
     return must;
   }

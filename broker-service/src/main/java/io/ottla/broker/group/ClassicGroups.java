@@ -50,7 +50,7 @@ public final class ClassicGroups {
       String instanceId = join.client().instanceId();
       boolean hasId = !join.memberId().isEmpty();
       String id = hasId ? join.memberId() : join.newMemberId();
-      String replaced = hasId ? null : KafkaMembers.holderOf(group, instanceId);
+      String replaced = hasId || group.members().containsKey(id) ? null : KafkaMembers.holderOf(group, instanceId);
       boolean isNew = !hasId || (instanceId == null && !group.members().containsKey(id) && issued.take(group.id(), id));
       if (!isNew) {
         KafkaMembers.requireClassic(group, id, instanceId);

@@ -13,9 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -73,7 +71,7 @@ class CoordinatorContext {
   /** Returns whether the member may own the partition now, which requires that no other member owns it. */
   boolean isFree(Group group, String memberId, TopicIdPartition partition) {
     String owner = group.owner(partition);
-    return owner == null || owner.equals(memberId);
+    return owner == null ? !awaitsRejoins(group, memberId) : owner.equals(memberId);
   }
 
   /** Returns whether a member may commit an offset for the partition: it must own the partition and not be fenced. */
@@ -105,9 +103,13 @@ class CoordinatorContext {
     return reported != null && Collections.disjoint(revoking, reported);
   }
 
-  /** Returns the partitions that the members of a classic group own after its conversion: all that they may hold. */
-  Map<String, SortedSet<TopicIdPartition>> heldAtConversion(Map<String, SortedSet<TopicIdPartition>> held) {
-    return held;
+  /**
+   * Returns whether another member has not joined since the group was converted. Until it has, that member may be
+   * consuming any partition that has no recorded owner.
+   */
+  boolean awaitsRejoins(Group group, String memberId) {
+    MemberState member = group.memberState(memberId);
+    return group.pendingRejoins() > (member != null && member.mustRejoin() ? 1 : 0);
   }
 
   // ---- lifecycle

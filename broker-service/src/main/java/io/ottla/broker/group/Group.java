@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ final class Group {
   private @Nullable Long emptiedAtMs;
   private @Nullable KafkaGroupState kafka;
   private @Nullable RebalanceRound round;
+  private int pendingRejoins;
   private long offsetBytes;
   private long memberBytes;
   private @Nullable String user;
@@ -93,6 +95,11 @@ final class Group {
     return kafka != null && kafka.classic();
   }
 
+  /** Returns how many classic members have not joined since the group was converted to a consumer group. */
+  int pendingRejoins() {
+    return pendingRejoins;
+  }
+
   int kafkaEpoch() {
     return kafka == null ? 0 : kafka.epoch();
   }
@@ -109,6 +116,22 @@ final class Group {
 
   void setRound(@Nullable RebalanceRound next) {
     round = next;
+  }
+
+  /**
+   * Returns the partitions that the leader of a classic group has assigned to a member in the current generation.
+   *
+   * @param taken the partitions of the members before this one, to which the result is added. A custom assignor can
+   *     give a partition to several members, and only the first of them counts
+   */
+  SortedSet<TopicIdPartition> assignedByLeader(Member member, Topics topics, Set<TopicIdPartition> taken) {
+    KafkaGroupState state = requireKafka();
+    SortedSet<TopicIdPartition> assigned =
+        state.assigned() && state.protocolType().equals(ConsumerEmbedding.PROTOCOL_TYPE)
+            ? ConsumerEmbedding.readAssignment(member.state().requireClassic().assignment(), topics)
+            : new TreeSet<>();
+    assigned.removeIf(partition -> !taken.add(partition));
+    return assigned;
   }
 
   /** Returns the id of the subscriber that owns the partition, or null. A manual assignment confers no ownership. */
@@ -150,6 +173,7 @@ final class Group {
     Member member = members.get(memberId);
     MemberState before = member == null ? null : member.state();
     memberBytes += HeapCost.ofMember(id, memberId, next) - HeapCost.ofMember(id, memberId, before);
+    pendingRejoins += (next != null && next.mustRejoin() ? 1 : 0) - (before != null && before.mustRejoin() ? 1 : 0);
     if (before != null) {
       before.owned().forEach(partition -> owners.remove(partition, memberId));
     }

@@ -19,9 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -290,22 +288,8 @@ public final class GroupCoordinator {
     List<MemberDescription> described = new ArrayList<>();
     Set<TopicIdPartition> listed = new HashSet<>();
     group.members().forEach((id, member) -> described.add(members.describe(id, member,
-        group.isClassic() ? assignedByLeader(group, member, listed) : member.state().owned(), now)));
+        group.isClassic() ? group.assignedByLeader(member, context.topics(), listed) : member.state().owned(), now)));
     return new GroupDescription(group.id(), state(group), described, protocol(group));
-  }
-
-  /**
-   * Returns the partitions in a classic member's assignment. A partition that the leader has assigned to several
-   * members is listed only once, which bounds the size of the description.
-   */
-  private SortedSet<TopicIdPartition> assignedByLeader(Group group, Member member, Set<TopicIdPartition> listed) {
-    KafkaGroupState kafka = group.requireKafka();
-    SortedSet<TopicIdPartition> assigned =
-        kafka.assigned() && kafka.protocolType().equals(ConsumerEmbedding.PROTOCOL_TYPE)
-            ? ConsumerEmbedding.readAssignment(member.state().requireClassic().assignment(), context.topics())
-            : new TreeSet<>();
-    assigned.removeIf(partition -> !listed.add(partition));
-    return assigned;
   }
 
   private State state(Group group) {

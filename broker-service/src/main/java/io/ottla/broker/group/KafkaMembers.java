@@ -111,7 +111,7 @@ final class KafkaMembers {
     } else if (!next.equals(before)) {
       context.write(List.of(new OfMember(group.id(), memberId, next)), next.user());
     }
-    if (moves || !Group.sameActiveSubscription(before, next)) {
+    if (moves || !Group.sameActiveSubscription(before, next) || (before != null && before.mustRejoin())) {
       context.changedGroups().add(group.id());
     }
     return Ownership.member(context.group(group.id()), memberId);
@@ -122,6 +122,7 @@ final class KafkaMembers {
     MemberState old = Ownership.member(group, oldId).state();
     context.write(List.of(new OfMember(group.id(), oldId, null),
         new OfMember(group.id(), newId, joining.owning(old.owned(), 0, old.metadataIndex()))), joining.user());
+    context.changedGroups().add(group.id());
   }
 
   /** Removes members and frees their partitions. */

@@ -86,6 +86,10 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
     return kafka != null && kafka.classic() != null;
   }
 
+  boolean mustRejoin() {
+    return isClassic() && requireClassic().mustRejoin();
+  }
+
   KafkaMember.Classic requireClassic() {
     return Objects.requireNonNull(requireKafka().classic(), "the member does not use the classic protocol");
   }

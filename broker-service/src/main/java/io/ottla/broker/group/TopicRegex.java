@@ -11,16 +11,24 @@ import io.ottla.common.error.ErrorCode;
 final class TopicRegex {
   private static final int MAX_LENGTH = 1_000;
   private static final int MAX_SIZE = 2_000;
+  /**
+   * Quoting would defeat the size estimate. Topic names are ASCII, and RE2/J's case folding of other characters can be
+   * very expensive.
+   */
+  private static final Pattern UNSUPPORTED = Pattern.compile("\\\\[QxpP]|[^[:ascii:]]");
 
   private TopicRegex() {
   }
 
   /** @throws OttlaException INVALID_REGULAR_EXPRESSION if the expression is malformed or too large */
   static Pattern compile(String regex) {
-    if (regex.length() > MAX_LENGTH || regex.contains("\\Q") || expandedSize(regex) > MAX_SIZE) {
+    if (regex.length() > MAX_LENGTH || expandedSize(regex) > MAX_SIZE) {
       throw ErrorCode.INVALID_REGULAR_EXPRESSION.exception("The subscription's regular expression is too complex. It "
-          + "may have " + MAX_LENGTH + " characters, or " + MAX_SIZE + " with its counted repetitions written out, and "
-          + "must not contain \\Q.");
+          + "may have " + MAX_LENGTH + " characters, or " + MAX_SIZE + " with its counted repetitions written out.");
+    }
+    if (UNSUPPORTED.matcher(regex).find()) {
+      throw ErrorCode.INVALID_REGULAR_EXPRESSION.exception("The subscription's regular expression may contain only "
+          + "ASCII characters, and none of the escapes \\Q, \\x, \\p and \\P.");
     }
     try {
       return Pattern.compile(regex);
