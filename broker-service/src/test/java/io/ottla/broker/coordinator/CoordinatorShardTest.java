@@ -17,11 +17,15 @@ import io.ottla.broker.coordinator.GroupCall.StartAt;
 import io.ottla.broker.coordinator.GroupCall.Subscribe;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.ClassicMessages;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
+import io.ottla.broker.group.KafkaGroupSettings;
+import io.ottla.broker.group.MemberClient;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
+import io.ottla.broker.group.Opaque;
 import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Subscription;
@@ -85,6 +89,35 @@ class CoordinatorShardTest {
   private static CommitForGroup commit(long offset) {
     return new CommitForGroup(GROUP,
         List.of(new OffsetCommit(new TopicPartition("orders", 0), new Position(offset, -1), "")));
+  }
+
+  private CompletableFuture<ClassicMessages.Joined> joinClassic(String member) throws InterruptedException {
+    ClassicMessages.Join join =
+        new ClassicMessages.Join(GROUP, "", member, new MemberClient("", "", null, null), 10_000,
+            60_000, "connect", List.of(new ClassicMessages.Protocol("p", Opaque.EMPTY)), false, false);
+    return ask(new GroupCall.Local<>(GROUP, (groups, now) -> groups.classic().join(join,
+        new MemberSettings(false, new TreeMap<>()), new KafkaGroupSettings(3_000, 1, 10_000, 1), now)));
+  }
+
+  @Test
+  void aWaitingJoinIsAnsweredOnlyWhenItsGenerationIsCommitted() throws InterruptedException {
+    CompletableFuture<ClassicMessages.Joined> joined = joinClassic("a");
+    shard.update(topics, false);
+    assertThat(joined).isNotDone();
+
+    leadership.hold = true;
+    nowMs += 3_000;
+    shard.update(topics, false);
+    assertThat(joined).isNotDone();
+    leadership.release();
+    assertThat(joined).isCompletedWithValueMatching(one -> one.generation() == 1);
+  }
+
+  @Test
+  void aWaitingJoinFailsWhenTheLeadershipEnds() throws InterruptedException {
+    CompletableFuture<ClassicMessages.Joined> joined = joinClassic("a");
+    failOver();
+    assertRefused(joined, ErrorCode.NOT_COORDINATOR);
   }
 
   private Assignment join(String member) throws InterruptedException {

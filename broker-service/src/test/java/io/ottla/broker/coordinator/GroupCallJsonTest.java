@@ -9,6 +9,7 @@ import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
+import io.ottla.broker.group.MemberClient;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Poll;
@@ -90,6 +91,21 @@ class GroupCallJsonTest {
     arrives(new GroupCall.DescribeMember("g", "m"), member);
     arrives(new GroupCall.DescribeGroup("g"), group);
     arrives(new GroupCall.ListGroups(List.of(1)), List.of(group.summary()));
+  }
+
+  @Test
+  void theDescriptionOfKafkaMembersArrivesAndIsOptional() throws Exception {
+    GroupCall.DescribeGroup call = new GroupCall.DescribeGroup("g");
+    GroupDescription group = new GroupDescription("g", GroupDescription.State.STABLE,
+        List.of(new MemberDescription("m", 9, false, SETTINGS, new Subscription.Names(new TreeSet<>()), List.of(ORDERS),
+            12, new MemberClient("app", "/10.0.0.1", "one", null))),
+        new GroupDescription.Protocol(GroupDescription.Phase.STABLE, "connect", "sessioned", false));
+
+    arrives(call, group);
+    arrives(new GroupCall.ListGroups(List.of(1)), List.of(group.summary()));
+    assertThat(GroupCallJson.readResponse(call, MAPPER.readTree("{\"group\":\"g\",\"state\":\"EMPTY\","
+        + "\"members\":[]}")))
+        .isEqualTo(new GroupDescription("g", GroupDescription.State.EMPTY, List.of()));
   }
 
   /** Other versions read these names. */

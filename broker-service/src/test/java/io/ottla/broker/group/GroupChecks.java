@@ -24,6 +24,7 @@ final class GroupChecks {
   /** Where the group was first told to read; from there on it may miss nothing. */
   private final Map<TopicIdPartition, Long> begins = new HashMap<>();
   private final Map<TopicIdPartition, Set<Long>> starts = new HashMap<>();
+  private final Map<TopicIdPartition, String> committers = new HashMap<>();
   private int acceptedCommits;
   private int refusedCommits;
 
@@ -76,6 +77,37 @@ final class GroupChecks {
     }
   }
 
+  /** I45: a Kafka consumer owns a partition, and its session lasts at least until the given time. */
+  void onOwns(String member, TopicIdPartition partition, long untilMs) {
+    if (isClaimedByOther(partition, member)) {
+      throw sim.violation("I45: " + member + " owns " + partition + " together with " + claims.get(partition));
+    }
+    claims.put(partition, new Claim(member, untilMs));
+    readers.put(partition, new Reader(member, 0, sim.nowMs()));
+  }
+
+  void onRelease(String member, TopicIdPartition partition) {
+    claims.computeIfPresent(partition, (_, claim) -> claim.member().equals(member) ? null : claim);
+  }
+
+  /** I46: a Kafka consumer has fetched the offset at which it starts to read a partition. */
+  void onFetchedOffset(String member, TopicIdPartition partition, long offset) {
+    begins.putIfAbsent(partition, 0L);
+    long floor = floors.getOrDefault(partition, 0L);
+    if (offset < floor) {
+      throw sim.violation("I46: " + member + " starts " + partition + " at " + offset + ", below the commit " + floor);
+    }
+  }
+
+  /** I46, I47: like {@link #onCommit}, and a Kafka consumer never moves back another member's commit. */
+  void onKafkaCommit(String member, TopicIdPartition partition, long offset, @Nullable Boolean accepted) {
+    long floor = floors.getOrDefault(partition, 0L);
+    if (Boolean.TRUE.equals(accepted) && offset < floor && !member.equals(committers.get(partition))) {
+      throw sim.violation("I46: " + member + " moves the commit of " + partition + " from " + floor + " to " + offset);
+    }
+    onCommit(member, partition, offset, accepted);
+  }
+
   private boolean isClaimedByOther(TopicIdPartition partition, String member) {
     Claim claim = claims.get(partition);
     return claim != null && !claim.member().equals(member) && claim.untilMs() >= sim.nowMs();
@@ -102,6 +134,7 @@ final class GroupChecks {
         throw sim.violation("I47: a commit of " + member + " counts for " + partition + ", on which another works");
       }
       floors.put(partition, offset);
+      committers.put(partition, member);
     } else {
       refusedCommits++;
     }

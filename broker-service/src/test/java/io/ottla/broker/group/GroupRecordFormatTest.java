@@ -46,6 +46,19 @@ class GroupRecordFormatTest {
   }
 
   @Test
+  void theRecordsOfKafkaMembersHaveAFixedFormat() {
+    KafkaMember kafka = new KafkaMember(new MemberClient("c", "h", "i", null), 9, 4, "r", "", new TreeSet<>(),
+        new KafkaMember.Classic(7, List.of(new ClassicMessages.Protocol("p", new Opaque(new byte[] {1}))),
+            new Opaque(new byte[] {2}), true));
+    assertStored(new OfMember("g", "c", MemberState.created(5, new MemberSettings(false, new TreeMap<>())).with(kafka)),
+        "0202670263",
+        "0206010000010101" + "01" + "0263026801026900" + "0a0502720101" + "0108" + "0202700201" + "020201");
+    assertStored(new GroupEntry.OfKafkaGroup("g", KafkaGroupState.firstRebalance(2, "t").completing("p", "c")),
+        "040267", "0101040200" + "027402700263");
+    assertStored(new GroupEntry.OfKafkaGroup("g", null), "040267", null);
+  }
+
+  @Test
   void everySubscriptionComesBack() {
     for (Subscription subscription : new Subscription[] {new Subscription.None(), GroupFixture.names("ä"),
         new Subscription.Pattern("a.*"), GroupFixture.partitions(GroupFixture.orders(300), GroupFixture.orders(0))}) {

@@ -35,6 +35,14 @@ final class GroupSim {
     CoordinatorContext make(long logEndOffset, GroupLog log, GroupSettings settings);
   }
 
+  /** The kinds of members in a run. A mixed group starts as a classic group and is converted later. */
+  enum Members {
+    HTTP,
+    CLASSIC,
+    KIP_848,
+    MIXED
+  }
+
   static final String GROUP = "g";
   static final long SESSION_MS = 600;
   static final long HEALED_MS = 8_000;
@@ -57,6 +65,9 @@ final class GroupSim {
   private final List<FakeTopics> topics = new ArrayList<>();
   private final Map<TopicIdPartition, Integer> ends = new TreeMap<>();
   private final boolean beginsAtEnd;
+  private final Members members;
+  private final boolean cooperative;
+  private final long conversionMs;
   private final List<String> trace = new ArrayList<>();
   private final GroupChecks checks = new GroupChecks(this);
   private Leadership leader;
@@ -70,10 +81,18 @@ final class GroupSim {
   private int consumers;
 
   GroupSim(long seed, Contexts contexts) {
+    this(seed, contexts, Members.HTTP);
+  }
+
+  GroupSim(long seed, Contexts contexts, Members members) {
     this.seed = seed;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L + 5);
     this.contexts = contexts;
-    this.beginsAtEnd = random.nextInt(3) == 0;
+    this.members = members;
+    // A Kafka consumer does not store where it has started, so it may skip records if it starts at the end.
+    this.beginsAtEnd = random.nextInt(3) == 0 && members == Members.HTTP;
+    this.cooperative = seed % 2 == 0;
+    this.conversionMs = members == Members.MIXED ? 300 + random.nextInt(4_000) : 0;
     topics.add(FakeTopics.NONE.with("a", nextTopicId++, 1 + random.nextInt(5)).with("b", nextTopicId++, 2));
     this.leader = new Leadership(0);
     leader.begin();
@@ -89,6 +108,9 @@ final class GroupSim {
     for (int i = 0; i < 3; i++) {
       startConsumer(random.nextInt(300));
     }
+    if (members == Members.MIXED) {
+      at(conversionMs, () -> startModernConsumer(0));
+    }
     while (!events.isEmpty()) {
       Event next = events.poll();
       if (next.atMs() > END_MS) {
@@ -96,6 +118,12 @@ final class GroupSim {
       }
       nowMs = next.atMs();
       next.action().run();
+    }
+    CoordinatorResult.Result<GroupDescription> last = leader.coordinator.describe(GROUP, now()).result();
+    if (members != Members.HTTP
+        && !(last instanceof CoordinatorResult.Accepted<GroupDescription>(GroupDescription group)
+            && group.state() == GroupDescription.State.STABLE)) {
+      throw violation("I48: the group has not converged: " + last);
     }
     return checks.delivered(topics.getLast(), END_MS - 500);
   }
@@ -156,6 +184,53 @@ final class GroupSim {
   }
 
   void startConsumer(long delayMs) {
+    switch (members) {
+      case HTTP -> startHttpConsumer(delayMs);
+      case CLASSIC -> startClassicConsumer(delayMs);
+      case KIP_848 -> startHeartbeatConsumer(delayMs);
+      case MIXED -> {
+        if (nowMs < conversionMs || random.nextInt(3) == 0) {
+          startClassicConsumer(delayMs);
+        } else {
+          startModernConsumer(delayMs);
+        }
+      }
+    }
+  }
+
+  private void startModernConsumer(long delayMs) {
+    if (random.nextBoolean()) {
+      startHttpConsumer(delayMs);
+    } else {
+      startHeartbeatConsumer(delayMs);
+    }
+  }
+
+  private void startClassicConsumer(long delayMs) {
+    after(delayMs, new SimClassicConsumer(this, instanceId(), cooperative)::join);
+  }
+
+  private void startHeartbeatConsumer(long delayMs) {
+    after(delayMs, new SimHeartbeatConsumer(this, instanceId())::join);
+  }
+
+  private @Nullable String instanceId() {
+    return random.nextInt(3) == 0 ? nextName("static") : null;
+  }
+
+  String nextName(String prefix) {
+    return prefix + ++consumers;
+  }
+
+  FakeTopics topics() {
+    return topics.getLast();
+  }
+
+  boolean isCurrent(Leadership at) {
+    return at == leader;
+  }
+
+  private void startHttpConsumer(long delayMs) {
     SimConsumer consumer = new SimConsumer(this, "c" + ++consumers, random.nextBoolean());
     after(delayMs, consumer::create);
   }
@@ -330,7 +405,12 @@ final class GroupSim {
         Topics.Topic a = known.topic("a").orElseThrow();
         topics.add(known.with("a", a.id().getLeastSignificantBits(), a.partitions() + 1));
       }
-      case 1 -> topics.add(known.with("b", nextTopicId++, 1 + random.nextInt(3)));
+      case 1 -> {
+        // Kafka clients commit by topic name, so they cannot tell a re-created topic from its predecessor.
+        if (members == Members.HTTP) {
+          topics.add(known.with("b", nextTopicId++, 1 + random.nextInt(3)));
+        }
+      }
       case 2 -> startConsumer(0);
       default -> changeCoordinator();
     }

@@ -3,13 +3,17 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ottla.broker.group.GroupSim.Members;
 import io.ottla.broker.group.GroupSim.Violation;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A group under changes of its coordinator, its members and its topics; and bugs planted on purpose, which must be
@@ -36,10 +40,26 @@ class GroupSimulationTest {
     assertThat(refused).as("commits refused").isGreaterThan(SEEDS / 2);
   }
 
-  @Test
-  void aSeedAlwaysRunsTheSame() {
-    GroupSim first = new GroupSim(42, CoordinatorContext::new);
-    GroupSim second = new GroupSim(42, CoordinatorContext::new);
+  /** I45–I48. */
+  @ParameterizedTest
+  @EnumSource(names = {"CLASSIC", "KIP_848", "MIXED"})
+  void groupsWithKafkaMembersConvergeWithoutTwoOwnersOrLostCommits(Members members) {
+    int records = 0;
+    int refused = 0;
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      GroupSim sim = new GroupSim(seed, CoordinatorContext::new, members);
+      records += sim.run();
+      refused += sim.checks().refusedCommits();
+    }
+    assertThat(records / SEEDS).as("records delivered per seed").isGreaterThan(500);
+    assertThat(refused).as("commits rejected").isGreaterThan(SEEDS / 2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HTTP", "MIXED"})
+  void aSeedAlwaysRunsTheSame(Members members) {
+    GroupSim first = new GroupSim(42, CoordinatorContext::new, members);
+    GroupSim second = new GroupSim(42, CoordinatorContext::new, members);
     assertThat(first.run()).isEqualTo(second.run());
     assertThat(first.trace()).isEqualTo(second.trace());
   }
@@ -112,13 +132,62 @@ class GroupSimulationTest {
         });
   }
 
+  /** G10: the next generation starts while a member still consumes. */
+  @Test
+  void findsARebalanceThatDoesNotWaitForAllMembers() {
+    assertFound("I45", Members.CLASSIC, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+      @Override
+      boolean haveAllJoined(Group group, Set<String> joined) {
+        return !joined.isEmpty();
+      }
+    });
+  }
+
+  /** G11. */
+  @Test
+  void findsAPartitionThatMovesBeforeItsOwnerHasReleasedIt() {
+    assertFound("I45", Members.KIP_848, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+      @Override
+      boolean hasReleased(Set<TopicIdPartition> revoking, @Nullable Set<TopicIdPartition> reported) {
+        return true;
+      }
+    });
+  }
+
+  /** G12. */
+  @Test
+  void findsAConversionThatForgetsWhatTheMembersConsume() {
+    assertFound("I45", Members.MIXED, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+      @Override
+      boolean awaitsRejoins(Group group, String memberId) {
+        return false;
+      }
+    });
+  }
+
+  /** G13. */
+  @ParameterizedTest
+  @EnumSource(names = {"CLASSIC", "KIP_848"})
+  void findsACommitFromAnEarlierGenerationOrEpoch(Members members) {
+    assertFound("I4", members, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+      @Override
+      boolean isCurrentEpoch(int given, int current) {
+        return true;
+      }
+    });
+  }
+
   private static void assertFound(String invariant, GroupSim.Contexts planted) {
+    assertFound(invariant, Members.HTTP, planted);
+  }
+
+  private static void assertFound(String invariant, Members members, GroupSim.Contexts planted) {
     for (long seed = 1; seed <= 500; seed++) {
       try {
-        new GroupSim(seed, planted).run();
+        new GroupSim(seed, planted, members).run();
       } catch (Violation expected) {
         assertThat(expected).hasMessageContaining(invariant);
-        new GroupSim(seed, CoordinatorContext::new).run();
+        new GroupSim(seed, CoordinatorContext::new, members).run();
         return;
       }
     }

@@ -1,0 +1,101 @@
+package io.ottla.broker.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.group.ConsumerHeartbeats.Heartbeat;
+import io.ottla.broker.group.ConsumerHeartbeats.Reply;
+import io.ottla.common.error.ErrorCode;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The consumer protocol of KIP-848 (G11). */
+class ConsumerHeartbeatsTest extends KafkaFixture {
+  private CoordinatorResult<Reply> joinWith(String id, String regex, @Nullable String assignor) {
+    return send(new Heartbeat(GROUP, id, 0, new MemberClient("", "", null, null), REBALANCE_MS, null, regex, assignor,
+        Set.of()));
+  }
+
+  @Test
+  void aPartitionMovesOnlyAfterItsOwnerNoLongerReportsIt() {
+    assertThat(accepted(joinByHeartbeat("a", null)).assignment()).hasSize(4);
+    assertThat(accepted(joinByHeartbeat("b", null)).assignment()).isEmpty();
+    assertThat(accepted(beat("a", 1, null))).isEqualTo(new Reply(1, 500, new TreeSet<>(ids(0, 1))));
+    accepted(beat("a", 1, ids(0, 1, 2)));
+    failOver();
+    assertThat(accepted(beat("b", 2, null)).assignment()).isNull();
+    accepted(commitAs("a", 1, 5));
+
+    assertThat(accepted(beat("a", 1, ids(0, 1))).epoch()).isEqualTo(3);
+    assertThat(accepted(beat("b", 2, null))).isEqualTo(new Reply(4, 500, new TreeSet<>(ids(2, 3))));
+    assertThat(refused(commitAs("a", 1, 1))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+    failOver();
+    assertThat(accepted(beat("a", 3, null))).isEqualTo(new Reply(3, 500, null));
+  }
+
+  @Test
+  void thePreviousEpochIsARetryOnlyWithPartitionsThatTheMemberOwns() {
+    accepted(joinByHeartbeat("a", null));
+    accepted(joinByHeartbeat("b", null));
+    accepted(beat("a", 1, null));
+    accepted(beat("a", 1, ids(0, 1)));
+
+    assertThat(accepted(beat("a", 1, ids(0, 1)))).isEqualTo(new Reply(3, 500, new TreeSet<>(ids(0, 1))));
+    assertThat(refused(beat("a", 1, ids(0, 1, 2)))).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
+    assertThat(refused(beat("a", 4, ids()))).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
+  }
+
+  @Test
+  void aMemberThatDoesNotReleaseItsPartitionsIsRemovedAfterTheRebalanceTimeout() {
+    accepted(joinByHeartbeat("a", null));
+    accepted(joinByHeartbeat("b", null));
+    for (int i = 0; i <= REBALANCE_MS / 1_000; i++) {
+      accepted(beat("a", 1, null));
+      accepted(beat("b", 2, null));
+      pass(1_000);
+    }
+    assertThat(accepted(beat("b", 2, null)).assignment()).hasSize(4);
+    assertThat(refused(beat("a", 1, null))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+  }
+
+  @Test
+  void aStaticMemberIsReplacedOnlyAfterItHasLeft() {
+    accepted(joinByHeartbeat("a", "one"));
+    assertThat(refused(joinByHeartbeat("a2", "one"))).isEqualTo(ErrorCode.UNRELEASED_INSTANCE_ID);
+    accepted(send(new Heartbeat(GROUP, "a", -2, new MemberClient("", "", "one", null), -1, null, null, null, null)));
+    assertThat(refused(commitAs("a", -2, 1))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+
+    assertThat(accepted(joinByHeartbeat("a2", "one")).assignment()).hasSize(4);
+    assertThat(memberIds()).containsExactly("a2");
+  }
+
+  @Test
+  void theRangeAssignorCoPartitionsTheTopicsOfARegexIncludingNewOnes() {
+    assertThat(refused(joinWith("a", ".*", "sticky"))).isEqualTo(ErrorCode.UNSUPPORTED_ASSIGNOR);
+    accepted(joinWith("b", "(^ord.*)|(^pay[a-z]{5}$)", "range"));
+    accepted(joinWith("a", "orders|payments", null));
+    topicsAre(topics.with("payments", 2, 4).with("payments2", 3, 4));
+    accepted(beat("b", 1, null));
+
+    assertThat(accepted(beat("b", 1, ids(2, 3))).assignment()).containsExactly(id(1, 2), id(1, 3), id(2, 2), id(2, 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(", "(?=a)", "((a{100}){100}){100}", "(a{1,999}){1,999}", "a{999}\\Q\\E{999}",
+      "(?i)\\x{1c80}", "(?i)[a-ä]"})
+  void aMalformedOrExpensiveRegexIsRejectedAndNotStored(String regex) {
+    assertThat(refused(joinWith("a", regex, null))).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
+    assertThat(log.records).isEmpty();
+  }
+
+  @Test
+  void theEpochWrapsAroundToOne() {
+    log.records
+        .add(GroupRecordFormat.write(new GroupEntry.OfKafkaGroup(GROUP, KafkaGroupState.consumer(Integer.MAX_VALUE))));
+    failOver();
+    assertThat(accepted(joinByHeartbeat("a", null)).epoch()).isEqualTo(1);
+  }
+}
