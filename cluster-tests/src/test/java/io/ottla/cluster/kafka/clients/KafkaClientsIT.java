@@ -19,9 +19,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kafka; see CONTRIBUTING.md.
  */
 class KafkaClientsIT {
+  /** ACLs are enabled for kafka-acls, and the clients connect as an anonymous super user. */
   @RegisterExtension
   static final KafkaTarget TARGET = new KafkaTarget(ClusterHarness.combined(1).with("authorizer", "acl")
-      .with("super.users", "User:ANONYMOUS").with("offsets.topic.num.partitions", "4"));
+      .with("authentication.mechanisms", "basic").with("allow.anonymous", "true")
+      .with("listener.security.protocol.map", "CLIENT:PLAINTEXT").with("super.users", "User:ANONYMOUS")
+      .with("offsets.topic.num.partitions", "4"));
 
   @AutoClose
   private final Observer cluster = new Observer(TARGET.bootstrapServers());

@@ -28,13 +28,14 @@ final class MigrationScenario {
       replication.factor=1
       checkpoints.topic.replication.factor=1
       offset-syncs.topic.replication.factor=1
+      heartbeats.topic.replication.factor=1
       config.storage.replication.factor=1
       offset.storage.replication.factor=1
       status.storage.replication.factor=1
       offset.storage.partitions=1
       status.storage.partitions=1
-      plugin.discovery=service_load
-      offset.flush.interval.ms=1000
+      ottla.plugin.discovery=service_load
+      ottla.offset.flush.interval.ms=1000
       emit.checkpoints.interval.seconds=1
       sync.group.offsets.interval.seconds=1
       """;
@@ -62,7 +63,7 @@ final class MigrationScenario {
     String topic = KafkaTarget.uniqueName("orders");
     String group = KafkaTarget.uniqueName("billing");
     var partition = new TopicPartition(topic, 1);
-    // Ottla has no setting for the compression level, so the guide's settings must exclude it.
+    // Ottla has no setting for the compression level, but must not reject the topic because of it.
     var settings = Map.of("retention.ms", "-1", "compression.gzip.level", "5");
     source.admin().createTopics(List.of(new NewTopic(topic, 2, (short) 1).configs(settings))).all().get();
     source.awaitTopic(topic);
