@@ -44,7 +44,10 @@ final class FindCoordinatorHandler {
   private static Coordinator find(KafkaCall call, AuthorizedKafkaGroups groups, byte type, String key) {
     return switch (type) {
       case GROUP -> findGroup(groups, key, call.context().listener());
-      case TRANSACTION -> failure(key, Errors.UNSUPPORTED_VERSION,
+      // librdkafka sends version 2 at most, and retries every error but an authorization failure. Newer Java clients
+      // would show that error without its message.
+      case TRANSACTION -> failure(key,
+          call.version() <= 2 ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : Errors.UNSUPPORTED_VERSION,
           "Transactions are not supported by Ottla. Remove transactional.id from the producer's configuration.");
       case SHARE -> failure(key, Errors.UNSUPPORTED_VERSION,
           "Share groups are not supported by Ottla. Use a consumer group.");
