@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The metrics of the Kafka listeners. The time series of most APIs appear at their first request. Thread-safe. */
+/** The metrics of the Kafka listeners. Most time series of an API appear at its first request. Thread-safe. */
 public final class KafkaMetrics {
   private static final Duration[] BUCKETS = LongStream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 5_000, 30_000)
       .mapToObj(Duration::ofMillis).toArray(Duration[]::new);
@@ -35,10 +35,8 @@ public final class KafkaMetrics {
     for (CloseReason reason : CloseReason.values()) {
       closed(reason);
     }
-    for (ApiKeys key : List.of(ApiKeys.PRODUCE, ApiKeys.FETCH)) {
-      timers.put(key, timer(key));
-      errors(key, Errors.UNKNOWN_SERVER_ERROR);
-    }
+    timers.put(ApiKeys.PRODUCE, timer(ApiKeys.PRODUCE));
+    errors(ApiKeys.PRODUCE, Errors.UNKNOWN_SERVER_ERROR);
   }
 
   AtomicInteger connections(String listener) {
