@@ -37,9 +37,6 @@ final class ApiTable {
   private void cap(String entry) {
     String[] parts = entry.split(":", -1);
     String setting = "kafka.api.max.versions=" + entry;
-    if (parts.length != 2 || !parts[1].matches("\\d{1,4}")) {
-      throw new ConfigException(setting + " must be the name of an API and a version, such as Fetch:11");
-    }
     ApiKeys key = versions.keySet().stream().filter(one -> one.name.equalsIgnoreCase(parts[0])).findFirst()
         .orElseThrow(() -> new ConfigException(setting + " names no API of this broker; use one of "
             + versions.keySet().stream().map(one -> one.name).toList()));

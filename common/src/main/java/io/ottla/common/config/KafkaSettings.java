@@ -22,4 +22,14 @@ public record KafkaSettings(
   public KafkaSettings {
     maxVersions = maxVersions.stream().filter(Objects::nonNull).toList();
   }
+
+  /** Checks the syntax. The listener, which knows the APIs, checks the names and versions. */
+  void check() {
+    for (String entry : maxVersions) {
+      if (!entry.matches("\\w+:\\d{1,4}")) {
+        throw new ConfigException(
+            "kafka.api.max.versions=" + entry + " must be the name of an API and a version, such as Fetch:11");
+      }
+    }
+  }
 }

@@ -504,6 +504,7 @@ public record NodeConfig(
   }
 
   private void checkKafkaListeners() {
+    kafka.check();
     KafkaSecurity.check(security, kafkaListeners());
     for (Listener listener : kafkaListeners()) {
       Listener address = advertised(listener.name());
