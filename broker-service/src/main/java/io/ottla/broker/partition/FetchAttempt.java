@@ -42,7 +42,8 @@ public final class FetchAttempt {
       EpochEnd end = partition.endOfEpoch(committed, position.lastFetchedEpoch())
           .orElseThrow(() -> new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE, "the last fetched epoch is unknown"));
       if (end.epoch() < position.lastFetchedEpoch() || end.endOffset() < position.offset()) {
-        results.add(new FetchResult.Diverged(end, committed.highWatermark(), committed.logStart()));
+        results.add(
+            new FetchResult.Diverged(end.epoch(), end.endOffset(), committed.highWatermark(), committed.logStart()));
         return;
       }
     }

@@ -6,13 +6,12 @@ import static io.ottla.common.security.AclOperation.IDEMPOTENT_WRITE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
+import io.ottla.broker.gateway.direct.ActiveProducer;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.direct.FetchCommand;
+import io.ottla.broker.gateway.direct.LogPosition;
 import io.ottla.broker.gateway.direct.PartitionBatch;
 import io.ottla.broker.gateway.direct.ProduceQueue;
-import io.ottla.broker.log.EpochEnd;
-import io.ottla.broker.log.OffsetAtTimestamp;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchResult;
@@ -85,17 +84,17 @@ public final class AuthorizedPartitions {
     return direct.fetch(command, topic -> require(READ, topic), memory, cancelled);
   }
 
-  public Optional<OffsetAtTimestamp> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
+  public Optional<LogPosition> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
     require(DESCRIBE, topic);
     return direct.lookUp(topic, partition, query, leaderEpoch);
   }
 
-  public Optional<EpochEnd> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
+  public Optional<LogPosition> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
     require(DESCRIBE, topic);
     return direct.endOfEpoch(topic, partition, epoch, leaderEpoch);
   }
 
-  public ProducerStates producers(String topic, int partition) {
+  public List<ActiveProducer> producers(String topic, int partition) {
     require(READ, topic);
     return direct.producers(topic, partition);
   }

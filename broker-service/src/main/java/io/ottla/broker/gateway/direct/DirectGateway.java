@@ -2,9 +2,6 @@ package io.ottla.broker.gateway.direct;
 
 import io.ottla.broker.gateway.Futures;
 import io.ottla.broker.gateway.produce.ProducerIdSource;
-import io.ottla.broker.log.EpochEnd;
-import io.ottla.broker.log.OffsetAtTimestamp;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
@@ -22,8 +19,10 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.TimestampRules;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -150,17 +149,22 @@ public final class DirectGateway {
   }
 
   /** See {@link DirectPartition#lookUp}. */
-  public Optional<OffsetAtTimestamp> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
-    return partition(topic(view.image(), topic), partition).lookUp(query, leaderEpoch, lookups);
+  public Optional<LogPosition> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
+    return partition(topic(view.image(), topic), partition).lookUp(query, leaderEpoch, lookups)
+        .map(found -> new LogPosition(found.offset(), found.timestamp(), found.leaderEpoch()));
   }
 
   /** See {@link DirectPartition#endOfEpoch(int, int)}. */
-  public Optional<EpochEnd> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
-    return partition(topic(view.image(), topic), partition).endOfEpoch(epoch, leaderEpoch);
+  public Optional<LogPosition> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
+    return partition(topic(view.image(), topic), partition).endOfEpoch(epoch, leaderEpoch)
+        .map(end -> new LogPosition(end.endOffset(), TimestampRules.NONE, end.epoch()));
   }
 
-  public ProducerStates producers(String topic, int partition) {
-    return partition(topic(view.image(), topic), partition).producers();
+  public List<ActiveProducer> producers(String topic, int partition) {
+    List<ActiveProducer> producers = new ArrayList<>();
+    partition(topic(view.image(), topic), partition).producers().entries().forEach((id, entry) -> producers
+        .add(new ActiveProducer(id, entry.epoch(), entry.last().lastSequence(), entry.last().timestamp())));
+    return producers;
   }
 
   /**

@@ -3,7 +3,6 @@ package io.ottla.broker.kafka.api.records;
 import io.ottla.broker.gateway.direct.FetchCommand;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.security.ClientGateways;
@@ -82,9 +81,9 @@ public final class FetchApi implements KafkaApi.Family {
       case FetchResult.Ok(ByteBuffer batches, long highWatermark, long logStartOffset) ->
           offsets(highWatermark, logStartOffset)
               .setRecords(batches.hasRemaining() ? MemoryRecords.readableRecords(batches) : MemoryRecords.EMPTY);
-      case FetchResult.Diverged(EpochEnd end, long highWatermark, long logStartOffset) ->
+      case FetchResult.Diverged(int epoch, long endOffset, long highWatermark, long logStartOffset) ->
           offsets(highWatermark, logStartOffset)
-              .setDivergingEpoch(new EpochEndOffset().setEpoch(end.epoch()).setEndOffset(end.endOffset()));
+              .setDivergingEpoch(new EpochEndOffset().setEpoch(epoch).setEndOffset(endOffset));
       case FetchResult.Failed(ErrorCode code) -> offsets(-1, -1).setErrorCode(PartitionErrors.of(code).code());
     };
   }

@@ -1,8 +1,8 @@
 package io.ottla.broker.kafka.api.records;
 
+import io.ottla.broker.gateway.direct.ActiveProducer;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.OffsetQuery;
 import io.ottla.broker.security.AuthorizedPartitions;
 import io.ottla.broker.security.ClientGateways;
@@ -122,7 +122,7 @@ public final class LogApis implements KafkaApi.Family {
         EpochEndOffset result = new EpochEndOffset().setPartition(one.partition());
         try {
           partitions.endOfEpoch(topic.topic(), one.partition(), one.leaderEpoch(), one.currentLeaderEpoch())
-              .ifPresent(end -> result.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffset()));
+              .ifPresent(end -> result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset()));
         } catch (OttlaException e) {
           result.setErrorCode(PartitionErrors.of(e.code()).code());
         }
@@ -162,11 +162,11 @@ public final class LogApis implements KafkaApi.Family {
       for (int partition : topic.partitionIndexes()) {
         PartitionResponse result = new PartitionResponse().setPartitionIndex(partition);
         try {
-          ProducerStates producers = partitions.producers(topic.name(), partition);
+          List<ActiveProducer> producers = partitions.producers(topic.name(), partition);
           call.memory().add(PRODUCER_BYTES * producers.size());
-          producers.entries().forEach((id, entry) -> result.activeProducers()
-              .add(new ProducerState().setProducerId(id).setProducerEpoch(entry.epoch()).setCoordinatorEpoch(-1)
-                  .setLastSequence(entry.last().lastSequence()).setLastTimestamp(entry.last().timestamp())));
+          producers.forEach(one -> result.activeProducers()
+              .add(new ProducerState().setProducerId(one.id()).setProducerEpoch(one.epoch()).setCoordinatorEpoch(-1)
+                  .setLastSequence(one.lastSequence()).setLastTimestamp(one.lastTimestamp())));
         } catch (OttlaException e) {
           result.setErrorCode(PartitionErrors.of(e.code()).code());
         }
