@@ -2,7 +2,8 @@
 # The benchmark scripts source this file. It provides a temporary cluster with its own ports and directory, which is
 # always stopped when the script exits.
 #   OTTLA_BENCH_DIR        the data directory (default: .ottla in this checkout); use a real disk, not a RAM disk
-#   OTTLA_BENCH_BASE_PORT  the first of the 100 ports that the cluster uses (default: 28000)
+#   OTTLA_BENCH_BASE_PORT  the first of the 100 ports that the cluster uses (default: 28000); Apache Kafka uses the
+#                          next 10 ports
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 parent=${OTTLA_BENCH_DIR:-$root/.ottla}
 base_port=${OTTLA_BENCH_BASE_PORT:-28000}
