@@ -2,6 +2,7 @@
 # Fault-injection test. It starts a dedicated cluster of three controllers and three brokers, injects every supported
 # fault under load, and then checks the history that the clients observed.
 #   benchmarks/campaign.sh --seed 7 --minutes 10 [--faults KILL,STOP,CUT] [--combined]
+#   benchmarks/campaign.sh --kafka                     add Kafka's idempotent producers and consumer groups to the load
 #   benchmarks/campaign.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
 #   benchmarks/campaign.sh --small-disks               give each node a small file system that fills up; requires root
 #   OTTLA_BENCH_KEEP=1   keep the data, logs and history after a successful run too

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients at work while something happens to the cluster; then it has to recover, everything in it is looked at, and
@@ -27,6 +28,7 @@ public final class CheckedRun {
   private final ClusterHarness cluster;
   private final Clients clients;
   private final long seed;
+  private @Nullable KafkaWorkload kafka;
 
   /**
    * How many there are of each.
@@ -50,6 +52,12 @@ public final class CheckedRun {
     this.seed = seed;
   }
 
+  /** Adds Kafka clients to the HTTP clients. */
+  CheckedRun with(KafkaWorkload added) {
+    kafka = added;
+    return this;
+  }
+
   /**
    * Runs it.
    *
@@ -69,9 +77,15 @@ public final class CheckedRun {
       Workload workload = new Workload(cluster, client, seed);
       try (workload) {
         workload.start(clients);
+        if (kafka != null) {
+          kafka.start(workload, history, terms);
+        }
         course.run(workload, history);
         inspection.awaitRecovery();
         workload.stopProducing();
+        if (kafka != null) {
+          kafka.awaitDelivery(workload, history);
+        }
       }
       workload.check();
       inspection.inspect();

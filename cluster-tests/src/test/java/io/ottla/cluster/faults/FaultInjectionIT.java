@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,9 @@ class FaultInjectionIT {
     private List<FaultKind> faults = new ArrayList<>(Arrays.asList(FaultKind.values()));
     @Option(names = "--combined", description = "Three nodes that are controller and broker, instead of three of each.")
     private boolean combined;
+    @Option(names = "--kafka",
+        description = "Add Kafka's idempotent producers and consumer groups to the HTTP clients.")
+    private boolean kafka;
     @Option(names = "--small-disks",
         description = "Each node's data directory is a file system of its own: fill it, instead of pretending.")
     private boolean smallDisks;
@@ -77,15 +81,16 @@ class FaultInjectionIT {
     private Map<String, String> settings = new LinkedHashMap<>();
   }
 
-  private final Options options = options();
-
-  private static Options options() {
+  private static Options options(String... defaults) {
     Options options = new Options();
     String given = System.getProperty("ottla.faults", "").strip();
     new CommandLine(options).setOverwrittenOptionsAllowed(true)
-        .parseArgs(given.isEmpty() ? new String[0] : given.split("\\s+"));
+        .parseArgs(given.isEmpty() ? defaults : given.split("\\s+"));
     return options;
   }
+
+  /** Without {@code -Dottla.faults}, the test runs with the clients of both protocols. */
+  private final Options options = options("--kafka");
 
   @Test
   void everyPromiseIsKeptWhateverHappensToTheNodes() throws IOException {
@@ -98,6 +103,9 @@ class FaultInjectionIT {
         "metadata.log.retained.entries", "200", "replica.lag.time.max.ms", "4000",
         "controlled.shutdown.max.wait.ms", "15000", "http.produce.timeout.ms", Long.toString(options.produceTimeoutMs))
         .forEach(cluster::with);
+    if (options.kafka) {
+      KafkaWorkload.configure(cluster);
+    }
     options.settings.forEach(cluster::with);
     Verdict verdict = null;
     try {
@@ -117,7 +125,11 @@ class FaultInjectionIT {
     CheckedRun.say("seed " + options.seed + ", " + options.mode + ", nodes " + cluster.nodes());
     Clients clients = new Clients(options.producers, options.readers, options.consumers, 20, faults,
         Duration.ofMillis(options.produceTimeoutMs + 5_000));
-    return new CheckedRun(cluster, clients, options.seed).run(options.dataDir.resolve("history.jsonl"),
+    CheckedRun run = new CheckedRun(cluster, clients, options.seed);
+    if (options.kafka) {
+      run.with(new KafkaWorkload(cluster, EnumSet.allOf(KafkaWorkload.Departure.class), options.seed));
+    }
+    return run.run(options.dataDir.resolve("history.jsonl"),
         faults ? Terms.USUAL : Terms.USUAL.withoutFailures(), (workload, history) -> {
           if (faults) {
             inject(cluster, workload, history);

@@ -50,7 +50,7 @@ final class FinalInspection {
       CheckedRun.say("replicas do not become equal");
     }
     replicas.values().forEach(history::add);
-    topics.forEach(this::readThroughEveryBroker);
+    topics.stream().filter(topic -> !isCompacted(topic)).forEach(this::readThroughEveryBroker);
   }
 
   private void observe(String what, BooleanSupplier condition) {
@@ -91,13 +91,18 @@ final class FinalInspection {
         found.computeIfAbsent(one.topic() + "-" + one.partition(),
             _ -> new Event.Replicas(one.topic(), one.partition(), new ArrayList<>())).replicas()
             .add(new Event.Replica(broker.id(), one.logStartOffset(), one.highWatermark(), one.logEndOffset(),
-                one.digest()));
+                isCompacted(one.topic()) ? "compacted" : one.digest()));
       }
     }
     replicas = found;
     return !found.isEmpty() && found.values().stream().allMatch(one -> one.replicas().size() == cluster.brokers().size()
         && one.replicas().stream().map(replica -> replica.logEndOffset() + " " + replica.highWatermark() + " "
             + replica.digest()).distinct().count() == 1);
+  }
+
+  /** Each replica of the offsets topic compacts its log at a different time, so only their offsets are comparable. */
+  private static boolean isCompacted(String topic) {
+    return topic.equals(KafkaWorkload.OFFSETS_TOPIC);
   }
 
   private void readThroughEveryBroker(String topic) {

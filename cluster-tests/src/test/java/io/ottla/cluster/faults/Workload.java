@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class Workload implements AutoCloseable {
   private final long seed;
   private final Map<String, AtomicLong> ends = new ConcurrentHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
+  private final List<Thread> producers = new ArrayList<>();
   private volatile Predicate<Node> reachable = _ -> true;
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile boolean stopping;
@@ -41,7 +43,7 @@ public final class Workload implements AutoCloseable {
   private volatile @Nullable Throwable failure;
 
   /** One client: what it does again and again. */
-  private interface Client {
+  interface Client {
     void act(Random random);
   }
 
@@ -62,7 +64,7 @@ public final class Workload implements AutoCloseable {
       String name = "producer-" + i;
       String topic = i % 4 == 3 ? "audit" : "orders";
       AtomicLong number = new AtomicLong();
-      start(name, random -> produce(name, topic, number, clients.pauseMs(), random));
+      startProducer(name, random -> produce(name, topic, number, clients.pauseMs(), random));
     }
     for (int i = 0; i < clients.readers(); i++) {
       String name = "reader-" + i;
@@ -87,18 +89,36 @@ public final class Workload implements AutoCloseable {
     }
   }
 
-  private void start(String name, Client client) {
+  /** Starts a client that runs until {@link #stopProducing}. */
+  void startProducer(String name, Client client) {
+    producers.add(start(name, client, this::isProducing));
+  }
+
+  /** Starts a client that runs until {@link #close}. */
+  void start(String name, Client client) {
+    threads.add(start(name, client, this::isRunning));
+  }
+
+  boolean isRunning() {
+    return !stopping;
+  }
+
+  boolean isProducing() {
+    return producing && !stopping;
+  }
+
+  private Thread start(String name, Client client, BooleanSupplier continues) {
     Random random = new Random(seed ^ name.hashCode());
-    threads.add(Thread.ofPlatform().name(name).start(() -> {
+    return Thread.ofPlatform().name(name).start(() -> {
       try {
-        while (!stopping) {
+        while (continues.getAsBoolean()) {
           client.act(random);
         }
       } catch (RuntimeException e) {
         failure = e;
         stopping = true;
       }
-    }));
+    });
   }
 
   /** A partition of a topic. */
@@ -113,29 +133,33 @@ public final class Workload implements AutoCloseable {
     return new TopicPick(topic, random.nextInt(TOPICS.getOrDefault(topic, 1)));
   }
 
-  private Node broker(Random random) {
+  Node broker(Random random) {
     List<Node> brokers = cluster.brokers().stream().filter(reachable).toList();
     return FaultInjector.any(brokers, random);
   }
 
   private void produce(String name, String topic, AtomicLong number, int pauseMs, Random random) {
-    if (!producing) {
-      Waiting.pause(50);
-      return;
-    }
     List<KeyedValue> messages = new ArrayList<>();
     for (int i = random.nextInt(4) == 0 ? MOST_RECORDS : 1; i > 0; i--) {
       messages.add(KeyedValue.text(name + "." + random.nextInt(3), name + "#" + number.incrementAndGet()));
     }
     List<Event.Produce> told = client.produce(name, broker(random), topic, messages);
-    for (Event.Produce one : told) {
-      if (one.outcome() == Outcome.OK) {
-        acknowledged.incrementAndGet();
-        end(topic + "-" + one.partition()).accumulateAndGet(one.offset() + 1, Math::max);
-      }
-    }
+    told.forEach(this::produced);
     boolean refused = told.getFirst().outcome() == Outcome.FAIL;
     Waiting.pause(refused ? 100 + random.nextInt(100) : random.nextInt(pauseMs + 1));
+  }
+
+  /** Counts a record if it was acknowledged. */
+  void produced(Event.Produce produce) {
+    if (produce.outcome() == Outcome.OK) {
+      acknowledged.incrementAndGet();
+      end(produce.topic() + "-" + produce.partition()).accumulateAndGet(produce.offset() + 1, Math::max);
+    }
+  }
+
+  /** Returns the offset after the last record that is known to be in the partition. */
+  long knownEnd(String topic, int partition) {
+    return end(topic + "-" + partition).get();
   }
 
   private AtomicLong end(String partition) {
@@ -178,9 +202,10 @@ public final class Workload implements AutoCloseable {
     });
   }
 
-  /** Ends producing; the others go on. */
+  /** Stops the producers and waits for their last outcomes. The other clients continue. */
   void stopProducing() {
     producing = false;
+    join(producers);
   }
 
   /** The failure of a client that is a failure of the test itself. */
@@ -195,8 +220,13 @@ public final class Workload implements AutoCloseable {
   @Override
   public void close() {
     stopping = true;
+    join(producers);
+    join(threads);
+  }
+
+  private static void join(List<Thread> clients) {
     try {
-      for (Thread thread : threads) {
+      for (Thread thread : clients) {
         thread.join(JOIN_MS);
         if (thread.isAlive()) {
           throw new IllegalStateException(thread.getName() + " does not end");

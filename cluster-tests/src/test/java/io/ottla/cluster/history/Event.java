@@ -14,6 +14,8 @@ import java.util.List;
 @JsonSubTypes({@JsonSubTypes.Type(value = Event.Produce.class, name = "produce"),
     @JsonSubTypes.Type(value = Event.Read.class, name = "read"),
     @JsonSubTypes.Type(value = Event.End.class, name = "end"),
+    @JsonSubTypes.Type(value = Event.Commit.class, name = "commit"),
+    @JsonSubTypes.Type(value = Event.CommittedOffset.class, name = "committed"),
     @JsonSubTypes.Type(value = Event.TopicChange.class, name = "topic"),
     @JsonSubTypes.Type(value = Event.TopicList.class, name = "topics"),
     @JsonSubTypes.Type(value = Event.Fault.class, name = "fault"),
@@ -26,7 +28,7 @@ public sealed interface Event {
   /**
    * One record sent, with acks=all. Records of one request have the same times.
    *
-   * @param process the client, which sends one request at a time
+   * @param process the client, which sends its records in the order of their start times
    * @param broker the one that was asked
    * @param value what identifies it; no two records have the same, but for what is sent again on purpose
    */
@@ -39,6 +41,8 @@ public sealed interface Event {
     RAW,
     /** A consumer: goes on where its last read ended. */
     POLL,
+    /** A member of a consumer group. The name of its process has the form {@code group/member}. */
+    GROUP,
     /** At the end, when nothing happens any more: from the log's start to its end through every broker. */
     FINAL
   }
@@ -59,6 +63,26 @@ public sealed interface Event {
   /** A question for the offsets of a partition. */
   record End(String process, int broker, String topic, int partition, long start, long end, Outcome outcome,
       long beginOffset, long endOffset, String why) implements Event {}
+
+  /**
+   * The offset of one partition in a commit request of a group member.
+   *
+   * @param process the member, in the form {@code group/member}
+   * @param assignedAt the time at which the member last learned that the partition was assigned to it
+   * @param from the first offset that the member has consumed since that time or since its last acknowledged commit
+   * @param offset the offset of the next record to consume
+   */
+  record Commit(String process, String topic, int partition, long assignedAt, long from, long offset, long start,
+      long end, Outcome outcome, String why) implements Event {}
+
+  /**
+   * The result of a query for a group's committed offset by a client outside the group.
+   *
+   * @param offset {@link #NOWHERE} if the group has no committed offset in the partition
+   */
+  record CommittedOffset(String group, String topic, int partition, long offset, long start, long end)
+      implements
+        Event {}
 
   /** A topic created or deleted. */
   record TopicChange(String process, int broker, boolean created, String topic, int partitions, long start, long end,

@@ -29,10 +29,12 @@ public final class HistoryChecker {
   private long partitionsEqual;
 
   private final Terms terms;
+  private final GroupChecker groups;
   private long staleWithinLease;
 
   private HistoryChecker(Terms terms) {
     this.terms = terms;
+    this.groups = new GroupChecker(terms.lease(), findings);
   }
 
   /** Checks a history. */
@@ -59,6 +61,12 @@ public final class HistoryChecker {
       case Event.Produce produce -> produce(produce);
       case Event.Read read -> read(read);
       case Event.End end -> end(end);
+      case Event.Commit commit -> {
+        // A coordinator rejects commits during a rebalance, even in a run without faults.
+        operations.merge("commit " + commit.outcome(), 1L, Long::sum);
+        groups.add(commit);
+      }
+      case Event.CommittedOffset committed -> groups.add(committed);
       case Event.TopicChange change -> count(change.created() ? "create topic" : "delete topic", change.outcome(),
           change);
       case Event.TopicList _ -> {
@@ -83,7 +91,8 @@ public final class HistoryChecker {
 
   private void produce(Event.Produce produce) {
     count("produce", produce.outcome(), produce);
-    sent.computeIfAbsent(produce.value(), _ -> new Sent(sent.size(), produce.topic(), produce.key())).add(produce);
+    sent.computeIfAbsent(produce.value(), _ -> new Sent(sent.size(), produce.start(), produce.topic(), produce.key()))
+        .add(produce);
     if (produce.outcome() == Outcome.OK) {
       TopicPartition where = new TopicPartition(produce.topic(), produce.partition());
       written.add(where);
@@ -105,6 +114,9 @@ public final class HistoryChecker {
     if (read.outcome() == Outcome.OK) {
       recordsRead += read.records().size();
       logs.computeIfAbsent(where, SeenLog::new).add(read, findings);
+      if (read.reader() == Event.Reader.GROUP) {
+        groups.add(read);
+      }
       if (!read.records().isEmpty()) {
         frontier(seen, where).add(read.end(), read.records().getLast().offset());
       }
@@ -176,6 +188,7 @@ public final class HistoryChecker {
     });
     sent.forEach(this::checkThere);
     topics.check(findings);
+    groups.conclude(sent.values());
   }
 
   private void checkOrigin(TopicPartition where, Event.@Nullable Seen record, Map<String, Integer> appearances) {

@@ -184,12 +184,16 @@ class HistoryCheckerTest {
   @Test
   void aRecordSentAfterAnotherWasAcknowledgedMustNotStandBeforeIt() {
     change(1, _ -> produce("a", 41, 44, Outcome.OK, 0)); // b was acknowledged at 40, and stands behind
-    assertOnly(Rule.REORDERED);
+    assertOnly(Rule.REORDERED, Rule.KEY_ORDER);
   }
 
   @Test
-  void recordsSentAtTheSameTimeMayStandInAnyOrder() {
-    change(1, _ -> produce("a", 39, 44, Outcome.OK, 0));
+  void recordsOfDifferentKeysSentAtTheSameTimeMayStandInAnyOrder() {
+    events.clear();
+    events.add(produce("b", 30, 40, Outcome.OK, 1));
+    events.add(new Event.Produce("q", 101, TOPIC, "other", "a", 39, 44, Outcome.OK, 0, 0, ""));
+    events.add(new Event.Read("final", Reader.FINAL, 101, TOPIC, 0, 0, 1_000, 1_001, Outcome.OK,
+        List.of(new Seen(0, "other", "a"), new Seen(1, "k", "b")), ""));
     assertThat(check().isClean()).isTrue();
   }
 

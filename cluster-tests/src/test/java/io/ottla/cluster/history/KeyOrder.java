@@ -7,22 +7,18 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records of one key: all in one partition, in the order of their sending. One process writes a key, and waits for each
- * answer.
- */
+/** Checks that the records of a key are in one partition, in the order of sending. Each key has one producer. */
 final class KeyOrder {
   private final Map<Key, TopicPartition> places = new HashMap<>();
 
   private record Key(String topic, String name) {}
 
-  /** A record, and its number among all that were sent. */
-  private record Numbered(long number, Event.Seen record) {}
+  private record Stored(Sent origin, Event.Seen record) {}
 
   /** Looks at one partition's records, in the order of their offsets. */
   void check(TopicPartition where, List<Event.@Nullable Seen> records, Function<String, @Nullable Sent> origins,
       Findings findings) {
-    Map<String, Numbered> furthest = new HashMap<>();
+    Map<String, Stored> furthest = new HashMap<>();
     for (Event.Seen seen : records) {
       Sent origin = seen == null ? null : origins.apply(seen.value());
       if (seen == null || origin == null) {
@@ -32,14 +28,14 @@ final class KeyOrder {
       if (first != null && !first.equals(where)) {
         findings.report(Rule.KEY_PLACEMENT, "key " + seen.key() + " is in " + first + " and " + where);
       }
-      Numbered before = furthest.get(seen.key());
-      if (before != null && before.number() > origin.number
+      Stored before = furthest.get(seen.key());
+      if (before != null && Sent.SEND_ORDER.compare(before.origin(), origin) > 0
           && origin.acknowledgedAt(where.partition(), seen.offset())) {
         findings.report(Rule.KEY_ORDER, where + ": " + seen + " stands behind " + before.record() + " of its key, which"
             + " was sent later");
       }
-      if (before == null || before.number() < origin.number) {
-        furthest.put(seen.key(), new Numbered(origin.number, seen));
+      if (before == null || Sent.SEND_ORDER.compare(before.origin(), origin) < 0) {
+        furthest.put(seen.key(), new Stored(origin, seen));
       }
     }
   }

@@ -41,7 +41,7 @@ final class SeenLog {
 
   private void checkContinues(Event.Read read, Findings findings) {
     boolean continued = switch (read.reader()) {
-      case RAW -> true;
+      case RAW, GROUP -> true;
       case POLL -> next.getOrDefault(read.process(), read.from()) == read.from();
       case FINAL -> finalEnds.getOrDefault(read.broker(), 0L) == read.from();
     };

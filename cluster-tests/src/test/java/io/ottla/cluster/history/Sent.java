@@ -1,12 +1,18 @@
 package io.ottla.cluster.history;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** All sendings of one record, summed up. */
 final class Sent {
-  /** Its place among all records, by their first sending. */
-  final long number;
+  /** The order of sending. A producer with several requests in flight can receive its outcomes in another order. */
+  static final Comparator<Sent> SEND_ORDER = Comparator.<Sent>comparingLong(sent -> sent.firstStart)
+      .thenComparingLong(sent -> sent.number);
+
+  /** The record's position in the history, which orders the records of one request. */
+  private final long number;
+  private final long firstStart;
   final String topic;
   final String key;
   private List<Place> places = List.of();
@@ -17,8 +23,9 @@ final class Sent {
   /** Where and when it was acknowledged. */
   record Place(int partition, long offset) {}
 
-  Sent(long number, String topic, String key) {
+  Sent(long number, long firstStart, String topic, String key) {
     this.number = number;
+    this.firstStart = firstStart;
     this.topic = topic;
     this.key = key;
   }

@@ -32,6 +32,12 @@ public record Violation(Rule rule, String evidence) {
     STALE_END,
     /** I44: the end of the log goes back. */
     END_DECREASED,
+    /** I45, I47: two members of a group owned a partition at the same time. */
+    TWO_OWNERS,
+    /** I46: a group's committed offset decreased, or a member resumed before an acknowledged commit. */
+    COMMIT_WENT_BACK,
+    /** I48: no member of a group received an acknowledged record. */
+    NOT_DELIVERED,
     /** I31: a record of a deleted topic is read from a later one. */
     RESURRECTED,
     /** I10: topics are not as their creators were told. */
