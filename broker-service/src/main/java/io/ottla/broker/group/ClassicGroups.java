@@ -83,6 +83,13 @@ public final class ClassicGroups {
     KafkaMembers.requireShort("group.instance.id", join.client().instanceId());
     KafkaMembers.requireShort("protocol type", join.protocolType());
     join.protocols().forEach(protocol -> KafkaMembers.requireShort("assignor name", protocol.name()));
+    // This check precedes the decoding of the subscription, which can take 20 times as much memory as its bytes.
+    long bytes = join.protocols().stream().mapToLong(protocol -> protocol.metadata().size()).sum();
+    if (bytes > GroupLimits.MAX_RECORD_BYTES) {
+      throw ErrorCode.RECORD_TOO_LARGE.exception("The member's subscription takes " + bytes
+          + " bytes for all its assignors, and the limit is " + GroupLimits.MAX_RECORD_BYTES
+          + ". Subscribe to fewer topics, or configure fewer assignors.");
+    }
   }
 
   /** @param self the id of the member whose protocols the request replaces */

@@ -23,7 +23,7 @@ final class GroupLimits {
    */
   private static final int MAX_SUBSCRIBED_BYTES = 499_000;
   /** The maximum size of a member's stored record, including its assignment. It fits a batch of the offsets topic. */
-  private static final int MAX_RECORD_BYTES = 1_000_000;
+  static final int MAX_RECORD_BYTES = 1_000_000;
 
   private final GroupSettings settings;
   private final GroupMemory.Account memory;

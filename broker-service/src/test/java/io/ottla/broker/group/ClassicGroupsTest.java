@@ -2,9 +2,11 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.group.ClassicMessages.Join;
 import io.ottla.broker.group.ClassicMessages.Joined;
 import io.ottla.broker.group.ClassicMessages.Leaver;
 import io.ottla.broker.group.ClassicMessages.Peer;
+import io.ottla.broker.group.ClassicMessages.Protocol;
 import io.ottla.broker.group.ClassicMessages.Sender;
 import io.ottla.broker.group.ClassicMessages.Synced;
 import io.ottla.broker.group.GroupDescription.State;
@@ -25,6 +27,14 @@ class ClassicGroupsTest extends KafkaFixture {
     assertThat(done(rejoin("a")).generation()).isEqualTo(1);
     accepted(coordinator.classic().leave(GROUP, List.of(new Leaver("a", null)), now()));
     assertThat(refused(rejoin("a"))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+  }
+
+  @Test
+  void aSubscriptionThatCannotBeStoredIsRejectedBeforeItIsDecoded() {
+    // The coordinator decodes the subscription only after the step that issues the member id.
+    Join join = new Join(GROUP, "", "a", new MemberClient("app", "/host", null, null), SESSION_MS, REBALANCE_MS,
+        "consumer", List.of(new Protocol("range", new Opaque(new byte[GroupLimits.MAX_RECORD_BYTES + 1]))), true, true);
+    assertThat(refused(send(join))).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
   }
 
   @Test
