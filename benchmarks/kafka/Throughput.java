@@ -19,6 +19,7 @@ final class Throughput {
   private static final long FIRST_RUN_BYTES = 2 << 20;
   private static final long MAX_RUN_BYTES = 1 << 30;
   private static final Pattern PRODUCED = Pattern.compile("(\\d+) records sent, ([\\d.]+) records/sec .* 99th");
+  private static final Pattern CONSUMED = Pattern.compile("\\d{4}-[\\d: -]+, .*");
   private static final int CONSUMED_COLUMN = 4;
   /** The column fetch.nMsg.sec, which excludes the time to join the group. */
   private static final int FETCH_RATE_COLUMN = 9;
@@ -116,7 +117,7 @@ final class Throughput {
   private static double consume(Cluster cluster, String topic, long records) throws Exception {
     String output = runTool("ConsumerPerformance", List.of("--bootstrap-server", cluster.bootstrapServers(), "--topic",
         topic, "--group", topic, "--num-records", Long.toString(records), "--timeout", "60000", "--hide-header"));
-    String[] columns = output.strip().lines().toList().getLast().split(", ");
+    String[] columns = output.lines().filter(CONSUMED.asMatchPredicate()).findFirst().orElse("").split(", ");
     if (columns.length <= FETCH_RATE_COLUMN || Long.parseLong(columns[CONSUMED_COLUMN]) != records) {
       throw new IllegalStateException("The consumer did not receive exactly " + records + " records:\n" + output);
     }
