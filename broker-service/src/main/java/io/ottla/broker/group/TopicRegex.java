@@ -9,8 +9,11 @@ import io.ottla.common.error.ErrorCode;
  * own syntax. RE2/J expands counted repetitions without a limit, so their size is estimated before they are compiled.
  */
 final class TopicRegex {
-  private static final int MAX_LENGTH = 1_000;
-  private static final int MAX_SIZE = 2_000;
+  // RE2/J compiles and matches recursively, with up to one call for each character of the expanded expression. These
+  // three limits prevent a stack overflow, which would stop the node.
+  private static final int MAX_SIZE = 1_000;
+  private static final int MAX_GROUPS = 100;
+  private static final int MAX_COUNT = 256;
   /**
    * Quoting would defeat the size estimate. Topic names are ASCII, and RE2/J's case folding of other characters can be
    * very expensive.
@@ -22,9 +25,10 @@ final class TopicRegex {
 
   /** @throws OttlaException INVALID_REGULAR_EXPRESSION if the expression is malformed or too large */
   static Pattern compile(String regex) {
-    if (regex.length() > MAX_LENGTH || expandedSize(regex) > MAX_SIZE) {
+    if (expandedSize(regex) > MAX_SIZE || regex.chars().filter(one -> one == '(').count() > MAX_GROUPS) {
       throw ErrorCode.INVALID_REGULAR_EXPRESSION.exception("The subscription's regular expression is too complex. It "
-          + "may have " + MAX_LENGTH + " characters, or " + MAX_SIZE + " with its counted repetitions written out.");
+          + "may have " + MAX_GROUPS + " groups, repetition counts up to " + MAX_COUNT + ", and " + MAX_SIZE
+          + " characters with its counted repetitions written out. Use * or + instead of large counts.");
     }
     if (UNSUPPORTED.matcher(regex).find()) {
       throw ErrorCode.INVALID_REGULAR_EXPRESSION.exception("The subscription's regular expression may contain only "
@@ -38,14 +42,20 @@ final class TopicRegex {
     }
   }
 
-  /** Returns an upper bound. A repetition after a parenthesis is assumed to repeat everything before it. */
+  /**
+   * Returns an upper bound. A repetition after a parenthesis is assumed to repeat everything before it, and each copy
+   * is assumed to be optional, which takes one more character.
+   */
   private static long expandedSize(String regex) {
     long size = 0;
     for (int at = 0; at < regex.length() && size <= MAX_SIZE; at++) {
       size++;
       if (regex.charAt(at) == '{' && at > 0) {
         int times = largestCount(regex, at + 1);
-        size = regex.charAt(at - 1) == ')' ? size * Math.max(1, times) : size + times;
+        if (times > MAX_COUNT) {
+          return Long.MAX_VALUE;
+        }
+        size = regex.charAt(at - 1) == ')' ? size * Math.max(1, times) + times : size + 2L * times;
       }
     }
     return size;

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.ConsumerHeartbeats.Heartbeat;
 import io.ottla.broker.group.ConsumerHeartbeats.Reply;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +93,30 @@ class ConsumerHeartbeatsTest extends KafkaFixture {
   void aMalformedOrExpensiveRegexIsRejectedAndNotStored(String regex) {
     assertThat(refused(joinWith("a", regex, null))).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
     assertThat(log.records).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".{0,#}", "^{0,#}^{0,#}", "^{#}^{#}", "(){0,#}", "(.?){#}", "(^*){0,#}"})
+  void theLargestAcceptedRepetitionFitsTheStackOfABrokerThread(String template) {
+    for (String nested : List.of(template, "(".repeat(99) + template + ")?".repeat(99))) {
+      FutureTask<Integer> largest = new FutureTask<>(() -> largestAccepted(nested));
+      Thread.ofPlatform().stackSize(512 << 10).start(largest); // the brokers run with -Xss512k
+      assertThat(largest).succeedsWithin(Duration.ofMinutes(1)).matches(count -> count > 0);
+    }
+  }
+
+  /** Matches a name with growing counts in place of the # sign, and returns the last count that was accepted. */
+  private static int largestAccepted(String template) {
+    int largest = 0;
+    try {
+      for (int count = 1; count <= 1_000; count += 1 + count / 20) {
+        var _ = TopicRegex.compile(template.replace("#", String.valueOf(count))).matches("orders");
+        largest = count;
+      }
+    } catch (OttlaException e) {
+      assertThat(e.getMessage()).contains("too complex");
+    }
+    return largest;
   }
 
   @Test
