@@ -3,6 +3,7 @@ package io.ottla.broker.gateway;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -53,6 +54,11 @@ public final class LocalCoordinators {
     return view.image().offsetsTopic()
         .map(topic -> topic.partitions().get(GroupCoordinator.partitionOf(group, topic.partitions().size())).leader())
         .orElse(PartitionState.NO_LEADER);
+  }
+
+  /** Returns whether this broker's metadata contains the partition. */
+  public boolean exists(TopicPartition partition) {
+    return view.image().topic(partition.topic()).flatMap(topic -> topic.partition(partition.partition())).isPresent();
   }
 
   /** Checks that every broker can read the records that are stored for Kafka members. */

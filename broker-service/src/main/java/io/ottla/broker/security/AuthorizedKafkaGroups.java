@@ -30,6 +30,7 @@ import io.ottla.common.security.ResourceType;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,9 +125,10 @@ public final class AuthorizedKafkaGroups {
   /** Commits offsets and returns the errors by partition. As over HTTP, a commit of a non-member is audited. */
   public Map<TopicPartition, ErrorCode> commit(Sender sender, List<OffsetCommit> offsets) {
     require(READ, sender.group());
-    Set<String> denied = denied(READ, offsets.stream().map(one -> one.partition().topic()));
-    List<OffsetCommit> allowed = offsets.stream().filter(one -> !denied.contains(one.partition().topic())).toList();
-    Map<TopicPartition, ErrorCode> errors = notAuthorized(offsets.stream().map(OffsetCommit::partition), denied);
+    Map<TopicPartition, OffsetCommit> latest = new LinkedHashMap<>();
+    offsets.forEach(one -> latest.put(one.partition(), one));
+    Map<TopicPartition, ErrorCode> errors = rejected(latest.keySet());
+    List<OffsetCommit> allowed = latest.values().stream().filter(one -> !errors.containsKey(one.partition())).toList();
     if (!allowed.isEmpty()) {
       coordinators.requireClient();
       String user = AuthorizedGroups.limitedUser(access, context);
@@ -152,18 +154,28 @@ public final class AuthorizedKafkaGroups {
   /** Deletes offsets and returns the errors by partition. */
   public Map<TopicPartition, ErrorCode> deleteOffsets(String group, Collection<TopicPartition> partitions) {
     require(DELETE, group);
-    Set<String> denied = denied(READ, partitions.stream().map(TopicPartition::topic));
-    List<TopicPartition> allowed = partitions.stream().filter(one -> !denied.contains(one.topic())).toList();
-    Map<TopicPartition, ErrorCode> errors = notAuthorized(partitions.stream(), denied);
+    Map<TopicPartition, ErrorCode> errors = rejected(partitions);
+    List<TopicPartition> allowed = partitions.stream().filter(one -> !errors.containsKey(one)).toList();
     errors.putAll(AuditedChanges.run(context.caller(),
         allowed.isEmpty() ? List.<String>of() : List.of("delete the offsets of group " + group + " in " + allowed),
         () -> coordinators.call(Local.immediate(group, (groups, _) -> groups.kafkaOffsets().delete(group, allowed)))));
     return errors;
   }
 
-  private static Map<TopicPartition, ErrorCode> notAuthorized(Stream<TopicPartition> partitions, Set<String> denied) {
+  /**
+   * Returns the errors of the partitions that the caller may not read or that do not exist. An audit entry repeats the
+   * topic's name for each remaining partition, so unknown partitions could make it far larger than the request.
+   */
+  private Map<TopicPartition, ErrorCode> rejected(Collection<TopicPartition> partitions) {
+    Set<String> denied = denied(READ, partitions.stream().map(TopicPartition::topic));
     Map<TopicPartition, ErrorCode> errors = new HashMap<>();
-    partitions.filter(one -> denied.contains(one.topic())).forEach(one -> errors.put(one, ErrorCode.NOT_AUTHORIZED));
+    for (TopicPartition partition : partitions) {
+      if (denied.contains(partition.topic())) {
+        errors.put(partition, ErrorCode.NOT_AUTHORIZED);
+      } else if (!coordinators.exists(partition)) {
+        errors.put(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      }
+    }
     return errors;
   }
 

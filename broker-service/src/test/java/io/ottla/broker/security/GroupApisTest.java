@@ -377,6 +377,18 @@ class GroupApisTest {
   }
 
   @Test
+  void theAuditLogNamesOnlyExistingPartitionsAndEachOfThemOnce() {
+    String missing = "x".repeat(30_000);
+    try (AuditLines audit = new AuditLines()) {
+      assertThat(commit("", -1, "orders", missing, "orders").errorCounts())
+          .isEqualTo(Map.of(Errors.NONE, 2, Errors.UNKNOWN_TOPIC_OR_PARTITION, 1));
+      assertThat(errors(deleteOffset(missing))).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+
+      assertThat(audit.of("changed")).singleElement().asString().containsOnlyOnce("orders-0=5").hasSizeLessThan(200);
+    }
+  }
+
+  @Test
   void belowMetadataLevel3OffsetsWorkButJoiningNamesTheUpgradeCommand() {
     image = log.image(image.index() - 1);
 
