@@ -92,12 +92,17 @@ final class ClassicAdapter {
     MemberState before = Objects.requireNonNullElse(group.memberState(memberId), joining);
     SortedSet<TopicIdPartition> target = group.target(memberId, joining, context.topics());
     SortedSet<TopicIdPartition> owned = members.available(group, memberId, target);
-    owned.addAll(subscribed.get().owned().stream()
-        .filter(partition -> group.owner(partition) == null || before.owned().contains(partition)).toList());
+    // Only a converted member can be consuming a partition that the coordinator has not recorded for it.
+    owned.addAll(subscribed.get().owned().stream().filter(
+        partition -> context.isFree(group, memberId, partition)
+            || (before.mustRejoin() && group.owner(partition) == null))
+        .toList());
     SortedSet<TopicIdPartition> revoking = new TreeSet<>(owned);
     revoking.removeAll(target);
+    // The classic generation also covered partitions that the member was releasing, so its commits must be fenced.
+    boolean renewsEpoch = before.epoch() <= 0 || before.mustRejoin();
     Member member = members.store(group, memberId, joining.owning(owned, before.epoch(), before.metadataIndex())
-        .with(joining.requireKafka().withRevoking(revoking)), before.epoch() <= 0);
+        .with(joining.requireKafka().withRevoking(revoking)), renewsEpoch);
     member.renewSession(now.monotonicMs());
     member.stopRebalanceTimer();
     member.startRebalanceTimer(now.monotonicMs());

@@ -21,14 +21,14 @@ class MixedGroupsTest extends KafkaFixture {
     assertThat(refused(heartbeat("a", 2))).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
     accepted(commitAs("a", 2, 7));
     assertThat(done(rejoin("a", 0, 1)))
-        .isEqualTo(new Joined("a", 2, "consumer", "cooperative-sticky", "", false, List.of()));
+        .isEqualTo(new Joined("a", 3, "consumer", "cooperative-sticky", "", false, List.of()));
     done(rejoin("b", 2, 3));
-    assertThat(done(sync("b", 2, Map.of())).assignment()).isEqualTo(assignment(2));
+    assertThat(done(sync("b", 4, Map.of())).assignment()).isEqualTo(assignment(2));
     assertThat(owned(poll("web"))).isEmpty();
 
-    assertThat(done(rejoin("b", 2)).generation()).isEqualTo(3);
+    assertThat(done(rejoin("b", 2)).generation()).isEqualTo(5);
     assertThat(owned(poll("web"))).containsExactly(id(1, 3));
-    assertThat(refused(commitAs("b", 2, 1))).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+    assertThat(refused(commitAs("b", 4, 1))).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
     assertThat(described().protocol()).isEqualTo(new GroupDescription.Protocol(null, "consumer", "uniform", true));
   }
 
@@ -42,6 +42,34 @@ class MixedGroupsTest extends KafkaFixture {
     assertThat(accepted(beat("new", 2, null)).assignment()).isNull();
     done(rejoin("a"));
     assertThat(accepted(beat("new", 2, null)).assignment()).hasSize(5);
+  }
+
+  @Test
+  void aNewMemberCannotClaimAPartitionThatAConvertedMemberMayStillConsume() {
+    assignors = List.of("cooperative-sticky");
+    formClassicGroup(null, null);
+    CoordinatorResult<Progress<Joined>> leader = rejoin("a", 0, 1);
+    done(rejoin("b", 2, 3));
+    done(resume(leader));
+    create("web", true); // converts the group before the leader has sent the assignment of generation 3
+
+    int generation = done(send(joinRequest("", "c", null, false, 0, 1, 2, 3))).generation();
+    assertThat(done(sync("c", generation, Map.of())).assignment()).isEqualTo(assignment());
+  }
+
+  @Test
+  void aCommitFromBeforeAConversionIsRejectedOnceItsMemberHasRejoined() {
+    assignors = List.of("cooperative-sticky");
+    done(joinNew("a", null));
+    done(sync("a", 1, Map.of("a", assignment(0, 1, 2, 3))));
+    done(rejoin("a", 0, 1, 2, 3));
+    done(sync("a", 2, Map.of("a", assignment(2, 3))));
+    join("web", "orders");
+    done(rejoin("a", 2, 3));
+    assertThat(owned(poll("web"))).contains(id(1, 0));
+    accepted(commit("web", orders(0), 100));
+
+    assertThat(refused(commitAs("a", 2, 50))).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
   }
 
   @Test
