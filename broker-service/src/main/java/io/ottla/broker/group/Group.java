@@ -216,18 +216,29 @@ final class Group {
       return Collections.emptySortedSet();
     }
     boolean isProposal = !sameActiveSubscription(memberState(memberId), state);
-    return target.of(memberId, topics, isProposal, () -> active(memberId, state), owners);
+    return target.of(topics, isProposal, () -> active(memberId, state), owners)
+        .getOrDefault(memberId, Collections.emptySortedSet());
+  }
+
+  /** Returns the target assignments of all active members of a consumer group. */
+  Map<String, SortedSet<TopicIdPartition>> targets(Topics topics) {
+    return target.of(topics, false, this::active, owners);
   }
 
   /** Returns the active members, as if member {@code changedId} had the state {@code changed}. */
   private SortedMap<String, MemberState> active(String changedId, MemberState changed) {
+    SortedMap<String, MemberState> active = active();
+    active.put(changedId, changed);
+    return active;
+  }
+
+  private SortedMap<String, MemberState> active() {
     SortedMap<String, MemberState> active = new TreeMap<>();
     members.forEach((memberId, member) -> {
       if (member.state().isActive()) {
         active.put(memberId, member.state());
       }
     });
-    active.put(changedId, changed);
     return active;
   }
 

@@ -4,6 +4,7 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,15 +31,18 @@ public record KafkaGroupDescription(GroupDescription.Summary summary, int epoch,
 
   static KafkaGroupDescription of(Group group, GroupDescription.Summary summary, Topics topics) {
     List<Participant> members = new ArrayList<>();
+    Map<String, SortedSet<TopicIdPartition>> targets =
+        group.isClassic() || !group.isActive() ? Map.of() : group.targets(topics);
     group.members().forEach((id, member) -> {
       if (member.state().isActive()) {
-        members.add(participant(group, id, member, topics));
+        members.add(participant(group, id, member, targets.getOrDefault(id, Collections.emptySortedSet()), topics));
       }
     });
     return new KafkaGroupDescription(summary, group.kafkaEpoch(), members);
   }
 
-  private static Participant participant(Group group, String id, Member member, Topics topics) {
+  private static Participant participant(Group group, String id, Member member, SortedSet<TopicIdPartition> target,
+      Topics topics) {
     MemberState state = member.state();
     KafkaMember kafka = state.kafka();
     MemberClient client = kafka == null ? new MemberClient(id, "", null, null) : kafka.client();
@@ -54,7 +58,7 @@ public record KafkaGroupDescription(GroupDescription.Summary summary, int epoch,
     }
     String regex = state.subscription() instanceof Subscription.Pattern(String pattern) ? pattern : state.regex();
     return new Participant(id, client, state.isClassic(), kafka == null ? 0 : group.epochOf(member), names, regex,
-        shares(state.assigned(), topics), shares(group.target(id, state, topics), topics), Opaque.EMPTY, Opaque.EMPTY);
+        shares(state.assigned(), topics), shares(target, topics), Opaque.EMPTY, Opaque.EMPTY);
   }
 
   private static List<TopicShare> shares(SortedSet<TopicIdPartition> partitions, Topics topics) {

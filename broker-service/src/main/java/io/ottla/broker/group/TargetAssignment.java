@@ -32,11 +32,11 @@ final class TargetAssignment {
   private @Nullable Topics currentFor;
 
   /**
-   * Returns the partitions that a member is to own.
+   * Returns the partitions that each active member is to own.
    *
    * @param isProposal whether the subscriptions include a change that is not stored yet
    */
-  SortedSet<TopicIdPartition> of(String member, Topics topics, boolean isProposal,
+  Map<String, SortedSet<TopicIdPartition>> of(Topics topics, boolean isProposal,
       Supplier<SortedMap<String, MemberState>> activeMembers, Map<TopicIdPartition, String> owners) {
     if (isProposal || !topics.equals(currentFor)) {
       SortedMap<String, MemberState> members = activeMembers.get();
@@ -51,9 +51,11 @@ final class TargetAssignment {
       }
       currentFor = isProposal ? null : topics;
     }
-    SortedSet<TopicIdPartition> share = shares.getOrDefault(member, Collections.emptySortedSet());
-    trim(owners.size());
-    return share;
+    Map<String, SortedSet<TopicIdPartition>> current = shares;
+    if (partitions > 0) { // an assignment without partitions is small, but as expensive to compute as any other
+      trim(owners.size());
+    }
+    return current;
   }
 
   /** Returns the assignor that most members prefer. The uniform assignor wins a tie. */

@@ -8,8 +8,10 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,62 @@ class ConsumerHeartbeatsTest extends KafkaFixture {
   void aMalformedOrExpensiveRegexIsRejectedAndNotStored(String regex) {
     assertThat(refused(joinWith("a", regex, null))).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
     assertThat(log.records).isEmpty();
+  }
+
+  @Test
+  void aGroupWhoseRegexesMatchNothingDoesNotEvaluateThemForEveryRequest() {
+    accepted(joinWith("a", "pay.*", null));
+    accepted(joinWith("b", "ship.*", null));
+    CountingTopics counting = new CountingTopics(topics);
+    coordinator.updateTopics(counting, ++metadataIndex);
+
+    accepted(beat("a", 1, null));
+    accepted(beat("b", 2, null));
+    accepted(coordinator.groups(now()));
+    assertThat(counting.scans).isEqualTo(2);
+  }
+
+  @Test
+  void aDescriptionComputesAnUncachedTargetAssignmentOnceForAllMembers() {
+    accepted(joinWith("a", "pay.*", null));
+    accepted(joinWith("b", "pay.*", null));
+    CountingTopics counting = new CountingTopics(topics.with("payments", 2, 100));
+    coordinator.updateTopics(counting, ++metadataIndex);
+
+    assertThat(accepted(coordinator.describeForKafka(GROUP)).members())
+        .allSatisfy(member -> assertThat(member.target().getFirst().partitions()).hasSize(50));
+    assertThat(counting.scans).as("one scan for the group's state and one for the targets").isEqualTo(2);
+  }
+
+  /** Counts how often a subscription is matched against all topic names. */
+  private static final class CountingTopics implements Topics {
+    private final Topics topics;
+    private int scans;
+
+    CountingTopics(Topics topics) {
+      this.topics = topics;
+    }
+
+    @Override
+    public Optional<Topic> topic(String name) {
+      return topics.topic(name);
+    }
+
+    @Override
+    public Optional<Topic> topic(UUID id) {
+      return topics.topic(id);
+    }
+
+    @Override
+    public Iterable<String> allNames() {
+      return topics.allNames();
+    }
+
+    @Override
+    public Iterable<String> names(MemberSettings member) {
+      scans++;
+      return topics.names(member);
+    }
   }
 
   @ParameterizedTest
