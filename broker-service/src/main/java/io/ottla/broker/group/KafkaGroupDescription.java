@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.TopicName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -46,9 +48,11 @@ public record KafkaGroupDescription(GroupDescription.Summary summary, int epoch,
     MemberState state = member.state();
     KafkaMember kafka = state.kafka();
     MemberClient client = kafka == null ? new MemberClient(id, "", null, null) : kafka.client();
-    SortedSet<String> names = state.subscription() instanceof Subscription.Names(SortedSet<String> named)
-        ? named
-        : Collections.emptySortedSet();
+    SortedSet<String> names = new TreeSet<>();
+    if (state.subscription() instanceof Subscription.Names(SortedSet<String> named)) {
+      // A Kafka client can subscribe to any text, including one that is too long for a response.
+      names.addAll(named.stream().filter(name -> TopicName.problem(name).isEmpty()).toList());
+    }
     if (group.isClassic()) {
       boolean stable = group.requireKafka().phase() == GroupDescription.Phase.STABLE;
       KafkaMember.Classic classic = state.requireClassic();

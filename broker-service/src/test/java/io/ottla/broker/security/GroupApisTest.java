@@ -38,6 +38,7 @@ import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.access.AclEnforcer;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -386,6 +387,22 @@ class GroupApisTest {
 
       assertThat(audit.of("changed")).singleElement().asString().containsOnlyOnce("orders-0=5").hasSizeLessThan(200);
     }
+  }
+
+  @Test
+  void aSubscribedNameThatNoResponseCanContainDoesNotPreventADescription() {
+    joinByHeartbeat(null, "orders");
+    // Each malformed byte is decoded as a replacement character, which takes three bytes in a response.
+    byte[] subscription = new byte[20_008];
+    Arrays.fill(subscription, (byte) 0xFF);
+    ByteBuffer.wrap(subscription).putShort((short) 0).putInt(1).putShort((short) 20_000);
+    JoinGroupRequestData data = new JoinGroupRequestData().setGroupId(GROUP).setGroupInstanceId("one")
+        .setSessionTimeoutMs(10_000).setProtocolType("consumer");
+    data.protocols().add(new JoinGroupRequestProtocol().setName("range").setMetadata(subscription));
+    assertThat(errors(send(ApiKeys.JOIN_GROUP, JoinGroupResponse.class, _ -> data))).isEmpty();
+
+    assertThat(describeConsumerGroup().data().groups().getFirst().members())
+        .flatExtracting(member -> member.subscribedTopicNames()).containsExactly("orders");
   }
 
   @Test
