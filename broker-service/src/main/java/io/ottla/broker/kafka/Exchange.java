@@ -121,7 +121,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     if (throttleMs > 0) {
       response.maybeSetThrottleTimeMs(Math.toIntExact(throttleMs));
     }
-    received.memory().addResponse(encoder.allocatedBytes());
+    received.memory().addResponse(encoder.allocatedBytes(), handlerMemory.bytes());
     encoder.encode(parts);
   }
 

@@ -67,11 +67,21 @@ final class FrameMemory {
       held.holdAnyway(frameBytes + decodedBytes + OVERHEAD_BYTES);
     }
 
-    /** Adds the memory of the encoded response. It cannot wait, because the response's objects are not counted. */
-    void addResponse(long bytes) throws CloseException {
-      if (bytes > OVERHEAD_BYTES && !held.tryHold(held.bytes() + bytes)) {
+    /**
+     * Adds the memory of the encoded response. The request has been executed and releases its memory right after the
+     * write, so a response that at most doubles that memory may exceed the budget. A larger response cannot wait,
+     * because its objects are not counted.
+     *
+     * @param handlerBytes the memory that the request's handler has reserved
+     */
+    void addResponse(long bytes, long handlerBytes) throws CloseException {
+      if (bytes <= OVERHEAD_BYTES || held.tryHold(held.bytes() + bytes)) {
+        return;
+      }
+      if (bytes > held.bytes() + handlerBytes) {
         throw CloseReason.NO_MEMORY.because("the memory budget has no space for a response of " + bytes + " bytes");
       }
+      held.holdAnyway(held.bytes() + bytes);
     }
 
     private boolean tryHold(long bytes) {
