@@ -5,6 +5,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -61,10 +62,20 @@ final class FrameMemory {
       return held.bytes() - frameBytes - OVERHEAD_BYTES;
     }
 
-    /** Releases the part of the allowance that decoding did not use. */
-    void decoded(long decodedBytes) {
+    /**
+     * Replaces the decoding allowance with the memory that the request's objects need, which is usually less. If it is
+     * more, the wait is short, because the frame keeps its memory in the meantime.
+     */
+    void decoded(long objectBytes, Pause pause) throws IOException {
       endReceiving();
-      held.holdAnyway(frameBytes + decodedBytes + OVERHEAD_BYTES);
+      long bytes = frameBytes + objectBytes + OVERHEAD_BYTES;
+      if (bytes > maxReservation) {
+        throw CloseReason.REQUEST_TOO_LARGE.because("the request has so many partitions that it needs " + bytes
+            + " bytes of memory, and the limit is " + maxReservation);
+      }
+      if (!held.tryHold(bytes) && !poll(_ -> held.tryHold(bytes), Transfer.GRACE_MS, pause)) {
+        throw CloseReason.NO_MEMORY.because("the memory budget has no space for a request of " + bytes + " bytes");
+      }
     }
 
     /**
@@ -128,29 +139,38 @@ final class FrameMemory {
     }
   }
 
-  /** Reserves memory for a frame of a valid size. It polls, because the budget does not report released memory. */
+  /** Reserves memory for a frame of a valid size. */
   Reservation reserve(ApiKeys key, int size, Pause pause) throws IOException {
     long bytes = Math.min(maxReservation, size + decodingAllowance(key, size) + OVERHEAD_BYTES);
     Reservation reservation = new Reservation(open(key), size);
-    if (reservation.tryHold(bytes)) {
+    if (reservation.tryHold(bytes) || poll(_ -> reservation.tryHold(bytes), MAX_WAIT_MS, pause)) {
       return reservation;
-    }
-    waiting.incrementAndGet();
-    try {
-      long waitedMs = 0;
-      while (waitedMs < MAX_WAIT_MS) {
-        long pauseMs = Math.clamp(waitedMs, 1, MAX_POLL_MS);
-        pause.pause(pauseMs);
-        waitedMs += pauseMs;
-        if (reservation.tryHold(bytes)) {
-          return reservation;
-        }
-      }
-    } finally {
-      waiting.decrementAndGet();
     }
     throw CloseReason.NO_MEMORY
         .because("the " + key.name + " request of " + size + " bytes got no memory within " + MAX_WAIT_MS + " ms");
+  }
+
+  /**
+   * Repeats an attempt until it succeeds or the time is up, because the budget does not report released memory.
+   *
+   * @param attempt receives the milliseconds that have passed
+   */
+  private boolean poll(LongPredicate attempt, long maxWaitMs, Pause pause) throws IOException {
+    waiting.incrementAndGet();
+    try {
+      long waitedMs = 0;
+      while (waitedMs < maxWaitMs) {
+        long pauseMs = Math.clamp(waitedMs, 1, MAX_POLL_MS);
+        pause.pause(pauseMs);
+        waitedMs += pauseMs;
+        if (attempt.test(waitedMs)) {
+          return true;
+        }
+      }
+      return false;
+    } finally {
+      waiting.decrementAndGet();
+    }
   }
 
   private static long decodingAllowance(ApiKeys key, long size) {

@@ -5,6 +5,8 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
 
 /**
  * Decodes one request within a memory allowance. The library checks each length against the rest of the frame, but a
@@ -15,9 +17,25 @@ final class RequestDecoder extends ByteBufferAccessor {
   static final int FIELD_BYTES = 24;
   /** Bounds the number of topics, partitions or groups in a request, and thereby the size of its response. */
   static final int MAX_FIELDS = 250_000;
+  private static final int PRODUCE_RESULT_BYTES = 640;
+  private static final int FETCH_RESULT_BYTES = 320;
 
   /** @param decodedBytes the estimated heap usage of the request, without the frame that its records refer to */
-  record Request(RequestHeaderData header, AbstractRequest body, long decodedBytes) {}
+  record Request(RequestHeaderData header, AbstractRequest body, long decodedBytes) {
+    /**
+     * Returns the estimated heap usage of the objects that the broker creates for the request's topics and partitions.
+     * The handlers of the other APIs create fewer objects, or reserve their memory themselves.
+     */
+    long resultBytes() {
+      return switch (body) {
+        case ProduceRequest produce -> PRODUCE_RESULT_BYTES
+            * produce.data().topicData().stream().mapToLong(topic -> 1L + topic.partitionData().size()).sum();
+        case FetchRequest fetch -> FETCH_RESULT_BYTES
+            * fetch.data().topics().stream().mapToLong(topic -> 1L + topic.partitions().size()).sum();
+        default -> 0;
+      };
+    }
+  }
 
   private final long allowance;
   private long used;

@@ -95,7 +95,7 @@ final class RequestReader {
     try {
       RequestDecoder.Request request =
           RequestDecoder.decode(key, version, channel.in().readFrame(size), memory.decodingAllowance());
-      memory.decoded(request.decodedBytes());
+      memory.decoded(request.decodedBytes() + request.resultBytes(), channel.pause());
       return new Received(request, size, memory);
     } catch (IOException | RuntimeException e) {
       memory.close();

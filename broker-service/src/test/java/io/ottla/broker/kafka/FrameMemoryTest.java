@@ -91,4 +91,17 @@ class FrameMemoryTest {
       transfer.advance(256 * 1024);
     }
   }
+
+  @Test
+  void aDecodedRequestWaitsOnlyBrieflyForMoreMemory() throws IOException {
+    Reservation reservation = memory.reserve(PRODUCE, 100, MUST_NOT_WAIT);
+    HeldMemory other = budget.open(MemoryUse.PRODUCE);
+    other.holdAnyway(budget.limit());
+    reservation.decoded(1_000, MUST_NOT_WAIT);
+
+    assertThatThrownBy(() -> reservation.decoded(MIB, ms -> nowMs += ms)).isInstanceOf(CloseException.class);
+    assertThat(nowMs).isBetween(3_000L, 3_100L);
+    reservation.decoded(MIB, _ -> other.close());
+    assertThat(budget.used(MemoryUse.PRODUCE)).isGreaterThan(MIB);
+  }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.kafka.TestHandlers.Started;
 import io.ottla.common.memory.MemoryUse;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -92,6 +93,33 @@ class RequestMemoryTest {
 
       assertThat(client.isClosedByServer()).isTrue();
       assertThat(server.closed(CloseReason.NO_MEMORY)).isOne();
+    }
+  }
+
+  @Test
+  void aRequestIsChargedForTheResultsOfItsPartitions() throws Exception {
+    FetchRequestData fetch = new FetchRequestData().setTopics(List.of(new FetchRequestData.FetchTopic().setTopic("t")
+        .setPartitions(Collections.nCopies(5_000, new FetchRequestData.FetchPartition()))));
+    try (TestClient producer = server.connect(); TestClient consumer = server.connect()) {
+      producer.send(produce(5_000), 3);
+      Started produce = handlers.next();
+      consumer.send(fetch, 4);
+      handlers.next();
+
+      assertThat(server.memory.used(MemoryUse.PRODUCE)).isGreaterThan(5_000 * 500);
+      assertThat(server.memory.used(MemoryUse.READ)).isGreaterThan(5_000 * 300);
+      produce.response().complete(TestHandlers.produced());
+    }
+  }
+
+  @Test
+  void aRequestWhoseResultsCouldNeverFitIsNotExecuted() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(produce(80_000), 3);
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
+      assertThat(server.memory.used(MemoryUse.PRODUCE)).isZero();
     }
   }
 }
