@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the size of request frames, and applies backpressure by reserving their memory before they are read.
@@ -15,7 +16,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>A frame reserves all that it needs in one step and holds nothing while it waits, so connections cannot deadlock.
  * Any frame that fits may overtake a waiting one. Large frames that are still being received share half of the budget,
  * so a few clients that announce large frames and stall cannot block requests of the usual size. {@link Transfer} ends
- * their connections.
+ * their connections. The requests that need no authentication share an eighth of the budget.
  */
 final class FrameMemory {
   static final int MAX_UNAUTHENTICATED_BYTES = 64 * 1024;
@@ -38,22 +39,37 @@ final class FrameMemory {
   private final int maxProduceBytes;
   private final long maxReservation;
   private final AtomicInteger waiting = new AtomicInteger();
-  private long receivingLargeBytes;
+  private final Share receivingLarge;
+  private final Share unauthenticated;
   private long refusedBefore;
 
   FrameMemory(MemoryBudget budget, int maxProduceBytes) {
     this.budget = budget;
     this.maxProduceBytes = maxProduceBytes;
     this.maxReservation = budget.largestHolding() / 2;
+    this.receivingLarge = new Share(maxReservation);
+    this.unauthenticated = new Share(budget.largestHolding() / 8);
+  }
+
+  /** The part of the budget that one kind of frame may take. Guarded by its own monitor. */
+  private static final class Share {
+    private final long limit;
+    private long used;
+
+    Share(long limit) {
+      this.limit = limit;
+    }
   }
 
   /** The memory of one frame and of the objects that are decoded from it. One thread uses it at a time. */
   final class Reservation implements AutoCloseable {
     private final HeldMemory held;
     private final int frameBytes;
-    private long largeBytes;
+    private final @Nullable Share share;
+    private long shareBytes;
 
-    private Reservation(HeldMemory held, int frameBytes) {
+    private Reservation(HeldMemory held, int frameBytes, @Nullable Share share) {
+      this.share = share;
       this.held = held;
       this.frameBytes = frameBytes;
     }
@@ -67,7 +83,9 @@ final class FrameMemory {
      * more, the wait is short, because the frame keeps its memory in the meantime.
      */
     void decoded(long objectBytes, Pause pause) throws IOException {
-      endReceiving();
+      if (share == receivingLarge) {
+        leaveShare();
+      }
       long bytes = frameBytes + objectBytes + OVERHEAD_BYTES;
       if (bytes > maxReservation) {
         throw CloseReason.REQUEST_TOO_LARGE.because("the request has so many partitions that it needs " + bytes
@@ -96,31 +114,31 @@ final class FrameMemory {
     }
 
     private boolean tryHold(long bytes) {
-      if (bytes <= LARGE_BYTES) {
+      if (share == null) {
         return held.tryHold(bytes);
       }
-      synchronized (FrameMemory.this) {
-        if (receivingLargeBytes + bytes > maxReservation || !held.tryHold(bytes)) {
+      synchronized (share) {
+        if (share.used + bytes > share.limit || !held.tryHold(bytes)) {
           return false;
         }
-        receivingLargeBytes += bytes;
-        largeBytes = bytes;
+        share.used += bytes;
+        shareBytes = bytes;
         return true;
       }
     }
 
-    private void endReceiving() {
-      if (largeBytes > 0) {
-        synchronized (FrameMemory.this) {
-          receivingLargeBytes -= largeBytes;
-          largeBytes = 0;
+    private void leaveShare() {
+      if (share != null) {
+        synchronized (share) {
+          share.used -= shareBytes;
+          shareBytes = 0;
         }
       }
     }
 
     @Override
     public void close() {
-      endReceiving();
+      leaveShare();
       held.close();
     }
   }
@@ -142,7 +160,10 @@ final class FrameMemory {
   /** Reserves memory for a frame of a valid size. */
   Reservation reserve(ApiKeys key, int size, Pause pause) throws IOException {
     long bytes = Math.min(maxReservation, size + decodingAllowance(key, size) + OVERHEAD_BYTES);
-    Reservation reservation = new Reservation(open(key), size);
+    Reservation reservation = new Reservation(open(key), size, switch (key) {
+      case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> unauthenticated;
+      default -> bytes > LARGE_BYTES ? receivingLarge : null;
+    });
     if (reservation.tryHold(bytes) || poll(_ -> reservation.tryHold(bytes), MAX_WAIT_MS, pause)) {
       return reservation;
     }

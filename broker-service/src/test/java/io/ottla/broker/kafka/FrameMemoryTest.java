@@ -2,6 +2,7 @@ package io.ottla.broker.kafka;
 
 import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
 import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
+import static org.apache.kafka.common.protocol.ApiKeys.SASL_AUTHENTICATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,8 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FrameMemoryTest {
@@ -103,5 +106,20 @@ class FrameMemoryTest {
     assertThat(nowMs).isBetween(3_000L, 3_100L);
     reservation.decoded(MIB, _ -> other.close());
     assertThat(budget.used(MemoryUse.PRODUCE)).isGreaterThan(MIB);
+  }
+
+  @Test
+  void unauthenticatedClientsCannotTakeTheMemoryOfOtherRequests() throws IOException {
+    List<Reservation> stalled = new ArrayList<>();
+    assertThatThrownBy(() -> {
+      while (true) {
+        stalled.add(memory.reserve(SASL_AUTHENTICATE, 1_000, MUST_NOT_WAIT));
+      }
+    }).hasMessage("would wait");
+
+    assertThat(budget.used(MemoryUse.READ)).isLessThanOrEqualTo(budget.limit() / 8);
+    memory.reserve(METADATA, MIB, MUST_NOT_WAIT).close();
+    stalled.getFirst().close();
+    assertThat(memory.reserve(SASL_AUTHENTICATE, 1_000, MUST_NOT_WAIT).decodingAllowance()).isPositive();
   }
 }
