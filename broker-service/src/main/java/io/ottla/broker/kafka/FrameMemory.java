@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Limits the size of request frames, and applies backpressure by reserving their memory before they are read.
  * Thread-safe.
  *
- * <p>A frame reserves all that it needs in one step and holds nothing while it waits, so connections cannot deadlock.
- * Any frame that fits may overtake a waiting one. Large frames that are still being received share half of the budget,
- * so a few clients that announce large frames and stall cannot block requests of the usual size. {@link Transfer} ends
- * their connections. The requests that need no authentication share an eighth of the budget.
+ * <p>A frame reserves its memory in one step and holds nothing while it waits, so connections cannot deadlock. Any
+ * frame that fits may overtake a waiting one. To prevent starvation, a Produce frame that has waited for a second gets
+ * priority for a few seconds, during which each new Produce frame is delayed by up to a second.
+ *
+ * <p>Large frames that are still being received share half of the budget, so a few clients that announce large frames
+ * and stall cannot block requests of the usual size. {@link Transfer} ends their connections. The requests that need no
+ * authentication share an eighth of the budget.
  */
 final class FrameMemory {
   static final int MAX_UNAUTHENTICATED_BYTES = 64 * 1024;
@@ -28,6 +31,9 @@ final class FrameMemory {
   private static final long LARGE_BYTES = 4 * 1024 * 1024;
   private static final long MAX_WAIT_MS = 60_000;
   private static final long MAX_POLL_MS = 64;
+  private static final long PRIORITY_FROM_MS = 1_000;
+  /** After this time, the memory is probably held by requests that will not complete soon. */
+  private static final long PRIORITY_UNTIL_MS = 5_000;
 
   /** Blocks a connection's reader. */
   interface Pause {
@@ -39,6 +45,7 @@ final class FrameMemory {
   private final int maxProduceBytes;
   private final long maxReservation;
   private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger withPriority = new AtomicInteger();
   private final Share receivingLarge;
   private final Share unauthenticated;
   private long refusedBefore;
@@ -67,6 +74,7 @@ final class FrameMemory {
     private final int frameBytes;
     private final @Nullable Share share;
     private long shareBytes;
+    private boolean hasPriority;
 
     private Reservation(HeldMemory held, int frameBytes, @Nullable Share share) {
       this.share = share;
@@ -111,6 +119,23 @@ final class FrameMemory {
         throw CloseReason.NO_MEMORY.because("the memory budget has no space for a response of " + bytes + " bytes");
       }
       held.holdAnyway(held.bytes() + bytes);
+    }
+
+    /** Like {@link #tryHold}, but a frame that has just arrived does not overtake one that has priority. */
+    private boolean tryHoldFairly(long bytes, long waitedMs) {
+      if (waitedMs < PRIORITY_FROM_MS) {
+        return withPriority.get() == 0 && tryHold(bytes);
+      }
+      boolean granted = tryHold(bytes);
+      setPriority(!granted && waitedMs < PRIORITY_UNTIL_MS && held.available() < bytes);
+      return granted;
+    }
+
+    private void setPriority(boolean priority) {
+      if (hasPriority != priority) {
+        hasPriority = priority;
+        withPriority.addAndGet(priority ? 1 : -1);
+      }
     }
 
     private boolean tryHold(long bytes) {
@@ -164,8 +189,15 @@ final class FrameMemory {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> unauthenticated;
       default -> bytes > LARGE_BYTES ? receivingLarge : null;
     });
-    if (reservation.tryHold(bytes) || poll(_ -> reservation.tryHold(bytes), MAX_WAIT_MS, pause)) {
-      return reservation;
+    LongPredicate attempt =
+        key == ApiKeys.PRODUCE ? waitedMs -> reservation.tryHoldFairly(bytes, waitedMs)
+            : _ -> reservation.tryHold(bytes);
+    try {
+      if (attempt.test(0) || poll(attempt, MAX_WAIT_MS, pause)) {
+        return reservation;
+      }
+    } finally {
+      reservation.setPriority(false);
     }
     throw CloseReason.NO_MEMORY
         .because("the " + key.name + " request of " + size + " bytes got no memory within " + MAX_WAIT_MS + " ms");

@@ -122,4 +122,53 @@ class FrameMemoryTest {
     stalled.getFirst().close();
     assertThat(memory.reserve(SASL_AUTHENTICATE, 1_000, MUST_NOT_WAIT).decodingAllowance()).isPositive();
   }
+
+  @Test
+  void smallFramesStopOvertakingAFrameThatHasWaitedForASecond() {
+    HeldMemory other = budget.open(MemoryUse.PRODUCE);
+    other.hold(other.available());
+    List<Long> blockedAtMs = new ArrayList<>();
+
+    assertThatThrownBy(() -> memory.reserve(PRODUCE, MIB, ms -> {
+      memory.reserve(METADATA, 100, MUST_NOT_WAIT).close();
+      try {
+        memory.reserve(PRODUCE, 100, MUST_NOT_WAIT).close();
+      } catch (IOException e) {
+        blockedAtMs.add(nowMs);
+      }
+      nowMs += ms;
+    })).isInstanceOf(CloseException.class);
+
+    assertThat(blockedAtMs).as("the priority ends if the memory is held elsewhere").isNotEmpty()
+        .allMatch(ms -> ms >= 1_000 && ms < 5_000);
+  }
+
+  @Test
+  void aFrameLosesItsPriorityWhenItGetsMemoryOrItsConnectionCloses() throws IOException {
+    HeldMemory other = budget.open(MemoryUse.PRODUCE);
+    other.hold(other.available());
+    assertThatThrownBy(() -> memory.reserve(PRODUCE, MIB, ms -> {
+      nowMs += ms;
+      if (nowMs > 2_000) {
+        throw new IOException("closed");
+      }
+    })).hasMessage("closed");
+    memory.reserve(PRODUCE, MIB, ms -> {
+      nowMs += ms;
+      if (nowMs > 4_000) {
+        other.close();
+      }
+    }).close();
+
+    assertThat(memory.reserve(PRODUCE, 100, MUST_NOT_WAIT).decodingAllowance()).isPositive();
+  }
+
+  @Test
+  void aFrameThatWaitsBehindAStalledLargeFrameGetsNoPriority() throws IOException {
+    memory.reserve(PRODUCE, 32 * MIB, MUST_NOT_WAIT);
+
+    assertThatThrownBy(
+        () -> memory.reserve(PRODUCE, 32 * MIB, _ -> memory.reserve(PRODUCE, 100, MUST_NOT_WAIT).close()))
+        .isInstanceOf(CloseException.class);
+  }
 }
