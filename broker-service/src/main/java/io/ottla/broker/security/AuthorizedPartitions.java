@@ -16,8 +16,10 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.OffsetQuery;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.TopicName;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.List;
@@ -47,6 +49,10 @@ public final class AuthorizedPartitions {
   }
 
   private void require(AclOperation operation, String topic) {
+    if (topic.length() > TopicName.MAX_LENGTH) {
+      // Error messages and audit records repeat the name for each partition of the request.
+      throw ErrorCode.UNKNOWN_TOPIC.exception("A topic name has at most " + TopicName.MAX_LENGTH + " characters.");
+    }
     if (denial != null && denial.operation() == operation && denial.topic().equals(topic)) {
       throw denial.error();
     }

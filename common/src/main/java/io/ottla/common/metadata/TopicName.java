@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** The syntax of topic names. */
 public final class TopicName {
-  private static final int MAX_LENGTH = 249;
+  public static final int MAX_LENGTH = 249;
 
   private TopicName() {
   }

@@ -250,4 +250,13 @@ class ProduceApisTest {
     broker.acls(allow, acl(Permission.DENY, AclOperation.WRITE, PatternType.LITERAL, "future-"));
     assertThat(initProducerId(null, 4).error()).isEqualTo(Errors.NONE);
   }
+
+  @Test
+  void theErrorsOfManyPartitionsDoNotRepeatAnOverlongTopicName() {
+    broker.acls();
+    assertThat(client.produce(request("x".repeat(30_000), batch("a"), batch("b")))).allSatisfy(response -> {
+      assertThat(error(response)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      assertThat(response.errorMessage().length()).isLessThan(100);
+    });
+  }
 }
