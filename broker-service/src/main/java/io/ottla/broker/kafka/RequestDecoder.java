@@ -17,6 +17,11 @@ final class RequestDecoder extends ByteBufferAccessor {
   static final int FIELD_BYTES = 24;
   /** Bounds the number of topics, partitions or groups in a request, and thereby the size of its response. */
   static final int MAX_FIELDS = 250_000;
+  /**
+   * The library's hash table of topics needs quadratic time for equal names, and a thread that serves all producers
+   * fills the table of a Produce response. A request of 1 MiB with a batch for each topic stays below this limit.
+   */
+  private static final int MAX_PRODUCE_STRINGS = 16_000;
   private static final int PRODUCE_RESULT_BYTES = 640;
   private static final int FETCH_RESULT_BYTES = 320;
 
@@ -40,14 +45,16 @@ final class RequestDecoder extends ByteBufferAccessor {
   private final long allowance;
   private long used;
   private int fields;
+  private int stringsLeft;
 
-  private RequestDecoder(byte[] frame, long allowance) {
+  private RequestDecoder(byte[] frame, long allowance, int maxStrings) {
     super(ByteBuffer.wrap(frame));
+    this.stringsLeft = maxStrings;
     this.allowance = allowance;
   }
 
   static Request decode(ApiKeys key, short version, byte[] frame, long allowance) throws CloseException {
-    RequestDecoder in = new RequestDecoder(frame, allowance);
+    RequestDecoder in = new RequestDecoder(frame, allowance, key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS);
     try {
       RequestHeaderData header = new RequestHeaderData(in, key.requestHeaderVersion(version));
       return new Request(header, AbstractRequest.parseRequest(key, version, in).request, in.used);
@@ -60,7 +67,7 @@ final class RequestDecoder extends ByteBufferAccessor {
   }
 
   private boolean isExhausted() {
-    return used > allowance || fields > MAX_FIELDS;
+    return used > allowance || fields > MAX_FIELDS || stringsLeft < 0;
   }
 
   private void charge(int bytes) {
@@ -110,6 +117,7 @@ final class RequestDecoder extends ByteBufferAccessor {
     if (length < 0 || length > remaining()) {
       throw new IllegalArgumentException("a field has " + length + " bytes, but only " + remaining() + " remain");
     }
+    stringsLeft--;
     charge(length);
     return super.readArray(length);
   }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -120,6 +121,20 @@ class RequestMemoryTest {
       assertThat(client.isClosedByServer()).isTrue();
       assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
       assertThat(server.memory.used(MemoryUse.PRODUCE)).isZero();
+    }
+  }
+
+  @Test
+  void aProduceRequestWithTooManyTopicsIsRejected() throws Exception {
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1);
+    for (int i = 0; i < 17_000; i++) {
+      request.topicData().add(topic(new UUID(0, i * 0x9E3779B97F4A7C15L).toString(), 0));
+    }
+    try (TestClient client = server.connect()) {
+      client.send(request, 3);
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
     }
   }
 }
