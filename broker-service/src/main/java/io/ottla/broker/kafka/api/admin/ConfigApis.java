@@ -147,6 +147,10 @@ public final class ConfigApis implements KafkaApi.Family {
     if (operation == null || (value == null && operation != OpType.DELETE)) {
       throw ErrorCode.INVALID_REQUEST.exception("Configuration " + name + " has a null value or an unknown operation.");
     }
+    if (operation != OpType.DELETE && value != null && KafkaConfigs.isThrottle(name, value)) {
+      throw ErrorCode.INVALID_CONFIG.exception("Cannot set " + name + ": Ottla does not throttle replication. Remove "
+          + "the setting, or run kafka-reassign-partitions without --throttle.");
+    }
     return switch (operation) {
       case SET -> new Change(name, value);
       case DELETE -> new Change(name, null);

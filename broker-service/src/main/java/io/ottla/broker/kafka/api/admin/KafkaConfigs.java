@@ -47,6 +47,11 @@ final class KafkaConfigs {
     return IRRELEVANT.contains(name) || value.strip().equalsIgnoreCase(DISABLED.get(name));
   }
 
+  /** Returns whether the value would throttle replication. */
+  static boolean isThrottle(String name, String value) {
+    return name.contains(".replication.throttled.") && !value.isBlank();
+  }
+
   static byte source(ConfigEntry.Source source) {
     return (switch (source) {
       case DYNAMIC_TOPIC_CONFIG -> ConfigSource.TOPIC_CONFIG;

@@ -42,6 +42,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -249,6 +250,16 @@ class AdminApisTest {
         .containsExactly(Errors.INVALID_CONFIG);
     assertThat(errors(Requests.alterConfig(TOPIC, "orders", SET, "leader.replication.throttled.replicas", "0:1")))
         .containsExactly(Errors.INVALID_CONFIG);
+  }
+
+  @Test
+  void theErrorForAThrottleNamesTheOptionToRemove() {
+    for (ApiMessage request : List.of(
+        Requests.alterConfig(BROKER, "1", SET, "follower.replication.throttled.rate", "5"),
+        Requests.alterConfig(TOPIC, "orders", SET, "leader.replication.throttled.replicas", "0:1"))) {
+      assertThat(cluster.send(request, IncrementalAlterConfigsResponseData.class).responses().getFirst().errorMessage())
+          .contains("without --throttle");
+    }
   }
 
   @Test
