@@ -164,6 +164,10 @@ public final class KafkaServer {
     connections.forEach(connection -> connection.checkDeadlines(nowMs, memoryIsScarce));
   }
 
+  KafkaServices services() {
+    return services;
+  }
+
   /** Returns a connection to the first listener that the caller serves itself. */
   KafkaConnection connection(Socket socket) {
     return new KafkaConnection(services, listeners.getFirst(), socket);

@@ -1,0 +1,68 @@
+package io.ottla.broker.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.config.KafkaSecurity;
+import io.ottla.common.config.Listener;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Runs the reader on the test's thread, and records its pauses instead of waiting. */
+class RequestReaderTest {
+  private final List<String> events = new ArrayList<>();
+  private final TestServer server =
+      new TestServer(Map.of(), KafkaApi.pipelined(ApiKeys.PRODUCE, 3, 9, ProduceRequest.class, (_, _) -> {
+        events.add("produce");
+        return CompletableFuture.completedFuture(TestHandlers.produced());
+      }));
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  /** Processes a Produce request of about this size on a new connection. */
+  private void produce(int bytes) throws IOException {
+    KafkaServices services = server.server.services();
+    Transfer transfer = new Transfer(() -> 0, 1);
+    FrameReader in =
+        new FrameReader(new ByteArrayInputStream(TestClient.frame(TestClient.produce(-1, bytes), 9, 1)), transfer);
+    FrameWriter out = new FrameWriter(OutputStream.nullOutputStream(), transfer);
+    ResponseQueue responses = new ResponseQueue(out, Runnable::run, e -> events.add(e.toString()), () -> {});
+    KafkaListener listener = new KafkaListener(Listener.valueOf("KAFKA://127.0.0.1:0"),
+        new KafkaSecurity(false, false, false, true), null, List.of());
+    new RequestReader(services, new KafkaClient(services, listener, "127.0.0.1"),
+        new RequestReader.Channel(in, out, responses, ms -> events.add("pause " + ms / 1_000 + " s")))
+        .process(in.readSize());
+  }
+
+  @Test
+  void aClientThatIgnoresTheThrottleTimeOrReconnectsIsPausedBeforeItsNextRequest() throws IOException {
+    server.setQuota(Quotas.PRODUCE, 1_000);
+    produce(4_000);
+    produce(1);
+
+    assertThat(events).containsExactly("produce", "pause 3 s", "produce");
+  }
+
+  @Test
+  void aClientThatHonorsTheThrottleTimeIsNotPausedAgain() throws IOException {
+    server.setQuota(Quotas.PRODUCE, 1_000);
+    produce(4_000);
+    server.advance(3_100);
+    produce(1);
+
+    assertThat(events).containsExactly("produce", "produce");
+  }
+}
