@@ -8,6 +8,7 @@ import static org.apache.kafka.common.protocol.Errors.OUT_OF_ORDER_SEQUENCE_NUMB
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Batches;
+import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.process.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -119,6 +120,42 @@ class ProduceOrderTest {
     assertThat(client.produce("t", batch(1)).baseOffset()).isEqualTo(1);
     assertThat(send(2, 3, 2, 3)).containsExactly(NOT_LEADER_OR_FOLLOWER, NOT_LEADER_OR_FOLLOWER, NONE, NONE);
     assertThat(written("t")).containsExactly("0", "1", "2", "3");
+  }
+
+  @Test
+  void aProducerContinuesInARecreatedTopic() {
+    broker.create("t", 1);
+    assertThat(send(0, 1)).containsOnly(NONE);
+    broker.metadata.delete("t");
+    assertThat(send(2)).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    broker.create("t", 1);
+    assertThat(send(2, 3, 2, 3)).containsExactly(NOT_LEADER_OR_FOLLOWER, NOT_LEADER_OR_FOLLOWER, NONE, NONE);
+    assertThat(written("t")).containsExactly("2", "3");
+  }
+
+  @Test
+  void aProducerContinuesAfterItsStateHasExpired() {
+    broker.create("t", 1);
+    long timestamp = TestBroker.NOW - ProducerStates.EXPIRY_MS;
+    client.produce("t", Batches.produced(timestamp, PRODUCER, 0, 0, "0"));
+    for (int sequence = 0; broker.log("t").producers().entry(PRODUCER) != null; sequence++) {
+      timestamp += ProducerStates.MAX_CLOCK_JUMP_MS;
+      assertThat(error(client.produce("t", Batches.produced(timestamp, PRODUCER + 1, 0, sequence, "other"))))
+          .isEqualTo(NONE);
+    }
+    assertThat(send(1, 1)).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE);
+    assertThat(written("t")).containsExactly("0", "1");
+  }
+
+  @Test
+  void anEvictedProducerContinuesInALogWhoseRecordsWereAllDeleted() {
+    broker.create("t", 1);
+    assertThat(send(0)).containsOnly(NONE);
+    evictProducer("t");
+    long end = broker.log("t").logEndOffset();
+    broker.log("t").raiseLogStart(end, end);
+    assertThat(send(1)).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(client.produce("t", batch(1)).baseOffset()).isEqualTo(end);
   }
 
   @Test
