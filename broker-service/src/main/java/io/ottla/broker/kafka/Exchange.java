@@ -54,7 +54,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   }
 
   /** Returns the quota on bytes that applies to the API, if any. */
-  static @Nullable String byteQuota(ApiKeys key) {
+  private static @Nullable String byteQuota(ApiKeys key) {
     return switch (key) {
       case PRODUCE -> Quotas.PRODUCE;
       case FETCH -> Quotas.CONSUME;
@@ -81,9 +81,6 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   private CompletableFuture<? extends AbstractResponse> callHandler() {
     // Charging on arrival makes the reader pause before the next pipelined request.
     services.admission().charge(authentication.caller(), Quotas.REQUESTS, 1);
-    if (api.key() == ApiKeys.PRODUCE) {
-      services.admission().charge(authentication.caller(), Quotas.PRODUCE, requestBytes());
-    }
     RequestDecoder.Request request = received.request();
     KafkaCall call = new KafkaCall(services.admission().context(authentication, client.listenerName(), this),
         request.body().version(), Objects.requireNonNullElse(request.header().clientId(), ""), handlerMemory, this);

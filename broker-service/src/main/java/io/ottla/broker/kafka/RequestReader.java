@@ -26,6 +26,8 @@ import org.apache.kafka.common.requests.SaslHandshakeRequest;
 final class RequestReader {
   /** Slows down a client that retries rejected credentials in a loop. */
   private static final long FAILED_AUTHENTICATION_DELAY_MS = 100;
+  /** A token bucket forgives a debt above ten seconds, so a request that must wait longer than this checks again. */
+  private static final long MAX_CHARGED_DELAY_MS = 5_000;
 
   /** The two directions of a connection. */
   record Channel(FrameReader in, FrameWriter out, ResponseQueue responses, FrameMemory.Pause pause) {}
@@ -64,6 +66,9 @@ final class RequestReader {
       return false;
     }
     Authentication authentication = client.authenticate(key);
+    if (key == ApiKeys.PRODUCE) {
+      awaitProduceQuota(authentication, size);
+    }
     awaitQuota(authentication, key);
     Received received = receive(key, prefix.version(), size);
     Exchange exchange = new Exchange(services, client, api, authentication, received);
@@ -84,10 +89,21 @@ final class RequestReader {
 
   /** Pauses while the user is over a quota. A client that honors the throttle time has already waited that long. */
   private void awaitQuota(Authentication authentication, ApiKeys key) throws IOException {
-    long delayMs = services.admission().delayMs(authentication.caller(), Exchange.byteQuota(key));
+    long delayMs = services.admission().delayMs(authentication.caller(), key == ApiKeys.FETCH ? Quotas.CONSUME : null);
     if (delayMs > 0) {
       channel.pause().pause(delayMs);
     }
+  }
+
+  /** Charges a frame before it is read, so that the connections of a user cannot all pass the check together. */
+  private void awaitProduceQuota(Authentication authentication, int size) throws IOException {
+    long delayMs;
+    do {
+      delayMs = services.admission().tryCharge(authentication.caller(), Quotas.PRODUCE, size, MAX_CHARGED_DELAY_MS);
+      if (delayMs > 0) {
+        channel.pause().pause(delayMs);
+      }
+    } while (delayMs > MAX_CHARGED_DELAY_MS);
   }
 
   private Received receive(ApiKeys key, short version, int size) throws IOException {

@@ -52,4 +52,13 @@ public final class ConnectionAdmission {
   public long charge(Caller caller, String quota, long amount) {
     return throttle.charge(caller, quota, amount);
   }
+
+  /**
+   * Charges an amount to a quota, unless the user must first wait longer than {@code maxWaitMs}.
+   *
+   * @return how many milliseconds the user must wait before using the amount
+   */
+  public long tryCharge(Caller caller, String quota, long amount, long maxWaitMs) {
+    return throttle.tryCharge(caller, quota, amount, maxWaitMs);
+  }
 }

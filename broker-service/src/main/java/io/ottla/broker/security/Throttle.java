@@ -75,6 +75,19 @@ public final class Throttle {
     return waitMs;
   }
 
+  /** Like {@link #used}, but charges nothing if the returned wait exceeds {@code maxWaitMs}. */
+  long tryCharge(Caller caller, String key, long amount, long maxWaitMs) {
+    SecurityImage limits = image.get();
+    if (limits.quotas().isEmpty()) {
+      return 0;
+    }
+    long waitMs = quotas.use(limits, caller, key, amount, maxWaitMs, clock.millis());
+    if (waitMs <= maxWaitMs) {
+      charge(caller, key, 0); // counts the request as throttled if it leaves a debt
+    }
+    return waitMs;
+  }
+
   /** Returns whether any quota is configured. */
   public boolean isOn() {
     return !image.get().quotas().isEmpty();

@@ -6,12 +6,15 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.config.KafkaSecurity;
 import io.ottla.common.config.Listener;
+import io.ottla.common.security.Caller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ProduceRequest;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the reader on the test's thread, and records its pauses instead of waiting. */
 class RequestReaderTest {
   private final List<String> events = new ArrayList<>();
+  private final Queue<Runnable> duringPauses = new ArrayDeque<>();
   private final TestServer server =
       new TestServer(Map.of(), KafkaApi.pipelined(ApiKeys.PRODUCE, 3, 9, ProduceRequest.class, (_, _) -> {
         events.add("produce");
@@ -30,6 +34,14 @@ class RequestReaderTest {
   @AfterEach
   void stop() {
     server.close();
+  }
+
+  private void pause(long ms) {
+    events.add("pause " + ms / 1_000 + " s");
+    server.advance(ms);
+    if (!duringPauses.isEmpty()) {
+      duringPauses.remove().run();
+    }
   }
 
   /** Processes a Produce request of about this size on a new connection. */
@@ -43,7 +55,7 @@ class RequestReaderTest {
     KafkaListener listener = new KafkaListener(Listener.valueOf("KAFKA://127.0.0.1:0"),
         new KafkaSecurity(false, false, false, true), null, List.of());
     new RequestReader(services, new KafkaClient(services, listener, "127.0.0.1"),
-        new RequestReader.Channel(in, out, responses, ms -> events.add("pause " + ms / 1_000 + " s")))
+        new RequestReader.Channel(in, out, responses, this::pause))
         .process(in.readSize());
   }
 
@@ -64,5 +76,16 @@ class RequestReaderTest {
     produce(1);
 
     assertThat(events).containsExactly("produce", "produce");
+  }
+
+  @Test
+  void connectionsThatWaitTogetherDoNotAllProceedWhenTheDebtIsRepaid() throws IOException {
+    server.setQuota(Quotas.PRODUCE, 1_000);
+    produce(100_000);
+    duringPauses.add(
+        () -> server.server.services().admission().charge(Caller.anonymous("127.0.0.1"), Quotas.PRODUCE, 100_000));
+    produce(100_000);
+
+    assertThat(events).containsExactly("produce", "pause 10 s", "pause 10 s", "produce");
   }
 }
