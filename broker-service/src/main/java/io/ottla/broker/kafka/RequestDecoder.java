@@ -1,12 +1,16 @@
 package io.ottla.broker.kafka;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes one request within a memory allowance. The library checks each length against the rest of the frame, but a
@@ -18,10 +22,15 @@ final class RequestDecoder extends ByteBufferAccessor {
   /** Bounds the number of topics, partitions or groups in a request, and thereby the size of its response. */
   static final int MAX_FIELDS = 250_000;
   /**
-   * The library's hash table of topics needs quadratic time for equal names, and a thread that serves all producers
+   * The library's hash table of topics is slow for colliding names, and a thread that serves all producers
    * fills the table of a Produce response. A request of 1 MiB with a batch for each topic stays below this limit.
    */
   private static final int MAX_PRODUCE_STRINGS = 16_000;
+  /** The APIs whose strings are keys of the library's hash tables. A few thousand equal keys take minutes to insert. */
+  private static final Set<ApiKeys> KEYED = Set.of(ApiKeys.PRODUCE, ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+      ApiKeys.DELETE_RECORDS, ApiKeys.CREATE_PARTITIONS, ApiKeys.ELECT_LEADERS, ApiKeys.DESCRIBE_LOG_DIRS,
+      ApiKeys.ALTER_REPLICA_LOG_DIRS, ApiKeys.JOIN_GROUP, ApiKeys.OFFSET_DELETE);
+  private static final int MAX_EQUAL_KEYS = 32;
   private static final int PRODUCE_RESULT_BYTES = 640;
   private static final int FETCH_RESULT_BYTES = 320;
 
@@ -46,15 +55,18 @@ final class RequestDecoder extends ByteBufferAccessor {
   private long used;
   private int fields;
   private int stringsLeft;
+  /** The number of strings with each hash code, or null if the API may repeat strings. */
+  private final @Nullable Map<Integer, Integer> hashCodes;
 
-  private RequestDecoder(byte[] frame, long allowance, int maxStrings) {
+  private RequestDecoder(byte[] frame, long allowance, ApiKeys key) {
     super(ByteBuffer.wrap(frame));
-    this.stringsLeft = maxStrings;
+    this.stringsLeft = key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS;
+    this.hashCodes = KEYED.contains(key) ? new HashMap<>() : null;
     this.allowance = allowance;
   }
 
   static Request decode(ApiKeys key, short version, byte[] frame, long allowance) throws CloseException {
-    RequestDecoder in = new RequestDecoder(frame, allowance, key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS);
+    RequestDecoder in = new RequestDecoder(frame, allowance, key);
     try {
       RequestHeaderData header = new RequestHeaderData(in, key.requestHeaderVersion(version));
       return new Request(header, AbstractRequest.parseRequest(key, version, in).request, in.used);
@@ -120,5 +132,14 @@ final class RequestDecoder extends ByteBufferAccessor {
     stringsLeft--;
     charge(length);
     return super.readArray(length);
+  }
+
+  @Override
+  public String readString(int length) {
+    String text = super.readString(length);
+    if (hashCodes != null && hashCodes.merge(text.hashCode(), 1, Integer::sum) > MAX_EQUAL_KEYS) {
+      throw new IllegalArgumentException("a name occurs more than " + MAX_EQUAL_KEYS + " times");
+    }
+    return text;
   }
 }

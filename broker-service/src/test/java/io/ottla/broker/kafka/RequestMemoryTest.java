@@ -137,4 +137,18 @@ class RequestMemoryTest {
       assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
     }
   }
+
+  @Test
+  void aProduceRequestThatRepeatsATopicManyTimesIsRejected() throws Exception {
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1);
+    for (int i = 0; i < 40; i++) {
+      request.topicData().add(topic(i % 2 == 0 ? "Aa" : "BB", 0)); // both names have the same hash code
+    }
+    try (TestClient client = server.connect()) {
+      client.send(request, 9);
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.MALFORMED_REQUEST)).isOne();
+    }
+  }
 }

@@ -8,7 +8,9 @@ import io.ottla.broker.security.AuthorizedPartitions;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -138,7 +140,10 @@ public final class LogApis implements KafkaApi.Family {
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
     for (DeleteRecordsTopic topic : request.data().topics()) {
       DeleteRecordsTopicResult ofTopic = new DeleteRecordsTopicResult().setName(topic.name());
-      for (DeleteRecordsPartition one : topic.partitions()) {
+      // As in Kafka, the last entry of a partition applies. The response's hash table is very slow for equal keys.
+      Map<Integer, DeleteRecordsPartition> distinct = new LinkedHashMap<>();
+      topic.partitions().forEach(one -> distinct.put(one.partitionIndex(), one));
+      for (DeleteRecordsPartition one : distinct.values()) {
         DeleteRecordsPartitionResult result =
             new DeleteRecordsPartitionResult().setPartitionIndex(one.partitionIndex());
         try {

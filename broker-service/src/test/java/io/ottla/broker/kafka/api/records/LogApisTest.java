@@ -17,6 +17,7 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -186,5 +187,14 @@ class LogApisTest {
     assertThat(errors.get()).containsExactly(none, none, none, denied);
     broker.acls(acl(Permission.ALLOW, AclOperation.DELETE, PatternType.LITERAL, "t"));
     assertThat(errors.get()).containsExactly(none, none, denied, none);
+  }
+
+  @Test
+  void deleteRecordsReturnsOneResultForARepeatedPartition() {
+    DeleteRecordsRequestData request = new DeleteRecordsRequestData()
+        .setTopics(List.of(new DeleteRecordsRequestData.DeleteRecordsTopic().setName("missing")
+            .setPartitions(Collections.nCopies(3, new DeleteRecordsRequestData.DeleteRecordsPartition()))));
+    assertThat(client.send(request, 2, DeleteRecordsResponse.class).join().data().topics().find("missing").partitions())
+        .hasSize(1);
   }
 }
