@@ -1,9 +1,11 @@
 package io.ottla.broker.kafka;
 
+import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -31,6 +33,10 @@ final class RequestDecoder extends ByteBufferAccessor {
       ApiKeys.DELETE_RECORDS, ApiKeys.CREATE_PARTITIONS, ApiKeys.ELECT_LEADERS, ApiKeys.DESCRIBE_LOG_DIRS,
       ApiKeys.ALTER_REPLICA_LOG_DIRS, ApiKeys.JOIN_GROUP, ApiKeys.OFFSET_DELETE);
   private static final int MAX_EQUAL_KEYS = 32;
+  /** The APIs that have such keys too, but also repeat other strings. Only a deadline limits their decoding. */
+  private static final Set<ApiKeys> TIMED =
+      Set.of(ApiKeys.CREATE_TOPICS, ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS);
+  private static final long MAX_DECODING_MS = 2_000;
   private static final int PRODUCE_RESULT_BYTES = 640;
   private static final int FETCH_RESULT_BYTES = 320;
 
@@ -52,21 +58,25 @@ final class RequestDecoder extends ByteBufferAccessor {
   }
 
   private final long allowance;
+  private final BooleanSupplier overdue;
   private long used;
   private int fields;
   private int stringsLeft;
   /** The number of strings with each hash code, or null if the API may repeat strings. */
   private final @Nullable Map<Integer, Integer> hashCodes;
 
-  private RequestDecoder(byte[] frame, long allowance, ApiKeys key) {
+  private RequestDecoder(byte[] frame, long allowance, ApiKeys key, MonotonicClock clock) {
     super(ByteBuffer.wrap(frame));
+    long deadlineMs = clock.millis() + MAX_DECODING_MS;
+    this.overdue = TIMED.contains(key) ? () -> clock.millis() > deadlineMs : () -> false;
     this.stringsLeft = key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS;
     this.hashCodes = KEYED.contains(key) ? new HashMap<>() : null;
     this.allowance = allowance;
   }
 
-  static Request decode(ApiKeys key, short version, byte[] frame, long allowance) throws CloseException {
-    RequestDecoder in = new RequestDecoder(frame, allowance, key);
+  static Request decode(ApiKeys key, short version, byte[] frame, long allowance, MonotonicClock clock)
+      throws CloseException {
+    RequestDecoder in = new RequestDecoder(frame, allowance, key, clock);
     try {
       RequestHeaderData header = new RequestHeaderData(in, key.requestHeaderVersion(version));
       return new Request(header, AbstractRequest.parseRequest(key, version, in).request, in.used);
@@ -79,7 +89,7 @@ final class RequestDecoder extends ByteBufferAccessor {
   }
 
   private boolean isExhausted() {
-    return used > allowance || fields > MAX_FIELDS || stringsLeft < 0;
+    return used > allowance || fields > MAX_FIELDS || stringsLeft < 0 || overdue.getAsBoolean();
   }
 
   private void charge(int bytes) {

@@ -110,7 +110,8 @@ final class RequestReader {
     FrameMemory.Reservation memory = services.memory().reserve(key, size, channel.pause());
     try {
       RequestDecoder.Request request =
-          RequestDecoder.decode(key, version, channel.in().readFrame(size), memory.decodingAllowance());
+          RequestDecoder.decode(key, version, channel.in().readFrame(size), memory.decodingAllowance(),
+              services.clock());
       memory.decoded(request.decodedBytes() + request.resultBytes(), channel.pause());
       return new Received(request, size, memory);
     } catch (IOException | RuntimeException e) {

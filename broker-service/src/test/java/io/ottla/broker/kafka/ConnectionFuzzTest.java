@@ -122,7 +122,7 @@ class ConnectionFuzzTest {
       short version = (short) random.nextInt(key.oldestVersion(), key.latestVersion() + 1);
       long allowance = random.nextInt(4_000);
       try {
-        assertThat(RequestDecoder.decode(key, version, body, allowance).decodedBytes()).as("seed %d", seed)
+        assertThat(RequestDecoder.decode(key, version, body, allowance, () -> 0).decodedBytes()).as("seed %d", seed)
             .isLessThanOrEqualTo(allowance);
         decoded++;
       } catch (CloseException e) {
