@@ -17,6 +17,7 @@ import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProduceRequest;
 import io.ottla.broker.gateway.produce.ProduceRules;
 import io.ottla.broker.gateway.produce.ProducerIdSource;
+import io.ottla.broker.gateway.produce.ProducerKind;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.OffsetSpec;
@@ -61,7 +62,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
   /** Shared by all reads of this process, like the heap that it protects. */
-  private static final DecompressionLimit DECOMPRESSION = new DecompressionLimit();
+  private static final DecompressionLimit DECOMPRESSION = DecompressionLimit.waiting();
 
   private final BrokerView view;
   private final LeaderRouter router;
@@ -93,7 +94,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.batchers = new ConcurrentHashMap<>();
     this.clock = clock;
     this.limits = limits;
-    this.producerIds = producerIds;
+    this.producerIds = ProducerKind.BROKER.idsFrom(producerIds);
     this.queued = queued;
   }
 

@@ -8,19 +8,36 @@ import java.util.function.Supplier;
 
 /**
  * A semaphore that bounds the memory of decompressed batches, which the memory budget does not count. A small batch can
- * expand to {@link io.ottla.common.record.Compression#MAX_UNCOMPRESSED_BYTES}, and its conversion needs further copies.
- * Thread-safe.
+ * expand to {@link io.ottla.common.record.Compression#MAX_UNCOMPRESSED_BYTES}. Thread-safe.
  */
 public final class DecompressionLimit {
-  private static final long HEAP_PER_PERMIT = 256L * 1024 * 1024;
+  private static final long MIB = 1024 * 1024;
   private static final long MAX_WAIT_MS = 5_000;
 
   private final Semaphore permits;
+  private final long maxWaitMs;
 
-  /** Creates a limit that suits this process's heap and CPUs. */
-  public DecompressionLimit() {
+  DecompressionLimit(int permits, long maxWaitMs) {
+    this.permits = new Semaphore(permits, true);
+    this.maxWaitMs = maxWaitMs;
+  }
+
+  /** Creates a limit for tasks that also copy the batch or read files. A task that waits too long is rejected. */
+  public static DecompressionLimit rejecting() {
+    return new DecompressionLimit(permits(256 * MIB), MAX_WAIT_MS);
+  }
+
+  /**
+   * Creates a limit for tasks that only decode batches in memory. A task is never rejected, because the tasks before it
+   * need only CPU time and admission control bounds their number.
+   */
+  public static DecompressionLimit waiting() {
+    return new DecompressionLimit(permits(128 * MIB), Long.MAX_VALUE);
+  }
+
+  private static int permits(long heapPerPermit) {
     Runtime runtime = Runtime.getRuntime();
-    permits = new Semaphore(Math.clamp(runtime.maxMemory() / HEAP_PER_PERMIT, 1, runtime.availableProcessors()), true);
+    return Math.clamp(runtime.maxMemory() / heapPerPermit, 1, runtime.availableProcessors());
   }
 
   /** Runs a task that decompresses one batch at a time. Throws BUSY if no permit becomes available in time. */
@@ -38,7 +55,7 @@ public final class DecompressionLimit {
 
   private boolean acquire() {
     try {
-      return permits.tryAcquire(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+      return permits.tryAcquire(maxWaitMs, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -398,7 +398,7 @@ class ClusterRecordGatewayTest {
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
     assertThat(produce(5000, record(0, null, "b")).getFirst()).isEqualTo(new RecordResult.Written(0, 1, 1_000_000L));
-    assertThat(known(local).entries()).containsOnlyKeys(1_000L, 1_002L);
+    assertThat(known(local).entries()).containsOnlyKeys(1_000L, 1_004L);
   }
 
   @Test

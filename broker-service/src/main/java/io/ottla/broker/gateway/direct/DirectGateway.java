@@ -2,6 +2,7 @@ package io.ottla.broker.gateway.direct;
 
 import io.ottla.broker.gateway.Futures;
 import io.ottla.broker.gateway.produce.ProducerIdSource;
+import io.ottla.broker.gateway.produce.ProducerKind;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
@@ -47,16 +48,16 @@ public final class DirectGateway {
   private final MonotonicClock clock;
   private final EventLoop loop;
   private final Executor workers = new AppendWorkers(2 * Runtime.getRuntime().availableProcessors());
-  private final DecompressionLimit appends = new DecompressionLimit();
+  private final DecompressionLimit appends = DecompressionLimit.rejecting();
   /** A lookup holds its permit during file I/O, so it must not share the permits of the appends. */
-  private final DecompressionLimit lookups = new DecompressionLimit();
+  private final DecompressionLimit lookups = DecompressionLimit.rejecting();
 
   /** @param hosted returns a partition of which this broker has a replica, or null */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
       ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop) {
     this.view = view;
     this.hosted = hosted;
-    this.producerIds = producerIds;
+    this.producerIds = ProducerKind.CLIENT.idsFrom(producerIds);
     this.clock = clock;
     this.loop = loop;
   }
@@ -90,7 +91,7 @@ public final class DirectGateway {
     QueuedProduce request = new QueuedProduce(batches, options, batch -> {
       check.accept(batch);
       TopicImage topic = writableTopic(image, batch.topic());
-      requireAllocatedProducerId(image, batch.batch());
+      requireClientProducerId(image, batch.batch());
       return partition(topic, batch.partition());
     });
     queue.add(request);
@@ -98,14 +99,19 @@ public final class DirectGateway {
   }
 
   /**
-   * Rejects an id that the controllers have not allocated. Once evicted, such an id would make the log reject all lower
-   * ids of the brokers' own producers. The error is retriable, because this broker's metadata may lag behind.
+   * Rejects an id that is reserved for brokers or that the controllers have not allocated. Once evicted, an unallocated
+   * id would make the log reject all lower ids of the brokers' own producers. That error is retriable, because this
+   * broker's metadata may lag behind.
    */
-  private static void requireAllocatedProducerId(MetadataImage image, ByteBuffer batch) {
-    if (batch.remaining() >= BatchFormat.RECORDS
-        && BatchFormat.producerId(batch, batch.position()) >= image.nextProducerId()) {
-      throw new OttlaException(ErrorCode.BUSY, "Producer id " + BatchFormat.producerId(batch, batch.position())
+  private static void requireClientProducerId(MetadataImage image, ByteBuffer batch) {
+    long id = batch.remaining() < BatchFormat.RECORDS ? -1 : BatchFormat.producerId(batch, batch.position());
+    if (id >= image.nextProducerId()) {
+      throw new OttlaException(ErrorCode.BUSY, "Producer id " + id
           + " is not among the ids that this cluster has allocated. If retries fail, restart the producer.");
+    }
+    if (id >= 0 && ProducerKind.of(id) != ProducerKind.CLIENT) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST,
+          "Producer id " + id + " is reserved for brokers. Restart the producer, so that it requests a new id.");
     }
   }
 

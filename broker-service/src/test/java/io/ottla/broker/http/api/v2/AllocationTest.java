@@ -129,7 +129,7 @@ class AllocationTest {
     };
     ClusterRecordGateway gateway = new ClusterRecordGateway(new FixedView(1, 1, oneTopic()), () -> leader,
         (_, _) -> leader,
-        MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(7), _ -> {}, EventLoop.NONE);
+        MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(8), _ -> {}, EventLoop.NONE);
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
         EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());
     ProduceCommand command = new ProduceCommand("orders", records, Acks.ALL, 10_000);

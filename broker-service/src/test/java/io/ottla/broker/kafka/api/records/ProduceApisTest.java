@@ -209,6 +209,14 @@ class ProduceApisTest {
   }
 
   @Test
+  void aClientCannotWriteWithTheProducerIdOfABroker() {
+    PartitionProduceResponse response = client.produce("t", Batches.produced(NOW, 4, 0, 0, "a"));
+    assertThat(error(response)).isEqualTo(Errors.INVALID_RECORD);
+    assertThat(response.errorMessage()).contains("reserved for brokers");
+    assertThat(broker.values("t")).isEmpty();
+  }
+
+  @Test
   void writingNeedsAnAclAndNeverReachesAnInternalTopic() {
     broker.metadata.add(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID,
         broker.image().topic("t").orElseThrow().id().toString()));
@@ -236,14 +244,14 @@ class ProduceApisTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 4})
   void initProducerIdWaitsForAnIdAndThenFailsRetriably(int version) {
-    broker.producerIds.addAll(List.of(OptionalLong.empty(), OptionalLong.of(42)));
-    assertThat(initProducerId(null, version).data().producerId()).isEqualTo(42);
+    broker.producerIds.addAll(List.of(OptionalLong.empty(), OptionalLong.of(43)));
+    assertThat(initProducerId(null, version).data().producerId()).isEqualTo(43);
     assertThat(initProducerId(null, version).error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
   }
 
   @Test
   void initProducerIdNeedsWriteAccessToSomeTopicName() {
-    broker.producerIds.add(OptionalLong.of(42));
+    broker.producerIds.add(OptionalLong.of(43));
     Acl allow = acl(Permission.ALLOW, AclOperation.WRITE, PatternType.PREFIXED, "future-");
     broker.acls(allow, acl(Permission.DENY, AclOperation.WRITE, PatternType.PREFIXED, "fut"));
     assertThat(initProducerId(null, 4).error()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);

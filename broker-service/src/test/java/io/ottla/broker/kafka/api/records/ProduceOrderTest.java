@@ -53,7 +53,8 @@ class ProduceOrderTest {
   private void evictProducer(String topic) {
     TestClient other = new TestClient(broker);
     while (broker.log(topic).producers().entry(PRODUCER) != null) {
-      other.produce(topic, Batches.produced(TestBroker.NOW, ++otherProducer, 0, 0, "other"));
+      otherProducer += 2;
+      other.produce(topic, Batches.produced(TestBroker.NOW, otherProducer, 0, 0, "other"));
     }
   }
 
@@ -140,7 +141,7 @@ class ProduceOrderTest {
     client.produce("t", Batches.produced(timestamp, PRODUCER, 0, 0, "0"));
     for (int sequence = 0; broker.log("t").producers().entry(PRODUCER) != null; sequence++) {
       timestamp += ProducerStates.MAX_CLOCK_JUMP_MS;
-      assertThat(error(client.produce("t", Batches.produced(timestamp, PRODUCER + 1, 0, sequence, "other"))))
+      assertThat(error(client.produce("t", Batches.produced(timestamp, PRODUCER + 2, 0, sequence, "other"))))
           .isEqualTo(NONE);
     }
     assertThat(send(1, 1)).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE);
@@ -163,7 +164,7 @@ class ProduceOrderTest {
     broker.create("t", 1);
     send(0);
     evictProducer("t");
-    assertThat(error(client.produce("t", Batches.produced(TestBroker.NOW, PRODUCER - 1, 0, 0, "new")))).isEqualTo(NONE);
+    assertThat(error(client.produce("t", Batches.produced(TestBroker.NOW, PRODUCER - 2, 0, 0, "new")))).isEqualTo(NONE);
     assertThat(written("t")).containsExactly("0", "new");
   }
 
