@@ -22,13 +22,16 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response: runs the handler, charges the quotas, and holds the memory of both until it is closed.
- * The connection's reader creates it and passes it to the writer.
+ * One request and its response: runs the handler, applies the fetch quota, and holds the memory of both until it is
+ * closed. The connection's reader creates it and passes it to the writer.
  */
 final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   private final long startNanos = System.nanoTime();
@@ -79,9 +82,12 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   }
 
   private CompletableFuture<? extends AbstractResponse> callHandler() {
-    // Charging on arrival makes the reader pause before the next pipelined request.
-    services.admission().charge(authentication.caller(), Quotas.REQUESTS, 1);
     RequestDecoder.Request request = received.request();
+    if (request.body() instanceof FetchRequest fetch) {
+      // The token bucket would forgive the bytes above this size.
+      long maxBytes = services.admission().maxCharge(authentication.caller(), Quotas.CONSUME);
+      fetch.data().setMaxBytes((int) Math.min(fetch.data().maxBytes(), maxBytes));
+    }
     KafkaCall call = new KafkaCall(services.admission().context(authentication, client.listenerName(), this),
         request.body().version(), Objects.requireNonNullElse(request.header().clientId(), ""), handlerMemory, this);
     return api.handler().apply(call, request.body());
@@ -107,19 +113,29 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
       }
       return;
     }
-    RequestDecoder.Request request = received.request();
-    ResponseEncoder encoder = new ResponseEncoder(request.header().correlationId(), Objects.requireNonNull(response),
-        request.body().version());
+    ResponseEncoder encoder = encoder(Objects.requireNonNull(response));
     Caller caller = authentication.caller();
-    if (api.key() == ApiKeys.FETCH) {
-      services.admission().charge(caller, Quotas.CONSUME, encoder.frameBytes());
+    long throttleMs = 0;
+    if (response instanceof FetchResponse fetched) {
+      // The check and the charge are one step, because new records wake all of a user's waiting fetches together.
+      throttleMs = services.admission().tryCharge(caller, Quotas.CONSUME, encoder.frameBytes(), 0);
+      if (throttleMs > 0) {
+        fetched.data().responses()
+            .forEach(topic -> topic.partitions().forEach(partition -> partition.setRecords(MemoryRecords.EMPTY)));
+        encoder = encoder(fetched);
+      }
     }
-    long throttleMs = services.admission().delayMs(caller, byteQuota(api.key()));
+    throttleMs = Math.max(throttleMs, services.admission().delayMs(caller, byteQuota(api.key())));
     if (throttleMs > 0) {
       response.maybeSetThrottleTimeMs(Math.toIntExact(throttleMs));
     }
     received.memory().addResponse(encoder.allocatedBytes(), handlerMemory.bytes());
     encoder.encode(parts);
+  }
+
+  private ResponseEncoder encoder(AbstractResponse response) {
+    RequestDecoder.Request request = received.request();
+    return new ResponseEncoder(request.header().correlationId(), response, request.body().version());
   }
 
   private boolean expectsResponse() {

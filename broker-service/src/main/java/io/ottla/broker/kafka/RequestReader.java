@@ -5,6 +5,7 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -66,10 +67,7 @@ final class RequestReader {
       return false;
     }
     Authentication authentication = client.authenticate(key);
-    if (key == ApiKeys.PRODUCE) {
-      awaitProduceQuota(authentication, size);
-    }
-    awaitQuota(authentication, key);
+    awaitQuotas(authentication.caller(), key, size);
     Received received = receive(key, prefix.version(), size);
     Exchange exchange = new Exchange(services, client, api, authentication, received);
     try {
@@ -88,18 +86,23 @@ final class RequestReader {
   }
 
   /** Pauses while the user is over a quota. A client that honors the throttle time has already waited that long. */
-  private void awaitQuota(Authentication authentication, ApiKeys key) throws IOException {
-    long delayMs = services.admission().delayMs(authentication.caller(), key == ApiKeys.FETCH ? Quotas.CONSUME : null);
-    if (delayMs > 0) {
-      channel.pause().pause(delayMs);
+  private void awaitQuotas(Caller caller, ApiKeys key, int size) throws IOException {
+    if (key == ApiKeys.PRODUCE) {
+      awaitAndCharge(caller, Quotas.PRODUCE, size);
+    } else if (key == ApiKeys.FETCH) {
+      long delayMs = services.admission().delayMs(caller, Quotas.CONSUME);
+      if (delayMs > 0) {
+        channel.pause().pause(delayMs);
+      }
     }
+    awaitAndCharge(caller, Quotas.REQUESTS, 1);
   }
 
   /** Charges a frame before it is read, so that the connections of a user cannot all pass the check together. */
-  private void awaitProduceQuota(Authentication authentication, int size) throws IOException {
+  private void awaitAndCharge(Caller caller, String quota, int amount) throws IOException {
     long delayMs;
     do {
-      delayMs = services.admission().tryCharge(authentication.caller(), Quotas.PRODUCE, size, MAX_CHARGED_DELAY_MS);
+      delayMs = services.admission().tryCharge(caller, quota, amount, MAX_CHARGED_DELAY_MS);
       if (delayMs > 0) {
         channel.pause().pause(delayMs);
       }
@@ -123,8 +126,7 @@ final class RequestReader {
   private void negotiate(ApiKeys key, FrameReader.Prefix prefix, int size) throws IOException {
     Authentication authentication = client.sasl().authentication();
     if (authentication != null) {
-      awaitQuota(authentication, key);
-      services.admission().charge(authentication.caller(), Quotas.REQUESTS, 1);
+      awaitQuotas(authentication.caller(), key, size);
     }
     if (!services.apis().offers(key, prefix.version())) {
       // Every client can decode version 0 of the response, and then retries with a version that the response lists.

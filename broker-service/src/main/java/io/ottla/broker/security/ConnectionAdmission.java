@@ -48,9 +48,9 @@ public final class ConnectionAdmission {
         byteQuota == null ? 0 : throttle.used(caller, byteQuota, 0));
   }
 
-  /** Charges an amount to a quota, and returns how many milliseconds the user must pause afterwards. */
-  public long charge(Caller caller, String quota, long amount) {
-    return throttle.charge(caller, quota, amount);
+  /** Returns the largest amount that the quota charges in full, or {@link Long#MAX_VALUE} if the user has no limit. */
+  public long maxCharge(Caller caller, String quota) {
+    return throttle.maxCharge(caller, quota);
   }
 
   /**

@@ -65,16 +65,6 @@ public final class Throttle {
         : quotas.use(limits, caller, key, amount, Long.MAX_VALUE, clock.millis());
   }
 
-  /** Charges an amount without blocking, and returns how many milliseconds it takes to repay the resulting debt. */
-  long charge(Caller caller, String key, long amount) {
-    used(caller, key, amount);
-    long waitMs = used(caller, key, 0);
-    if (waitMs > 0) {
-      count(key, waitMs);
-    }
-    return waitMs;
-  }
-
   /** Like {@link #used}, but charges nothing if the returned wait exceeds {@code maxWaitMs}. */
   long tryCharge(Caller caller, String key, long amount, long maxWaitMs) {
     SecurityImage limits = image.get();
@@ -82,10 +72,16 @@ public final class Throttle {
       return 0;
     }
     long waitMs = quotas.use(limits, caller, key, amount, maxWaitMs, clock.millis());
-    if (waitMs <= maxWaitMs) {
-      charge(caller, key, 0); // counts the request as throttled if it leaves a debt
+    long debtMs = waitMs <= maxWaitMs ? used(caller, key, 0) : 0;
+    if (debtMs > 0) {
+      count(key, debtMs);
     }
     return waitMs;
+  }
+
+  /** See {@link Quotas#maxDebt}. */
+  long maxCharge(Caller caller, String key) {
+    return Quotas.maxDebt(image.get(), caller, key);
   }
 
   /** Returns whether any quota is configured. */

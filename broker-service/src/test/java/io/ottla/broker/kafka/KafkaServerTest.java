@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -217,6 +219,44 @@ class KafkaServerTest {
       server.setQuota(Quotas.REQUESTS, 1);
       assertThat(client.metadata().throttleTimeMs()).isZero();
       assertThat(client.metadata().throttleTimeMs()).isEqualTo(1_000);
+    }
+  }
+
+  @Test
+  void aFetchReturnsNoRecordsIfAnotherConnectionHasExceededTheQuotaDuringItsWait() throws Exception {
+    server.setQuota(Quotas.CONSUME, 1_000);
+    try (TestClient first = server.connect(); TestClient second = server.connect()) {
+      first.send(new FetchRequestData(), 12);
+      Started firstFetch = handlers.next();
+      second.send(new FetchRequestData(), 4);
+      Started secondFetch = handlers.next();
+
+      firstFetch.response().complete(fetched(List.of(ByteBuffer.allocate(5_000))));
+      assertThat(first.readFrame().remaining()).isGreaterThan(5_000);
+      secondFetch.response().complete(fetched(List.of(ByteBuffer.allocate(5_000))));
+      FetchResponse throttled = (FetchResponse) second.receive();
+
+      assertThat(throttled.data().responses().getFirst().partitions()).extracting(FetchResponse::recordsSize)
+          .containsExactly(0);
+      assertThat(throttled.errorCounts()).containsOnlyKeys(Errors.NONE);
+      assertThat(throttled.throttleTimeMs()).as("only the first response is charged").isBetween(4_000, 4_100);
+    }
+  }
+
+  @Test
+  void aFetchReadsAtMostTenSecondsOfItsQuota() throws Exception {
+    List<Integer> maxBytes = new CopyOnWriteArrayList<>();
+    KafkaApi fetch = KafkaApi.blocking(ApiKeys.FETCH, 4, 12, FetchRequest.class, (_, request) -> {
+      maxBytes.add(request.data().maxBytes());
+      return fetched(List.of());
+    });
+    try (TestServer limited = new TestServer(Map.of(), fetch); TestClient client = limited.connect()) {
+      client.call(new FetchRequestData().setMaxBytes(50_000), 12);
+      limited.setQuota(Quotas.CONSUME, 1_000);
+      client.call(new FetchRequestData().setMaxBytes(50_000), 12);
+      client.call(new FetchRequestData().setMaxBytes(500), 12);
+
+      assertThat(maxBytes).containsExactly(50_000, 10_000, 500);
     }
   }
 

@@ -44,6 +44,10 @@ class RequestReaderTest {
     }
   }
 
+  private void useOnOtherConnections(String quota, int amount) {
+    server.server.services().admission().tryCharge(Caller.anonymous("127.0.0.1"), quota, amount, Long.MAX_VALUE);
+  }
+
   /** Processes a Produce request of about this size on a new connection. */
   private void produce(int bytes) throws IOException {
     KafkaServices services = server.server.services();
@@ -82,10 +86,19 @@ class RequestReaderTest {
   void connectionsThatWaitTogetherDoNotAllProceedWhenTheDebtIsRepaid() throws IOException {
     server.setQuota(Quotas.PRODUCE, 1_000);
     produce(100_000);
-    duringPauses.add(
-        () -> server.server.services().admission().charge(Caller.anonymous("127.0.0.1"), Quotas.PRODUCE, 100_000));
+    duringPauses.add(() -> useOnOtherConnections(Quotas.PRODUCE, 100_000));
     produce(100_000);
 
     assertThat(events).containsExactly("produce", "pause 10 s", "pause 10 s", "produce");
+  }
+
+  @Test
+  void aRequestWaitsAgainIfOtherConnectionsHaveUsedTheRequestRateInTheMeantime() throws IOException {
+    server.setQuota(Quotas.REQUESTS, 1);
+    useOnOtherConnections(Quotas.REQUESTS, 100);
+    duringPauses.add(() -> useOnOtherConnections(Quotas.REQUESTS, 100));
+    produce(1);
+
+    assertThat(events).containsExactly("pause 10 s", "pause 10 s", "produce");
   }
 }

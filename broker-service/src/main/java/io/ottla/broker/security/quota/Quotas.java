@@ -49,6 +49,12 @@ public final class Quotas {
     }
   }
 
+  /** Returns the debt above which the caller's bucket forgives a charge, or {@link Long#MAX_VALUE} without a limit. */
+  public static long maxDebt(SecurityImage limits, Caller caller, String key) {
+    Double perSecond = limit(limits, caller, key);
+    return perSecond == null ? Long.MAX_VALUE : (long) Math.ceil(TokenBucket.maxDebt(perSecond));
+  }
+
   /** Evicts token buckets when there are too many: first full ones, then those without a negative balance, then all. */
   private void evict(long nowMs) {
     if (buckets.size() < MAX_BUCKETS) {

@@ -26,9 +26,13 @@ final class TokenBucket {
     atMs = nowMs;
     long waitMs = left >= 0 ? 0 : (long) Math.ceil(-left * 1000 / perSecond);
     if (waitMs <= maxWaitMs) {
-      left = Math.max(left - amount, -perSecond * LONGEST_MS / 1000);
+      left = Math.max(left - amount, -maxDebt(perSecond));
     }
     return waitMs;
+  }
+
+  static double maxDebt(double perSecond) {
+    return perSecond * LONGEST_MS / 1000;
   }
 
   /** Returns whether the bucket has certainly refilled, so that evicting it loses nothing. */
