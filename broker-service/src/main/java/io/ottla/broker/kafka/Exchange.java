@@ -65,6 +65,11 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     };
   }
 
+  /** Returns whether the request may invalidate its connection's credentials, and must get its response regardless. */
+  boolean changesCredentials() {
+    return api.key() == ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
+  }
+
   boolean isPipelined() {
     return api.pipelined();
   }
@@ -103,7 +108,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     AbstractResponse response = awaitResponse();
     Map<Errors, Integer> errors = response == null ? Map.of() : response.errorCounts();
     services.metrics().completed(api.key(), System.nanoTime() - startNanos, errors);
-    if (errors.containsKey(Errors.SASL_AUTHENTICATION_FAILED)) {
+    if (errors.containsKey(Errors.SASL_AUTHENTICATION_FAILED) && !changesCredentials()) {
       throw credentialsInvalid();
     }
     if (!expectsResponse()) {

@@ -145,7 +145,7 @@ final class KafkaConnection {
         && nowMs - acceptedMs > AUTHENTICATION_TIMEOUT_MS) {
       close(CloseReason.NOT_AUTHENTICATED
           .because("the client did not authenticate within " + AUTHENTICATION_TIMEOUT_MS + " ms"));
-    } else if (authentication != null && !authentication.stillValid().getAsBoolean()) {
+    } else if (authentication != null && !authentication.stillValid().getAsBoolean() && !isChangingCredentials()) {
       close(CloseReason.CREDENTIALS_INVALID.because("the credentials have expired or were revoked"));
     } else if (reading.isStalled(nowMs, memoryIsScarce)) {
       close(CloseReason.TOO_SLOW.because("the client did not send the rest of a request in time"));
@@ -154,6 +154,11 @@ final class KafkaConnection {
     } else if (requestsInProgress.get() == 0 && nowMs - lastActiveMs > services.maxIdleMs()) {
       close(CloseReason.IDLE.because("the connection was idle"));
     }
+  }
+
+  private boolean isChangingCredentials() {
+    ResponseQueue queue = responses;
+    return queue != null && queue.isChangingCredentials();
   }
 
   /** Stops reading requests, and closes the connection if none is in progress. May be called repeatedly. */

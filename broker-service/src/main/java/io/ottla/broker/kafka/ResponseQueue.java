@@ -77,6 +77,16 @@ final class ResponseQueue {
     }
   }
 
+  /** Returns whether the response to a change of credentials has yet to be sent. Does not block. */
+  boolean isChangingCredentials() {
+    lock.lock();
+    try {
+      return exchanges.stream().anyMatch(Exchange::changesCredentials);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Makes {@link #awaitCapacity} throw. Does not block. */
   void abort() {
     lock.lock();

@@ -13,15 +13,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AlterUserScramCredentialsResponse;
 import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 import org.apache.kafka.common.requests.SaslHandshakeResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaAuthenticationTest {
@@ -146,6 +151,27 @@ class KafkaAuthenticationTest {
       server.advance(TestServer.BOB_EXPIRES_MS);
       assertThat(bob.isClosedByServer()).isTrue();
       assertThat(server.closed(CloseReason.CREDENTIALS_INVALID)).isEqualTo(3);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "SASL_AUTHENTICATION_FAILED"})
+  void aClientThatChangesItsOwnCredentialGetsTheResponseBeforeItIsDisconnected(Errors nextUser) throws Exception {
+    AlterUserScramCredentialsResponseData response = new AlterUserScramCredentialsResponseData()
+        .setResults(List.of(new AlterUserScramCredentialsResult().setUser("alice"),
+            new AlterUserScramCredentialsResult().setUser("bob").setErrorCode(nextUser.code())));
+    try (TestClient client = server.connect()) {
+      client.authenticate("alice-key", SECRET);
+      client.send(new AlterUserScramCredentialsRequestData(), 0);
+      TestHandlers.Started change = handlers.next();
+
+      server.disableAlice();
+      server.advance(1);
+      change.response().complete(new AlterUserScramCredentialsResponse(response));
+
+      assertThat(client.receive().data()).isEqualTo(response);
+      client.send(new MetadataRequestData(), 9);
+      assertThat(client.isClosedByServer()).isTrue();
     }
   }
 

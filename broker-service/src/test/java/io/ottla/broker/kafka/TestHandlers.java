@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 
-/** Handlers for tests of the connection. The test completes Produce and Fetch; Metadata returns the principal. */
+/** Handlers for tests of the connection. Metadata returns the principal; the test completes the other requests. */
 final class TestHandlers {
   /** A request that has reached its handler. */
   record Started(KafkaCall call, CompletableFuture<AbstractResponse> response) {}
@@ -35,7 +36,9 @@ final class TestHandlers {
           CompletableFuture<AbstractResponse> response = start(call);
           var _ = call.session().disconnected().thenRun(() -> response.complete(fetched(List.of())));
           return response.join();
-        }), KafkaApi.blocking(ApiKeys.METADATA, 0, 12, MetadataRequest.class,
+        }), KafkaApi.blocking(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0, AlterUserScramCredentialsRequest.class,
+            (call, _) -> start(call).join()),
+        KafkaApi.blocking(ApiKeys.METADATA, 0, 12, MetadataRequest.class,
             (call, _) -> new MetadataResponse(
                 new MetadataResponseData().setClusterId(call.context().caller().principal()), call.version()))};
   }
