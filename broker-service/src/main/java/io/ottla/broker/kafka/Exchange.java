@@ -78,12 +78,18 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   CompletableFuture<? extends AbstractResponse> start() {
     if (result == null) {
       try {
-        result = Objects.requireNonNull(callHandler());
-      } catch (RuntimeException e) {
+        result = Objects.requireNonNull(api.pipelined() ? callHandler() : isolateIfLarge(this::callHandler));
+      } catch (CloseException | RuntimeException e) {
         result = CompletableFuture.failedFuture(e);
       }
     }
     return result;
+  }
+
+  private <T> T isolateIfLarge(LargeRequests.Task<T> task) throws CloseException {
+    return received.request().large()
+        ? services.largeRequests().run(authentication.caller(), api.key(), task)
+        : task.run();
   }
 
   private CompletableFuture<? extends AbstractResponse> callHandler() {
@@ -159,12 +165,13 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
         // The response has no top-level error, so the client would conclude that the cluster has no topics.
         throw CloseReason.METADATA_FAILED.because("a Metadata request failed with " + error);
       }
-      return received.request().body().getErrorResponse(error);
+      return isolateIfLarge(() -> received.request().body().getErrorResponse(error));
     }
   }
 
   private ApiException toKafka(Throwable failure) throws CloseException {
     return switch (failure) {
+      case CloseException e -> throw e;
       case OttlaException e when e.code() == ErrorCode.AUTHENTICATION_FAILED -> throw credentialsInvalid();
       case OttlaException e -> KafkaErrors.of(e.code(), deniedError()).exception(e.getMessage());
       case ApiException e -> e;

@@ -74,8 +74,8 @@ public final class KafkaServer {
     this.permits = new Semaphore(maxConnections);
     List<String> names = config.kafkaListeners().stream().map(Listener::name).toList();
     this.services = new KafkaServices(new ApiTable(families, config.kafka().maxVersions()),
-        new FrameMemory(resources.memory(), config.http().maxBodyBytes()), security.authenticator(),
-        security.admission().forConnections(maxConnections),
+        new FrameMemory(resources.memory(), config.http().maxBodyBytes()), new LargeRequests(LargeRequests.MAX_WAIT_MS),
+        security.authenticator(), security.admission().forConnections(maxConnections),
         new KafkaMetrics(resources.meters(), names, maxConnections), new ClientSoftware(resources.meters()),
         new ConnectionLog(resources.clock()), resources.clock(), System::currentTimeMillis, config.kafka().maxIdleMs());
     for (KafkaListener listener : listeners) {

@@ -10,6 +10,6 @@ import java.util.function.LongSupplier;
  *
  * @param wallClock milliseconds since the epoch
  */
-record KafkaServices(ApiTable apis, FrameMemory memory, Authenticator authenticator, ConnectionAdmission admission,
-    KafkaMetrics metrics, ClientSoftware software, ConnectionLog log, MonotonicClock clock, LongSupplier wallClock,
-    int maxIdleMs) {}
+record KafkaServices(ApiTable apis, FrameMemory memory, LargeRequests largeRequests, Authenticator authenticator,
+    ConnectionAdmission admission, KafkaMetrics metrics, ClientSoftware software, ConnectionLog log,
+    MonotonicClock clock, LongSupplier wallClock, int maxIdleMs) {}

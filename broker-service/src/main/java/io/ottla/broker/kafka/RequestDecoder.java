@@ -2,8 +2,7 @@ package io.ottla.broker.kafka;
 
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -23,25 +22,27 @@ final class RequestDecoder extends ByteBufferAccessor {
   static final int FIELD_BYTES = 24;
   /** Bounds the number of topics, partitions or groups in a request, and thereby the size of its response. */
   static final int MAX_FIELDS = 250_000;
-  /**
-   * The library's hash table of topics is slow for colliding names, and a thread that serves all producers
-   * fills the table of a Produce response. A request of 1 MiB with a batch for each topic stays below this limit.
-   */
+  /** A request of 1 MiB with a batch for each topic stays below this limit. */
   private static final int MAX_PRODUCE_STRINGS = 16_000;
-  /** The APIs whose strings are keys of the library's hash tables. A few thousand equal keys take minutes to insert. */
-  private static final Set<ApiKeys> KEYED = Set.of(ApiKeys.PRODUCE, ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-      ApiKeys.DELETE_RECORDS, ApiKeys.CREATE_PARTITIONS, ApiKeys.ELECT_LEADERS, ApiKeys.DESCRIBE_LOG_DIRS,
-      ApiKeys.ALTER_REPLICA_LOG_DIRS, ApiKeys.JOIN_GROUP, ApiKeys.OFFSET_DELETE);
-  private static final int MAX_EQUAL_KEYS = 32;
-  /** The APIs that have such keys too, but also repeat other strings. Only a deadline limits their decoding. */
-  private static final Set<ApiKeys> TIMED =
-      Set.of(ApiKeys.CREATE_TOPICS, ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS);
+  /** The APIs whose requests or responses keep keys that the client has chosen in the library's hash tables. */
+  private static final Set<ApiKeys> KEYED = EnumSet.of(ApiKeys.PRODUCE, ApiKeys.METADATA, ApiKeys.JOIN_GROUP,
+      ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.DELETE_RECORDS, ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+      ApiKeys.ALTER_CONFIGS, ApiKeys.ALTER_REPLICA_LOG_DIRS, ApiKeys.DESCRIBE_LOG_DIRS, ApiKeys.CREATE_PARTITIONS,
+      ApiKeys.DELETE_GROUPS, ApiKeys.ELECT_LEADERS, ApiKeys.INCREMENTAL_ALTER_CONFIGS, ApiKeys.OFFSET_DELETE,
+      ApiKeys.DESCRIBE_PRODUCERS);
+  /** A request of these APIs with more fields is large: see {@link LargeRequests}. */
+  static final int MAX_SMALL_FIELDS = 512;
   private static final long MAX_DECODING_MS = 2_000;
   private static final int PRODUCE_RESULT_BYTES = 640;
   private static final int FETCH_RESULT_BYTES = 320;
 
-  /** @param decodedBytes the estimated heap usage of the request, without the frame that its records refer to */
-  record Request(RequestHeaderData header, AbstractRequest body, long decodedBytes) {
+  /**
+   * A decoded request.
+   *
+   * @param decodedBytes the estimated heap usage of the request, without the frame that its records refer to
+   * @param large whether the request is subject to {@link LargeRequests}
+   */
+  record Request(RequestHeaderData header, AbstractRequest body, long decodedBytes, boolean large) {
     /**
      * Returns the estimated heap usage of the objects that the broker creates for the request's topics and partitions.
      * The handlers of the other APIs create fewer objects, or reserve their memory themselves.
@@ -57,39 +58,64 @@ final class RequestDecoder extends ByteBufferAccessor {
     }
   }
 
+  private final ApiKeys key;
   private final long allowance;
+  private final int maxFields;
   private final BooleanSupplier overdue;
   private long used;
   private int fields;
   private int stringsLeft;
-  /** The number of strings with each hash code, or null if the API may repeat strings. */
-  private final @Nullable Map<Integer, Integer> hashCodes;
 
-  private RequestDecoder(byte[] frame, long allowance, ApiKeys key, MonotonicClock clock) {
+  private RequestDecoder(ApiKeys key, byte[] frame, long allowance, int maxFields, BooleanSupplier overdue) {
     super(ByteBuffer.wrap(frame));
-    long deadlineMs = clock.millis() + MAX_DECODING_MS;
-    this.overdue = TIMED.contains(key) ? () -> clock.millis() > deadlineMs : () -> false;
-    this.stringsLeft = key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS;
-    this.hashCodes = KEYED.contains(key) ? new HashMap<>() : null;
+    this.key = key;
     this.allowance = allowance;
+    this.maxFields = maxFields;
+    this.overdue = overdue;
+    this.stringsLeft = key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS;
   }
 
+  /** Decodes a request in a short time, or returns null if the request is large. */
+  static @Nullable Request decodeIfSmall(ApiKeys key, short version, byte[] frame, long allowance)
+      throws CloseException {
+    RequestDecoder in =
+        new RequestDecoder(key, frame, allowance, KEYED.contains(key) ? MAX_SMALL_FIELDS : MAX_FIELDS, () -> false);
+    try {
+      return in.read(version);
+    } catch (CloseException e) {
+      if (in.isLarge()) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /** Decodes a request of any size. The decoder checks a deadline before each field. */
   static Request decode(ApiKeys key, short version, byte[] frame, long allowance, MonotonicClock clock)
       throws CloseException {
-    RequestDecoder in = new RequestDecoder(frame, allowance, key, clock);
+    long deadlineMs = clock.millis() + MAX_DECODING_MS;
+    return new RequestDecoder(key, frame, allowance, MAX_FIELDS, () -> clock.millis() > deadlineMs).read(version);
+  }
+
+  private Request read(short version) throws CloseException {
     try {
-      RequestHeaderData header = new RequestHeaderData(in, key.requestHeaderVersion(version));
-      return new Request(header, AbstractRequest.parseRequest(key, version, in).request, in.used);
+      RequestHeaderData header = new RequestHeaderData(this, key.requestHeaderVersion(version));
+      AbstractRequest body = AbstractRequest.parseRequest(key, version, this).request;
+      return new Request(header, body, used, isLarge());
     } catch (RuntimeException e) {
       String request = "the " + key.name + " request of version " + version;
-      throw in.isExhausted()
+      throw isExhausted()
           ? CloseReason.REQUEST_TOO_LARGE.because(request + " has too many elements")
           : CloseReason.MALFORMED_REQUEST.because(request + " cannot be decoded: " + e);
     }
   }
 
+  private boolean isLarge() {
+    return KEYED.contains(key) && fields > MAX_SMALL_FIELDS;
+  }
+
   private boolean isExhausted() {
-    return used > allowance || fields > MAX_FIELDS || stringsLeft < 0 || overdue.getAsBoolean();
+    return used > allowance || fields > maxFields || stringsLeft < 0 || overdue.getAsBoolean();
   }
 
   private void charge(int bytes) {
@@ -142,14 +168,5 @@ final class RequestDecoder extends ByteBufferAccessor {
     stringsLeft--;
     charge(length);
     return super.readArray(length);
-  }
-
-  @Override
-  public String readString(int length) {
-    String text = super.readString(length);
-    if (hashCodes != null && hashCodes.merge(text.hashCode(), 1, Integer::sum) > MAX_EQUAL_KEYS) {
-      throw new IllegalArgumentException("a name occurs more than " + MAX_EQUAL_KEYS + " times");
-    }
-    return text;
   }
 }

@@ -112,15 +112,22 @@ final class RequestReader {
   private Received receive(ApiKeys key, short version, int size) throws IOException {
     FrameMemory.Reservation memory = services.memory().reserve(key, size, channel.pause());
     try {
-      RequestDecoder.Request request =
-          RequestDecoder.decode(key, version, channel.in().readFrame(size), memory.decodingAllowance(),
-              services.clock());
+      RequestDecoder.Request request = decode(key, version, channel.in().readFrame(size), memory.decodingAllowance());
       memory.decoded(request.decodedBytes() + request.resultBytes(), channel.pause());
       return new Received(request, size, memory);
     } catch (IOException | RuntimeException e) {
       memory.close();
       throw e;
     }
+  }
+
+  private RequestDecoder.Request decode(ApiKeys key, short version, byte[] frame, long allowance)
+      throws CloseException {
+    RequestDecoder.Request small = RequestDecoder.decodeIfSmall(key, version, frame, allowance);
+    // The requests that need no authentication are never large.
+    return small != null ? small
+        : services.largeRequests().run(client.authenticate(key).caller(), key,
+            () -> RequestDecoder.decode(key, version, frame, allowance, services.clock()));
   }
 
   private void negotiate(ApiKeys key, FrameReader.Prefix prefix, int size) throws IOException {

@@ -2,18 +2,14 @@ package io.ottla.broker.kafka;
 
 import static io.ottla.broker.kafka.TestHandlers.fetched;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ottla.broker.kafka.TestHandlers.Started;
 import io.ottla.common.memory.MemoryUse;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -21,7 +17,6 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -141,32 +136,5 @@ class RequestMemoryTest {
       assertThat(client.isClosedByServer()).isTrue();
       assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
     }
-  }
-
-  @Test
-  void aProduceRequestThatRepeatsATopicManyTimesIsRejected() throws Exception {
-    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1);
-    for (int i = 0; i < 40; i++) {
-      request.topicData().add(topic(i % 2 == 0 ? "Aa" : "BB", 0)); // both names have the same hash code
-    }
-    try (TestClient client = server.connect()) {
-      client.send(request, 9);
-
-      assertThat(client.isClosedByServer()).isTrue();
-      assertThat(server.closed(CloseReason.MALFORMED_REQUEST)).isOne();
-    }
-  }
-
-  @Test
-  void decodingAnAdminRequestEndsAtADeadline() {
-    byte[] frame = TestClient.frame(new CreateTopicsRequestData(), 7, 1);
-    byte[] body = Arrays.copyOfRange(frame, Integer.BYTES, frame.length);
-    AtomicLong nowMs = new AtomicLong();
-
-    assertThatCode(() -> RequestDecoder.decode(ApiKeys.CREATE_TOPICS, (short) 7, body, 10_000, nowMs::get))
-        .doesNotThrowAnyException();
-    assertThatCode(
-        () -> RequestDecoder.decode(ApiKeys.CREATE_TOPICS, (short) 7, body, 10_000, () -> nowMs.addAndGet(1_000)))
-        .hasMessageContaining("too many elements");
   }
 }

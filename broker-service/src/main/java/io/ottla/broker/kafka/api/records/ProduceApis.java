@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponseCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -90,14 +91,19 @@ public final class ProduceApis implements KafkaApi.Family {
 
   /** @param results returns the result for a batch, given its index among all batches of the request */
   private static ProduceResponse response(ProduceRequest request, IntFunction<PartitionProduceResponse> results) {
-    ProduceResponseData response = new ProduceResponseData();
+    // This runs on a thread that serves all producers, and the library's hash table is very slow for colliding names.
+    // The table is only iterated, so it gets a size at which it never grows, and placeholders as keys.
+    ProduceResponseData response = new ProduceResponseData()
+        .setResponses(new TopicProduceResponseCollection(request.data().topicData().size() + 1));
     int index = 0;
     for (TopicProduceData topic : request.data().topicData()) {
-      TopicProduceResponse ofTopic = new TopicProduceResponse().setName(topic.name());
+      TopicProduceResponse ofTopic =
+          new TopicProduceResponse().setName(Integer.toHexString(response.responses().size() * 0x9E3779B9));
+      response.responses().add(ofTopic);
+      ofTopic.setName(topic.name());
       for (PartitionProduceData partition : topic.partitionData()) {
         ofTopic.partitionResponses().add(results.apply(index++).setIndex(partition.index()));
       }
-      response.responses().add(ofTopic);
     }
     return new ProduceResponse(response);
   }

@@ -34,9 +34,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,17 @@ class ProduceApisTest {
 
   private ByteBuffer stored() {
     return broker.log("t").verified(broker.log("t").read(0, 1, Long.MAX_VALUE));
+  }
+
+  @Test
+  void theResponseNamesTheTopicsInRequestOrderEvenIfTheirHashCodesCollide() {
+    List<String> names = List.of("Aa", "t", "BB", "Aa");
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) 2);
+    names.forEach(name -> request.topicData().add(new ProduceRequestData.TopicProduceData().setName(name)));
+
+    ProduceResponse response = client.await(client.send(request, 9, ProduceResponse.class));
+
+    assertThat(response.data().responses().stream().map(topic -> topic.name())).containsExactlyElementsOf(names);
   }
 
   @ParameterizedTest
