@@ -7,9 +7,11 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,40 +69,56 @@ final class GroupLimits {
    */
   Reservation admit(Group group, List<? extends GroupEntry> entries, List<GroupRecord> records, @Nullable String user) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>(); // a request may name a partition twice; the last entry wins
-    long memberGrowth = 0;
+    Map<String, OfMember> members = new HashMap<>(); // likewise for a member
     long kafkaGrowth = 0;
-    String memberUser = null;
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i) instanceof OfOffset entry) {
         offsets.put(entry.partition(),
             HeapCost.ofOffset(entry.offset()) - HeapCost.ofOffset(group.offsets().get(entry.partition())));
-      } else if (entries.get(i) instanceof OfMember(String _, String member, MemberState next) && next != null) {
-        MemberState before = group.memberState(member);
-        checkMember(group, before, next, records.get(i).size());
-        memberGrowth += HeapCost.ofMember(group.id(), member, next) - HeapCost.ofMember(group.id(), member, before);
-        memberGrowth -= next.fenced() ? 0 : HeapCost.ofSuspended(group.members().get(member));
-        memberUser = next.user();
-      } else if (entries.get(i) instanceof OfMember(String _, String member, @Nullable MemberState _)) {
-        memberGrowth -= HeapCost.ofMember(group.id(), member, group.memberState(member));
+      } else if (entries.get(i) instanceof OfMember entry) {
+        MemberState next = entry.state();
+        if (next != null) {
+          checkMember(group, group.memberState(entry.member()), next, records.get(i).size());
+        }
+        members.put(entry.member(), entry);
       } else if (entries.get(i) instanceof GroupEntry.OfKafkaGroup entry) {
         kafkaGrowth = HeapCost.ofKafkaGroup(entry.state()) - HeapCost.ofKafkaGroup(group.kafka());
       }
     }
+    Map<Optional<String>, Long> memberGrowth = growthByUser(group, members.values());
     long offsetGrowth = kafkaGrowth + offsets.values().stream().mapToLong(Long::longValue).sum();
     if (offsetGrowth > 0 && group.offsetBytes() == 0) {
       offsetGrowth += HeapCost.ofGroup(group.id());
     }
-    checkGroupSize(group, offsetGrowth, memberGrowth);
+    checkGroupSize(group, offsetGrowth, memberGrowth.values().stream().mapToLong(Long::longValue).sum());
     Reservation reservation = new Reservation();
     try {
       reservation.take(Kind.OFFSETS, user, offsetGrowth, group.offsetBytes(), group.user());
-      reservation.take(Kind.CONSUMERS, memberUser, memberGrowth, 0, null);
+      memberGrowth.forEach((owner, bytes) -> reservation.take(Kind.CONSUMERS, owner.orElse(null), bytes, 0, null));
     } catch (OttlaException e) {
       reservation.release();
       throw e;
     }
     reservation.addsOffsets = offsetGrowth > 0;
     return reservation;
+  }
+
+  /** Returns the bytes that each user's members gain. An assignment can change the members of several users. */
+  private static Map<Optional<String>, Long> growthByUser(Group group, Collection<OfMember> entries) {
+    Map<Optional<String>, Long> growth = new HashMap<>();
+    for (OfMember entry : entries) {
+      MemberState before = group.memberState(entry.member());
+      MemberState next = entry.state();
+      if (before != null) {
+        long resumed = next == null || next.fenced() ? 0 : HeapCost.ofSuspended(group.members().get(entry.member()));
+        growth.merge(Optional.ofNullable(before.user()),
+            -HeapCost.ofMember(group.id(), entry.member(), before) - resumed, Long::sum);
+      }
+      if (next != null) {
+        growth.merge(Optional.ofNullable(next.user()), HeapCost.ofMember(group.id(), entry.member(), next), Long::sum);
+      }
+    }
+    return growth;
   }
 
   private void checkMember(Group group, @Nullable MemberState before, MemberState next, int recordBytes) {

@@ -203,4 +203,22 @@ class ClassicGroupsTest extends KafkaFixture {
     joinNew("c", null);
     assertThat(refused(joinNew("d", null))).isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
   }
+
+  @Test
+  void anAssignmentCountsAgainstTheLimitOfEachMembersOwnUser() {
+    memory = new GroupMemory(100_000);
+    failOver();
+    MemberSettings alice = new MemberSettings(false, new TreeMap<>(Map.of("principal", "User:alice")));
+    user = alice;
+    done(joinNew("a", null));
+    done(sync("a", 1, Map.of("a", new Opaque(new byte[40_000]))));
+    user = new MemberSettings(false, new TreeMap<>(Map.of("principal", "User:bob")));
+    joinNew("b", null);
+    user = alice;
+    done(rejoin("a"));
+
+    assertThat(reason(sync("a", 2, Map.of("a", new Opaque(new byte[60_000]), "b", assignment(0))), ErrorCode.BUSY))
+        .contains("User:alice");
+    done(sync("a", 2, Map.of("a", new Opaque(new byte[45_000]), "b", new Opaque(new byte[45_000]))));
+  }
 }
