@@ -32,15 +32,16 @@ final class ClassicAdapter {
   }
 
   /**
-   * Converts a classic group into a consumer group, and does nothing to any other group. Each member keeps its
-   * assignment, and no other partition gets an owner until all members have joined again and reported what they are
-   * consuming. The last record makes the conversion take effect.
+   * Returns the entries that convert a classic group into a consumer group, or none for any other group. Each member
+   * keeps its assignment, and no other partition gets an owner until all members have joined again and reported what
+   * they are consuming. The last entry makes the conversion take effect. The caller writes the entries together with
+   * the new member, so that a rejected request converts nothing.
    *
    * @param rejection the error if the members depend on their own assignor
    */
-  void convert(Group group, ErrorCode rejection) {
+  List<GroupEntry> conversion(Group group, ErrorCode rejection) {
     if (!group.isClassic()) {
-      return;
+      return List.of();
     }
     KafkaGroupState state = group.requireKafka();
     List<GroupEntry> entries = new ArrayList<>();
@@ -62,9 +63,7 @@ final class ClassicAdapter {
       });
     }
     entries.add(new OfKafkaGroup(group.id(), KafkaGroupState.consumer(state.epoch())));
-    context.write(entries, group.user());
-    group.setRound(null);
-    context.changedGroups().add(group.id());
+    return entries;
   }
 
   private Optional<ConsumerEmbedding.Subscribed> subscribed(MemberState state) {
@@ -78,7 +77,7 @@ final class ClassicAdapter {
    *
    * @param replaced the id of the static member whose place the joining member takes, or null
    */
-  Joined join(Group group, String memberId, @Nullable String replaced, MemberState joining, Now now) {
+  Joined join(Group stored, String memberId, @Nullable String replaced, MemberState joining, Now now) {
     Optional<String> assignor = joining.requireClassic().protocols().stream().map(Protocol::name)
         .filter(name -> ConsumerEmbedding.isReplaceable(ConsumerEmbedding.PROTOCOL_TYPE, name)).findFirst();
     Optional<ConsumerEmbedding.Subscribed> subscribed = subscribed(joining);
@@ -86,9 +85,8 @@ final class ClassicAdapter {
       throw ErrorCode.INCONSISTENT_GROUP_PROTOCOL.exception("The coordinator assigns the partitions of this group, so "
           + "a classic member must support range, roundrobin, sticky or cooperative-sticky. Use another group.");
     }
-    if (replaced != null) {
-      members.replace(group, replaced, memberId, joining);
-    }
+    List<GroupEntry> first = KafkaMembers.replacement(stored, replaced, memberId, joining);
+    Group group = stored.after(first);
     MemberState before = Objects.requireNonNullElse(group.memberState(memberId), joining);
     SortedSet<TopicIdPartition> target = group.target(memberId, joining, context.topics());
     SortedSet<TopicIdPartition> owned = members.available(group, memberId, target);
@@ -101,7 +99,7 @@ final class ClassicAdapter {
     revoking.removeAll(target);
     // The classic generation also covered partitions that the member was releasing, so its commits must be fenced.
     boolean renewsEpoch = before.epoch() <= 0 || before.mustRejoin();
-    Member member = members.store(group, memberId, joining.owning(owned, before.epoch(), before.metadataIndex())
+    Member member = members.store(group, first, memberId, joining.owning(owned, before.epoch(), before.metadataIndex())
         .with(joining.requireKafka().withRevoking(revoking)), renewsEpoch);
     member.renewSession(now.monotonicMs());
     member.stopRebalanceTimer();

@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -67,7 +68,7 @@ public final class ConsumerHeartbeats {
       boolean isRetry = isRetry(beat, before);
       MemberState next = updated(before, beat);
       // A member that has missed a response first gets that response again, so that it sees every assignment.
-      members.store(group, beat.memberId(), isRetry ? next : reconciled(group, beat, next), false);
+      members.store(group, List.of(), beat.memberId(), isRetry ? next : reconciled(group, beat, next), false);
       if (!member.state().requireKafka().revoking().equals(before.requireKafka().revoking())) {
         member.stopRebalanceTimer();
       }
@@ -121,14 +122,13 @@ public final class ConsumerHeartbeats {
     } else if (known == null) {
       members.requireCapacity(group, owner);
     }
-    adapter.convert(group, ErrorCode.GROUP_ID_NOT_FOUND);
+    List<GroupEntry> first = new ArrayList<>(adapter.conversion(group, ErrorCode.GROUP_ID_NOT_FOUND));
     MemberState joining = updated(MemberState.created(0, owner).subscribed(new Subscription.Names(new TreeSet<>()))
         .with(new KafkaMember(beat.client(), 0, 0, "", "", Collections.emptySortedSet(), null)), beat);
-    if (replaced != null) {
-      members.replace(group, replaced, id, joining);
-    }
-    SortedSet<TopicIdPartition> owned = members.available(group, id, group.target(id, joining, context.topics()));
-    Member member = members.store(group, id, joining.owning(owned, 0, 0), true);
+    first.addAll(KafkaMembers.replacement(group.after(first), replaced, id, joining));
+    Group next = group.after(first);
+    SortedSet<TopicIdPartition> owned = members.available(next, id, next.target(id, joining, context.topics()));
+    Member member = members.store(next, first, id, joining.owning(owned, 0, 0), true);
     member.stopRebalanceTimer();
     return member;
   }

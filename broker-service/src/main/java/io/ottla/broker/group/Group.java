@@ -157,10 +157,25 @@ final class Group {
             || names.stream().anyMatch(name -> !before.topic(name).equals(after.topic(name))));
   }
 
+  /** Returns the membership that would result from the entries: a copy without offsets, or this group if none. */
+  Group after(List<GroupEntry> entries) {
+    if (entries.isEmpty()) {
+      return this;
+    }
+    Group copy = new Group(id);
+    copy.kafka = kafka;
+    members.forEach((memberId, member) -> copy.apply(memberId, member.state()));
+    entries.forEach(copy::apply);
+    return copy;
+  }
+
   void apply(GroupEntry entry) {
     switch (entry) {
       case GroupEntry.Emptied(String _, @Nullable Long atMs) -> emptiedAtMs = atMs;
-      case GroupEntry.OfKafkaGroup(String _, @Nullable KafkaGroupState state) -> kafka = state;
+      case GroupEntry.OfKafkaGroup(String _, @Nullable KafkaGroupState state) -> {
+        kafka = state;
+        round = isClassic() ? round : null;
+      }
       case GroupEntry.OfMember(String _, String member, @Nullable MemberState state) -> apply(member, state);
       case GroupEntry.OfOffset(String _, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
         CommittedOffset before = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);

@@ -6,6 +6,7 @@ import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -42,10 +43,14 @@ public final class GroupMembers {
         throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
             "The group has reached the limit of " + maxMembers + " members.");
       }
-      if (known != null) {
-        adapter.convert(known, ErrorCode.ILLEGAL_GROUP_STATE);
+      boolean converts = known != null && known.isClassic();
+      List<GroupEntry> entries = new ArrayList<>(
+          known == null ? List.of() : adapter.conversion(known, ErrorCode.ILLEGAL_GROUP_STATE));
+      entries.add(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings)));
+      context.write(entries, settings.user());
+      if (converts) {
+        context.changedGroups().add(groupId);
       }
-      context.write(List.of(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings))));
       Group group = context.group(groupId);
       Ownership.member(group, memberId).renewSession(now.monotonicMs());
       return ownership.assignment(group, memberId);

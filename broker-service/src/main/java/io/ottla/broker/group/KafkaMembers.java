@@ -97,32 +97,42 @@ final class KafkaMembers {
    * Stores a member of a consumer group, and returns the stored member. The member gets a new epoch if it is new or its
    * owned partitions change, which fences its earlier commits.
    *
+   * @param group the group as it is after {@code first}
+   * @param first entries that precede the member in the same write, so that the limits accept or reject all of them
    * @param renewsEpoch whether the member gets a new epoch in any case
    */
-  Member store(Group group, String memberId, MemberState next, boolean renewsEpoch) {
+  Member store(Group group, List<GroupEntry> first, String memberId, MemberState next, boolean renewsEpoch) {
     MemberState before = group.memberState(memberId);
     boolean moves = before == null || !before.owned().equals(next.owned());
+    List<GroupEntry> entries = new ArrayList<>(first);
     if (moves || renewsEpoch) {
       int epoch = KafkaGroupState.after(group.kafkaEpoch());
       MemberState renewed = next.owning(next.owned(), epoch, context.metadataIndex())
           .with(next.requireKafka().withPreviousEpoch(before == null ? 0 : (int) before.epoch()));
-      context.write(List.of(new OfKafkaGroup(group.id(), KafkaGroupState.consumer(epoch)),
-          new OfMember(group.id(), memberId, renewed)), next.user());
+      entries.add(new OfKafkaGroup(group.id(), KafkaGroupState.consumer(epoch)));
+      entries.add(new OfMember(group.id(), memberId, renewed));
     } else if (!next.equals(before)) {
-      context.write(List.of(new OfMember(group.id(), memberId, next)), next.user());
+      entries.add(new OfMember(group.id(), memberId, next));
     }
-    if (moves || !Group.sameActiveSubscription(before, next) || (before != null && before.mustRejoin())) {
+    context.write(entries, next.user());
+    if (moves || !first.isEmpty() || !Group.sameActiveSubscription(before, next)
+        || (before != null && before.mustRejoin())) {
       context.changedGroups().add(group.id());
     }
     return Ownership.member(context.group(group.id()), memberId);
   }
 
-  /** Passes the partitions of a static member of a consumer group to the new member with the same instance id. */
-  void replace(Group group, String oldId, String newId, MemberState joining) {
+  /**
+   * Returns the entries that pass the partitions of a static member of a consumer group to the new member with the same
+   * instance id, or none if {@code oldId} is null.
+   */
+  static List<GroupEntry> replacement(Group group, @Nullable String oldId, String newId, MemberState joining) {
+    if (oldId == null) {
+      return List.of();
+    }
     MemberState old = Ownership.member(group, oldId).state();
-    context.write(List.of(new OfMember(group.id(), oldId, null),
-        new OfMember(group.id(), newId, joining.owning(old.owned(), 0, old.metadataIndex()))), joining.user());
-    context.changedGroups().add(group.id());
+    return List.of(new OfMember(group.id(), oldId, null),
+        new OfMember(group.id(), newId, joining.owning(old.owned(), 0, old.metadataIndex())));
   }
 
   /** Removes members and frees their partitions. */

@@ -7,6 +7,7 @@ import io.ottla.broker.group.ClassicMessages.Leaver;
 import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -139,5 +140,34 @@ class MixedGroupsTest extends KafkaFixture {
     accepted(coordinator.deleteGroup(GROUP));
 
     assertThat(log.records).allMatch(one -> one.key()[0] <= 3 && (one.value() == null || one.value()[0] == 1));
+  }
+
+  @Test
+  void aJoinThatExceedsAMemoryLimitNeitherConvertsTheGroupNorReplacesAMember() {
+    memory = new GroupMemory(100_000);
+    failOver();
+    formClassicGroup("one", null);
+    int written = log.records.size();
+    user = new MemberSettings(false, new TreeMap<>(Map.of("large", "x".repeat(60_000))));
+
+    assertThat(Stream.of(joinByHeartbeat("new", null), joinByHeartbeat("new", "one"),
+        coordinator.members().create(GROUP, "web", user, now())).map(GroupFixture::refused))
+        .containsOnly(ErrorCode.BUSY);
+    assertThat(log.records).hasSize(written);
+    accepted(heartbeat("a", 2));
+  }
+
+  @Test
+  void aStaticMemberWhosePartitionsExceedAMemoryLimitDoesNotReplaceItsPredecessor() {
+    memory = new GroupMemory(100_000);
+    failOver();
+    accepted(joinByHeartbeat("modern", null));
+    done(joinNew("a", "one"));
+    topicsAre(topics.with("orders", 1, 1_000));
+    int written = log.records.size();
+
+    assertThat(Stream.of(joinNew("b", "one"), joinByHeartbeat("b", "one")).map(GroupFixture::refused))
+        .containsOnly(ErrorCode.BUSY);
+    assertThat(log.records).hasSize(written);
   }
 }
