@@ -67,6 +67,7 @@ public final class ConsumerHeartbeats {
       }
       boolean isRetry = isRetry(beat, before);
       MemberState next = updated(before, beat);
+      RegexLimits.check(group, beat.memberId(), next, context.topics());
       // A member that has missed a response first gets that response again, so that it sees every assignment.
       members.store(group, List.of(), beat.memberId(), isRetry ? next : reconciled(group, beat, next), false);
       if (!member.state().requireKafka().revoking().equals(before.requireKafka().revoking())) {
@@ -125,6 +126,7 @@ public final class ConsumerHeartbeats {
     List<GroupEntry> first = new ArrayList<>(adapter.conversion(group, ErrorCode.GROUP_ID_NOT_FOUND));
     MemberState joining = updated(MemberState.created(0, owner).subscribed(new Subscription.Names(new TreeSet<>()))
         .with(new KafkaMember(beat.client(), 0, 0, "", "", Collections.emptySortedSet(), null)), beat);
+    RegexLimits.check(group, replaced == null ? id : replaced, joining, context.topics());
     first.addAll(KafkaMembers.replacement(group.after(first), replaced, id, joining));
     Group next = group.after(first);
     SortedSet<TopicIdPartition> owned = members.available(next, id, next.target(id, joining, context.topics()));

@@ -5,6 +5,7 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,7 @@ final class Group {
   private @Nullable Long emptiedAtMs;
   private @Nullable KafkaGroupState kafka;
   private @Nullable RebalanceRound round;
+  private @Nullable Topics regexesCheckedFor;
   private int pendingRejoins;
   private long offsetBytes;
   private long memberBytes;
@@ -240,6 +242,33 @@ final class Group {
     return target.of(topics, false, this::active, owners);
   }
 
+  /** Returns whether the target assignment is unknown until a regular expression is matched against all topics. */
+  boolean awaitsRegexes(Topics topics) {
+    return !target.isCachedFor(topics) && members.values().stream().anyMatch(one -> !one.state().regex().isEmpty());
+  }
+
+  /** Returns the topics with which the running members last passed {@link RegexLimits}. Not persisted. */
+  @Nullable
+  Topics regexesCheckedFor() {
+    return regexesCheckedFor;
+  }
+
+  void setRegexesCheckedFor(Topics topics) {
+    regexesCheckedFor = topics;
+  }
+
+  /** Returns each topic that the group consumes, with the id of the first member that consumes it. */
+  Map<String, String> readers(Topics topics) {
+    Map<String, String> readers = new HashMap<>();
+    Set<List<Object>> resolved = new HashSet<>();
+    members.forEach((memberId, member) -> {
+      if (resolved.add(member.state().selection())) {
+        topicsRead(member.state(), topics).forEach(topic -> readers.putIfAbsent(topic, memberId));
+      }
+    });
+    return readers;
+  }
+
   /** Returns the active members, as if member {@code changedId} had the state {@code changed}. */
   private SortedMap<String, MemberState> active(String changedId, MemberState changed) {
     SortedMap<String, MemberState> active = active();
@@ -258,7 +287,7 @@ final class Group {
   }
 
   /** Returns the names of the topics that a member consumes, whether by subscription or by manual assignment. */
-  static List<String> topicsRead(MemberState member, Topics topics) {
+  private static List<String> topicsRead(MemberState member, Topics topics) {
     if (member.subscription() instanceof Subscription.Partitions(SortedSet<TopicPartition> chosen)) {
       return chosen.stream().map(TopicPartition::topic).distinct().toList();
     }

@@ -240,18 +240,21 @@ public final class GroupCoordinator {
 
   // ---- groups
 
-  /** Returns all groups of this coordinator, sorted by name. */
+  /**
+   * Returns all groups of this coordinator, sorted by name. {@link RegexLimits} bounds the work for only one group, so
+   * a group whose regular expressions are not evaluated yet is listed as reconciling until its next heartbeat.
+   */
   public CoordinatorResult<List<GroupDescription.Summary>> groups(Now now) {
     return context.execute(() -> Stream
-        .concat(readableGroups().map(this::summary),
+        .concat(readableGroups().map(group -> summary(group, group.awaitsRegexes(context.topics()))),
             context.store().unreadable().keySet().stream().map(id -> new Summary(id, State.EMPTY, true)))
         .sorted(Comparator.comparing(Summary::group)).toList());
   }
 
-  private Summary summary(Group group) {
+  private Summary summary(Group group, boolean isPending) {
     State state;
     try {
-      state = state(group);
+      state = isPending ? State.RECONCILING : state(group);
     } catch (RuntimeException e) {
       state = State.RECONCILING; // requests for this group report the failure
     }
@@ -276,7 +279,7 @@ public final class GroupCoordinator {
   public CoordinatorResult<KafkaGroupDescription> describeForKafka(String groupId) {
     return context.execute(() -> {
       Group group = context.group(groupId);
-      return KafkaGroupDescription.of(group, summary(group), context.topics());
+      return KafkaGroupDescription.of(group, summary(group, false), context.topics());
     });
   }
 

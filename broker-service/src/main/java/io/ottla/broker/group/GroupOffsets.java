@@ -95,12 +95,11 @@ public final class GroupOffsets {
     return context.execute(() -> {
       Group group = context.group(groupId);
       UUID topicId = context.resolve(new TopicPartition(topic, 0)).topicId();
-      group.members().forEach((memberId, member) -> {
-        if (Group.topicsRead(member.state(), context.topics()).contains(topic)) {
-          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Cannot delete the offsets of group '" + groupId
-              + "' in topic '" + topic + "': consumer '" + memberId + "' reads that topic. Unsubscribe it first.");
-        }
-      });
+      String reader = group.readers(context.topics()).get(topic);
+      if (reader != null) {
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Cannot delete the offsets of group '" + groupId
+            + "' in topic '" + topic + "': consumer '" + reader + "' reads that topic. Unsubscribe it first.");
+      }
       List<GroupEntry> removals = new ArrayList<>();
       group.offsets().keySet().stream().filter(partition -> partition.topicId().equals(topicId))
           .forEach(partition -> removals.add(new OfOffset(groupId, partition, null)));

@@ -7,7 +7,6 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,8 +127,7 @@ public final class KafkaOffsets {
           && !group.requireKafka().protocolType().equals(ConsumerEmbedding.PROTOCOL_TYPE)) {
         throw ErrorCode.NON_EMPTY_GROUP.exception("The group has members whose topics are unknown. Stop them first.");
       }
-      Set<String> read = new HashSet<>();
-      group.members().values().forEach(member -> read.addAll(Group.topicsRead(member.state(), context.topics())));
+      Set<String> read = group.readers(context.topics()).keySet();
       Map<TopicPartition, ErrorCode> errors = new HashMap<>();
       List<OfOffset> removals = new ArrayList<>();
       for (TopicPartition partition : partitions) {

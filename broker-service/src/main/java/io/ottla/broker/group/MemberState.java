@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -101,6 +102,11 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
 
   String regex() {
     return kafka == null ? "" : kafka.regex();
+  }
+
+  /** Returns a key that is equal for members which consume the same topics, so that these are resolved only once. */
+  List<Object> selection() {
+    return List.of(subscription, regex(), settings, fenced);
   }
 
   String assignor() {

@@ -78,9 +78,13 @@ final class TargetAssignment {
     Map<Topic, Topic> shared = new HashMap<>(); // one object for each topic, however many members subscribe to it
     Map<List<Object>, List<Topic>> resolved = new HashMap<>();
     members.forEach((id, state) -> subscriptions.put(id,
-        resolved.computeIfAbsent(List.of(state.subscription(), state.regex(), state.settings()), _ -> Group
+        resolved.computeIfAbsent(state.selection(), _ -> Group
             .subscribed(state, topics).stream().map(topic -> shared.computeIfAbsent(topic, same -> same)).toList())));
     return subscriptions;
+  }
+
+  boolean isCachedFor(Topics topics) {
+    return topics.equals(currentFor);
   }
 
   void subscriptionsChanged() {

@@ -46,7 +46,7 @@ final class TopicRegex {
    * Returns an upper bound. A repetition after a parenthesis is assumed to repeat everything before it, and each copy
    * is assumed to be optional, which takes one more character.
    */
-  private static long expandedSize(String regex) {
+  static long expandedSize(String regex) {
     long size = 0;
     for (int at = 0; at < regex.length() && size <= MAX_SIZE; at++) {
       size++;

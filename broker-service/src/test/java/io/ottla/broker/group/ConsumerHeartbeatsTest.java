@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.group.ConsumerHeartbeats.Heartbeat;
 import io.ottla.broker.group.ConsumerHeartbeats.Reply;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -120,6 +123,68 @@ class ConsumerHeartbeatsTest extends KafkaFixture {
     assertThat(accepted(coordinator.describeForKafka(GROUP)).members())
         .allSatisfy(member -> assertThat(member.target().getFirst().partitions()).hasSize(50));
     assertThat(counting.scans).as("one scan for the group's state and one for the targets").isEqualTo(2);
+  }
+
+  /** Replaces the topics with this many, whose names have the given length. */
+  private void createTopics(int count, int length) {
+    SortedMap<String, Topics.Topic> all = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      String name = ("t" + i + "-".repeat(length)).substring(0, length);
+      all.put(name, new Topics.Topic(new UUID(1, i), name, 1));
+    }
+    topicsAre(new FakeTopics(all));
+  }
+
+  @Test
+  void theDistinctRegexesOfAGroupShareALimitOnTheCostOfMatching() {
+    createTopics(200, 200);
+    accepted(joinWith("a", "a".repeat(900), null));
+    accepted(joinWith("b", "a".repeat(900), null));
+    int written = log.records.size();
+
+    assertThat(reason(joinWith("c", "c".repeat(900), null), ErrorCode.INVALID_REGULAR_EXPRESSION)).contains("steps");
+    assertThat(refused(send(new Heartbeat(GROUP, "b", 2, new MemberClient("", "", null, null), -1, null,
+        "b".repeat(900), null, null)))).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
+    assertThat(log.records).hasSize(written);
+  }
+
+  @Test
+  void aRunningMemberIsRejectedOnlyWhenNewTopicsRaiseTheCostToTwiceTheLimit() {
+    accepted(joinWith("a", "a".repeat(900), null));
+    createTopics(400, 200);
+    accepted(beat("a", 1, null));
+
+    createTopics(600, 200);
+    assertThat(refused(beat("a", 1, null))).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
+    accepted(beat("a", ConsumerHeartbeats.LEAVE, null));
+  }
+
+  @Test
+  void theTopicsThatTheMembersOfAGroupMatchAreLimited() {
+    Group group = new Group(GROUP);
+    MemberState member = MemberState.created(0, user).subscribed(names())
+        .with(new KafkaMember(new MemberClient("", "", null, null), 0, 0, "t.*", "", new TreeSet<>(), null));
+    for (int i = 0; i < 500; i++) {
+      group.apply(new GroupEntry.OfMember(GROUP, "m" + i, member));
+    }
+    createTopics(1_000, 5);
+
+    assertThatThrownBy(() -> RegexLimits.check(group, "new", member, topics)).hasMessageContaining("match 501000");
+    RegexLimits.check(group, "new", member, topics.without("t0---").without("t1---").with("x", 1, 1).with("y", 2, 1));
+  }
+
+  @Test
+  void listingGroupsEvaluatesNoRegexAndDeletingOffsetsEvaluatesEachOnce() {
+    accepted(joinWith("a", "pay.*", null));
+    accepted(joinWith("b", "pay.*", null));
+    CountingTopics counting = new CountingTopics(topics);
+    coordinator.updateTopics(counting, ++metadataIndex);
+
+    assertThat(accepted(coordinator.groups(now())).getFirst().state()).isEqualTo(GroupDescription.State.RECONCILING);
+    accepted(coordinator.kafkaOffsets().delete(GROUP, List.of(orders(0))));
+    assertThat(counting.scans).isEqualTo(1);
+    accepted(beat("a", 1, null));
+    assertThat(accepted(coordinator.groups(now())).getFirst().state()).isEqualTo(GroupDescription.State.STABLE);
   }
 
   /** Counts how often a subscription is matched against all topic names. */
