@@ -8,6 +8,7 @@ import io.ottla.common.security.Caller;
 import io.ottla.common.security.access.Audit;
 import io.ottla.common.wire.admin.AdminRequest;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -36,6 +37,11 @@ final class AuditedChanges {
     };
   }
 
+  /** Runs the commit of a Kafka client that is not a group member. Its audit entry is rate-limited. */
+  static <A> A commit(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
+    return run(change, isCertain -> Audit.offsetsCommitted(caller, group, describe(offsets), isCertain));
+  }
+
   private static String describe(List<OffsetCommit> offsets) {
     return offsets.stream()
         .map(one -> one.partition().topic() + "-" + one.partition().partition() + "=" + one.position().offset())
@@ -43,16 +49,22 @@ final class AuditedChanges {
   }
 
   static <A> A run(Caller caller, List<String> descriptions, Supplier<A> change) {
+    return run(change, isCertain -> descriptions.forEach(
+        isCertain ? one -> Audit.changed(caller, one) : one -> Audit.mayHaveChanged(caller, one)));
+  }
+
+  /** @param log writes the entry; its argument is false if the outcome is unknown */
+  private static <A> A run(Supplier<A> change, Consumer<Boolean> log) {
     A result;
     try {
       result = change.get();
     } catch (OttlaException e) {
       if (e.code().outcome() == Outcome.UNKNOWN) {
-        descriptions.forEach(description -> Audit.mayHaveChanged(caller, description));
+        log.accept(false);
       }
       throw e;
     }
-    descriptions.forEach(description -> Audit.changed(caller, description));
+    log.accept(true);
     return result;
   }
 }

@@ -122,7 +122,7 @@ public final class AuthorizedKafkaGroups {
 
   // ---- offsets
 
-  /** Commits offsets and returns the errors by partition. As over HTTP, a commit of a non-member is audited. */
+  /** Commits offsets and returns the errors by partition. A commit of a non-member is audited. */
   public Map<TopicPartition, ErrorCode> commit(Sender sender, List<OffsetCommit> offsets) {
     require(READ, sender.group());
     Map<TopicPartition, OffsetCommit> latest = new LinkedHashMap<>();
@@ -136,7 +136,7 @@ public final class AuthorizedKafkaGroups {
           Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
       errors.putAll(sender.generation() >= 0
           ? commit.get()
-          : AuditedChanges.run(context.caller(), new GroupCall.CommitForGroup(sender.group(), allowed), commit));
+          : AuditedChanges.commit(context.caller(), sender.group(), allowed, commit));
     }
     return errors;
   }

@@ -121,6 +121,7 @@ class GroupApisTest {
   private GroupGateway groups;
   private MetadataImage image;
   private String caller = "admin";
+  private String source = "127.0.0.1";
   private int brokerId = 1;
   private boolean oldest;
 
@@ -158,7 +159,7 @@ class GroupApisTest {
     short version = oldest ? api.minVersion() : api.maxVersion();
     RequestContext context = new Admission(new Throttle(() -> SecurityImage.EMPTY, () -> 0, new SimpleMeterRegistry()),
         new UserLimits(100, 2))
-        .admit(new Authentication(Caller.user(caller, "127.0.0.1"), true, () -> true), "KAFKA", new FakeTransport());
+        .admit(new Authentication(Caller.user(caller, source), true, () -> true), "KAFKA", new FakeTransport());
     AbstractResponse response = api.handler().apply(
         new KafkaCall(context, version, "\uD83D\uDE00".repeat(1_000), HeldMemory.unlimited(),
             returning(KafkaSession.class, "")),
@@ -379,13 +380,31 @@ class GroupApisTest {
 
   @Test
   void theAuditLogNamesOnlyExistingPartitionsAndEachOfThemOnce() {
+    source = "127.0.0.2"; // the rate limit for an address is shared by all tests
     String missing = "x".repeat(30_000);
     try (AuditLines audit = new AuditLines()) {
       assertThat(commit("", -1, "orders", missing, "orders").errorCounts())
           .isEqualTo(Map.of(Errors.NONE, 2, Errors.UNKNOWN_TOPIC_OR_PARTITION, 1));
       assertThat(errors(deleteOffset(missing))).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
-      assertThat(audit.of("changed")).singleElement().asString().containsOnlyOnce("orders-0=5").hasSizeLessThan(200);
+      assertThat(audit.of("offsets_committed")).singleElement().asString().containsOnlyOnce("orders-0=5")
+          .hasSizeLessThan(200);
+      assertThat(audit.of("changed")).isEmpty();
+    }
+  }
+
+  @Test
+  void frequentCommitsOfANonMemberNeitherFloodTheAuditLogNorHideAnotherClientsCommit() {
+    try (AuditLines audit = new AuditLines()) {
+      source = "127.0.0.3";
+      for (int i = 0; i < 100; i++) {
+        assertThat(errors(commit("", -1, "orders"))).isEmpty();
+      }
+      source = "127.0.0.4";
+      commit("", -1, "orders");
+
+      assertThat(audit.of("offsets_committed")).hasSizeLessThan(100).last().asString().contains("source=127.0.0.4");
+      assertThat(audit.of("changed")).isEmpty();
     }
   }
 

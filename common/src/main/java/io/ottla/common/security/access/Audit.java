@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * The audit log. Changes are logged completely. Entries that a client can cause without any permission are truncated
- * and rate-limited, and the number of dropped entries is logged. Thread-safe.
+ * The audit log. Changes are logged completely. Entries that a client can cause without any permission, or routinely,
+ * are truncated and rate-limited, and the number of dropped entries is logged. Thread-safe.
  */
 public final class Audit {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
@@ -28,6 +28,7 @@ public final class Audit {
   private static final AuditLimiter AUTHENTICATIONS = new AuditLimiter(500, 2_000);
   private static final AuditLimiter FAILED_AUTHENTICATIONS = new AuditLimiter(100, 300);
   private static final AuditLimiter CLIENT_SOFTWARE = new AuditLimiter(100, 300);
+  private static final AuditLimiter COMMITS = new AuditLimiter(20, 200);
   private static final AuditLimiter DENIALS = new AuditLimiter(200, 600);
 
   private Audit() {
@@ -70,6 +71,16 @@ public final class Audit {
   public static void mayHaveChanged(Caller caller, String change) {
     LOG.info("event=changed principal=\"{}\" source={} change=\"{}\" outcome=unknown", whole(caller.principal()),
         clean(caller.host()), whole(change));
+  }
+
+  /**
+   * Logs an offset commit by a Kafka client that is not a member of the group. The request is the same for a reset by
+   * an administrator and for the periodic commits of a consumer with a manual assignment.
+   */
+  public static void offsetsCommitted(Caller caller, String group, String offsets, boolean isCertain) {
+    limited(COMMITS, "offsets_committed", caller.host(), "principal=\"{}\" source={} group=\"{}\" offsets=\"{}\"{}",
+        clean(caller.principal()), clean(caller.host()), clean(group), clean(offsets, MAX_REASON),
+        isCertain ? "" : " outcome=unknown");
   }
 
   /** Logs that a holder of a node secret has read the password hashes and API key hashes. */
