@@ -286,6 +286,32 @@ class KafkaGroupsIT {
     produceAndConsume();
   }
 
+  @Test
+  void theRestApiAndTheMetricsReportTheMembersAndTheLagOfAKafkaGroup() throws Exception {
+    String groups = "/v3/clusters/" + rest("GET", "/v3/clusters", "").findValue("cluster_id").asText()
+        + "/consumer-groups";
+    String described = groups + "/" + group;
+    Reader reader = subscribe(KIP_848, "one");
+    produceAndConsume();
+    reader.consumer.commitSync();
+    produceToEachPartition();
+    String member = reader.consumer.groupMetadata().memberId();
+
+    assertThat(rest("GET", groups, "").findValuesAsText("consumer_group_id")).contains(group);
+    assertThat(rest("GET", described, "").path("partition_assignor").asText()).isEqualTo("uniform");
+    assertThat(rest("GET", described + "/consumers", "").findValuesAsText("instance_id")).containsExactly("one");
+    assertThat(rest("GET", described + "/consumers/" + member + "/assignments", "").path("data")).hasSize(PARTITIONS);
+    assertThat(rest("GET", described + "/offsets", "").findValuesAsText("offset")).containsExactly("1", "1", "1", "1");
+    JsonNode summary = rest("GET", described + "/lag-summary", "");
+    assertThat(summary.path("total_lag").asInt()).isEqualTo(PARTITIONS);
+    assertThat(summary.path("max_lag_consumer_id").asText()).isEqualTo(member);
+    String labels = "group=\"" + group + "\"";
+    await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
+      assertThat(TARGET.metric("ottla_group_members", labels)).isEqualTo(1);
+      assertThat(TARGET.metric("ottla_group_lag_records", labels)).isEqualTo(PARTITIONS);
+    });
+  }
+
   private JsonNode rest(String method, String path, String body) throws Exception {
     HttpResponse<String> response = http.send(
         HttpRequest.newBuilder(URI.create(TARGET.restUrl() + path))

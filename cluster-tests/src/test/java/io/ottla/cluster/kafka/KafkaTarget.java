@@ -45,6 +45,12 @@ public final class KafkaTarget implements BeforeAllCallback, AfterTestExecutionC
     return REST == null ? shared.cluster().brokers().getFirst().clientUrl().toString() : REST;
   }
 
+  /** Returns the sum of a broker's metric values with these labels, or skips the test if the server was running. */
+  public double metric(String name, String labels) {
+    assumeTrue(BOOTSTRAP == null, "the management address of a running server is unknown");
+    return shared.cluster().internal().metric(shared.cluster().brokers().getFirst(), name, labels);
+  }
+
   /** Returns a new, modifiable client configuration. */
   public Map<String, Object> settings() {
     return new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
