@@ -86,6 +86,15 @@ class GroupCommandsTest {
   }
 
   @Test
+  void controlCharactersInAMemberIdDoNotReachTheTerminal() {
+    String member = "app\\r\\n-1";
+    SERVER.answer(GROUPS + "/g/consumers", "{\"data\":[{\"consumer_id\":\"" + member + "\"}]}");
+    SERVER.answer(GROUPS + "/g/lags", "{\"data\":[" + lag(0, "40", "100", "60", member) + "]}");
+
+    assertThat(run("describe g").lines()).filteredOn(line -> line.contains("app??-1")).hasSize(2);
+  }
+
+  @Test
   void aGroupIsShownWithItsMembersAndPartitions() {
     assertThat(run("describe g").lines()).containsExactly("g: stable, 2 members, lag >=61", "",
         "MEMBER  PARTITIONS", "m1      t:0,1,2", "m2      -", "",

@@ -34,6 +34,11 @@ public final class GroupsCommand extends CommandGroup {
     return group.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
+  /** Replaces the control characters in a name that a client has chosen, such as the client id in a member id. */
+  private static String printable(String name) {
+    return name.replaceAll("\\p{Cc}", "?");
+  }
+
   @Command(name = "list", description = "List consumer groups with their state, member count and total lag.",
       footer = {"", "Examples:", "  ottla groups list",
           "  ottla groups list --json | jq -r '.[] | select(.members == 0) | .group'", "",
@@ -58,7 +63,8 @@ public final class GroupsCommand extends CommandGroup {
         return ExitCode.OK;
       }
       Table table = new Table("GROUP", "STATE", "MEMBERS", "LAG");
-      rows.forEach(row -> table.row(row.group(), row.state(), row.members() == null ? "-" : row.members(), row.lag()));
+      rows.forEach(row -> table.row(printable(row.group()), row.state(), row.members() == null ? "-" : row.members(),
+          row.lag()));
       table.printTo(console());
       return ExitCode.OK;
     }
@@ -135,7 +141,7 @@ public final class GroupsCommand extends CommandGroup {
       if (!members.isEmpty()) {
         console.print("");
         Table table = new Table("MEMBER", "PARTITIONS");
-        members.forEach(member -> table.row(member.path("consumer_id").asText(),
+        members.forEach(member -> table.row(printable(member.path("consumer_id").asText()),
             partitions(lags, member.path("consumer_id").asText())));
         table.printTo(console);
       }
@@ -144,7 +150,7 @@ public final class GroupsCommand extends CommandGroup {
         Table table = new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER");
         lags.forEach(lag -> table.row(lag.path("topic_name").asText(), lag.path("partition_id").asInt(),
             lag.path("current_offset").asText("none"), lag.path("log_end_offset").asText(UNKNOWN),
-            lag.path("lag").asText(UNKNOWN), member(lag).isEmpty() ? UNKNOWN : member(lag)));
+            lag.path("lag").asText(UNKNOWN), member(lag).isEmpty() ? UNKNOWN : printable(member(lag))));
         table.printTo(console);
       }
     }
