@@ -41,13 +41,13 @@ enum ClientPackage {
 
   /**
    * Returns the package's directory. If the package is not installed, this method skips the test, or fails it if the
-   * environment variable {@code OTTLA_REQUIRED_KAFKA_CLIENTS} lists the package.
+   * environment variable {@code REQUIRED_KAFKA_CLIENTS} lists the package.
    */
   Path require() {
     Path directory = ClusterHarness.projectRoot().resolve(".ottla/kafka-clients").resolve(id);
     boolean installed = Files.exists(directory.resolve("installed"));
     String message = "The package " + id + " is not installed. Run cluster-tests/kafka-clients/install.sh " + id;
-    if (List.of(System.getenv().getOrDefault("OTTLA_REQUIRED_KAFKA_CLIENTS", "").split(" ")).contains(id)) {
+    if (List.of(System.getenv().getOrDefault("REQUIRED_KAFKA_CLIENTS", "").split(" ")).contains(id)) {
       assertThat(installed).withFailMessage(message).isTrue();
     }
     assumeTrue(installed, message);
