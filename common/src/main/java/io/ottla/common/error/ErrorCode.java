@@ -113,6 +113,17 @@ public enum ErrorCode {
   UNKNOWN_USER(Outcome.REFUSED, false),
   /** The change would leave no principal that may alter the cluster. */
   LAST_ADMINISTRATOR(Outcome.REFUSED, false),
+  /** The idempotency key was used for a request with different content. */
+  IDEMPOTENCY_KEY_REUSED(Outcome.REFUSED, false),
+  /** The deadline passed while an earlier request with the same idempotency key was still in progress. */
+  IDEMPOTENCY_KEY_IN_USE(Outcome.UNKNOWN, true),
+  /** The request was routed before partitions were added to its topic; nothing was appended. */
+  STALE_PARTITION_COUNT(Outcome.REFUSED, true),
+  /** A value does not match the topic's JSON Schema. */
+  SCHEMA_VIOLATION(Outcome.REFUSED, false),
+  /** The document is not a JSON Schema that brokers can enforce. */
+  INVALID_SCHEMA(Outcome.REFUSED, false),
+  SCHEMA_NOT_FOUND(Outcome.REFUSED, false),
   /** An unexpected error that indicates a bug. The response does not expose internal details. */
   INTERNAL(Outcome.UNKNOWN, false),
 
@@ -166,6 +177,14 @@ public enum ErrorCode {
   OFFSET_METADATA_TOO_LARGE(Outcome.REFUSED, false),
   GROUP_SUBSCRIBED_TO_TOPIC(Outcome.REFUSED, false),
   NON_EMPTY_GROUP(Outcome.REFUSED, false),
+  /** The producer session has since written with a higher epoch. */
+  SESSION_FENCED(Outcome.REFUSED, false),
+  /** The request does not have the next sequence number of its producer session. */
+  SESSION_SEQUENCE_GAP(Outcome.REFUSED, false),
+  /** The partition does not end at the offset that a conditional write expects. */
+  OFFSET_MISMATCH(Outcome.REFUSED, false),
+  /** Compaction has removed the record at this offset. */
+  RECORD_NOT_FOUND(Outcome.REFUSED, false),
   REQUEST_TOO_LARGE(Outcome.REFUSED, false),
   /** The content type, charset or content encoding is not supported. */
   UNSUPPORTED_MEDIA_TYPE(Outcome.REFUSED, false),

@@ -20,11 +20,14 @@ public record HttpError(int status, int errorCode) {
       case AUTHENTICATION_FAILED -> new HttpError(401, 40101);
       case HOST_NOT_ALLOWED -> new HttpError(403, 403);
       case NOT_AUTHORIZED -> new HttpError(403, 40301);
+      case SESSION_FENCED -> new HttpError(403, 40310);
       case NO_REASSIGNMENT, UNKNOWN_USER, NOT_FOUND, MALFORMED_PARTITION -> new HttpError(404, 404);
       case UNKNOWN_TOPIC -> new HttpError(404, 40401);
       case UNKNOWN_PARTITION, NEGATIVE_PARTITION -> new HttpError(404, 40402);
       case UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, UNKNOWN_TOPIC_OR_PARTITION -> new HttpError(404, 40403);
       case GROUP_ID_NOT_FOUND -> new HttpError(404, 40405);
+      case RECORD_NOT_FOUND -> new HttpError(404, 40412);
+      case SCHEMA_NOT_FOUND -> new HttpError(404, 40413);
       case METHOD_NOT_ALLOWED -> new HttpError(405, 405);
       case NOT_ACCEPTABLE -> new HttpError(406, 406);
       case CONSUMER_FORMAT_MISMATCH -> new HttpError(406, 40601);
@@ -40,7 +43,10 @@ public record HttpError(int status, int errorCode) {
           GROUP_MAX_SIZE_REACHED, FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH,
           UNSUPPORTED_ASSIGNOR, INVALID_REGULAR_EXPRESSION, OFFSET_METADATA_TOO_LARGE, GROUP_SUBSCRIBED_TO_TOPIC,
           NON_EMPTY_GROUP -> new HttpError(409, 40903);
+      case IDEMPOTENCY_KEY_IN_USE -> new HttpError(409, 40910);
+      case SESSION_SEQUENCE_GAP -> new HttpError(409, 40911);
       case OFFSET_TRIMMED -> new HttpError(410, 41001);
+      case OFFSET_MISMATCH -> new HttpError(412, 41201);
       case RECORD_TOO_LARGE, REQUEST_TOO_LARGE -> new HttpError(413, 413);
       case UNSUPPORTED_MEDIA_TYPE, UNSUPPORTED_V2_MEDIA_TYPE -> new HttpError(415, 415);
       case OFFSET_OUT_OF_RANGE -> new HttpError(416, 41601);
@@ -49,6 +55,9 @@ public record HttpError(int status, int errorCode) {
       case INVALID_CONSUMER_CONFIG -> new HttpError(422, 42204);
       case INVALID_TOPIC_NAME, EMPTY_BODY -> new HttpError(422, 42206);
       case INVALID_PRODUCE_BATCH -> new HttpError(422, 42208);
+      case IDEMPOTENCY_KEY_REUSED -> new HttpError(422, 42210);
+      case SCHEMA_VIOLATION -> new HttpError(422, 42211);
+      case INVALID_SCHEMA -> new HttpError(422, 42213);
       case THROTTLED -> new HttpError(429, 42901);
       // Not 503, after which Tomcat closes the connection: reconnecting clients would add to the load.
       case OVERLOADED -> new HttpError(429, 42902);
@@ -57,8 +66,8 @@ public record HttpError(int status, int errorCode) {
       case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT, INDETERMINATE, STORAGE_FULL ->
           new HttpError(503, 50003);
       case OFFSET_NOT_AVAILABLE, NOT_LEADER, LEADER_NOT_AVAILABLE, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, BUSY,
-          NOT_CONTROLLER, CONTROLLER_NOT_AVAILABLE, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS ->
-          new HttpError(503, 50302);
+          NOT_CONTROLLER, CONTROLLER_NOT_AVAILABLE, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
+          STALE_PARTITION_COUNT -> new HttpError(503, 50302);
     };
   }
 

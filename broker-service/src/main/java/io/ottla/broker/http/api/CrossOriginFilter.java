@@ -18,7 +18,8 @@ public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
       "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Log-Start-Offset",
-      "Unavailable-Partitions", "Group-Generation", "Offset-Reset", "Poll-Id");
+      "Unavailable-Partitions", "Group-Generation", "Offset-Reset", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
+      "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location", "Schema-Version");
 
   private final IntFunction<List<String>> origins;
 

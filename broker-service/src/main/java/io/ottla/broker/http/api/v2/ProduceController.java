@@ -6,6 +6,7 @@ import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.RecordResults;
+import io.ottla.broker.gateway.produce.Validation;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
@@ -87,7 +88,8 @@ public final class ProduceController {
     List<ProducerRecord> parsed = parse(request, format, textKeys, partition, memory);
     ClientListener listener = ClientListener.of(request);
     RecordResults results = RecordResults
-        .of(produce(records, new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener));
+        .of(produce(records, new ProduceCommand(topic, parsed, acks, timeoutMs, Validation.SCHEMA_FIRST), memory,
+            listener));
     for (int i = 0; i < results.size(); i++) {
       RecordResult.Failed failed = results.failure(i);
       if (failed != null) {
