@@ -14,6 +14,7 @@ import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.v2.AdminController;
+import io.ottla.broker.http.api.v2.BodyProduceController;
 import io.ottla.broker.http.api.v2.ConsumerOffsetsController;
 import io.ottla.broker.http.api.v2.ConsumerRecordsController;
 import io.ottla.broker.http.api.v2.ConsumersController;
@@ -56,7 +57,8 @@ import org.springframework.util.function.SingletonSupplier;
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
     AdminApiWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class, ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
-    ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class})
+    ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class,
+    BodyProduceController.class})
 public class ClientApiWiring {
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {
@@ -75,7 +77,7 @@ public class ClientApiWiring {
   @Bean
   FilterRegistrationBean<CrossOriginFilter> crossOriginFilter(NodeConfig config) {
     FilterRegistrationBean<CrossOriginFilter> registration = new FilterRegistrationBean<>(
-        new CrossOriginFilter(byPort(config, (at, _) -> config.allowedOrigins(at))));
+        new CrossOriginFilter(byPort(config, (at, _) -> config.allowedOrigins(at)), listeners(config)));
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
     return registration;
   }
@@ -93,10 +95,14 @@ public class ClientApiWiring {
         new ApiFilter(new AdmissionFilter(config.http().maxBodyBytes(), memory),
             SingletonSupplier.of(authenticationFilter::getObject),
             SingletonSupplier.of(direct::getObject),
-            byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at), config.namesDialect(at))),
+            listeners(config),
             code -> counters.obtain().accept(code)));
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
     return registration;
+  }
+
+  private static IntFunction<ClientListener> listeners(NodeConfig config) {
+    return byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at), config.namesDialect(at)));
   }
 
   /**

@@ -38,6 +38,8 @@ public final class TomcatListener {
       // The names of consumers and groups may contain slashes. The API's filter rejects them elsewhere.
       connector.setEncodedSolidusHandling("passthrough");
       connector.setEncodedReverseSolidusHandling("passthrough");
+      // A form is a body like any other. Tomcat would consume it as soon as any code reads a query parameter.
+      connector.setParseBodyMethods("");
       TomcatListener added = new TomcatListener(connector);
       // A client that sends "Expect: 100-continue" can then be rejected before it sends the body.
       added.http.setContinueResponseTiming("onRead");

@@ -111,7 +111,7 @@ public final class ProduceRequest {
     }
   }
 
-  /** Groups the records by partition, in request order. Invalid records get their failure result here. */
+  /** Groups the records by partition, in request order. An invalid record fails here, alone or with the request. */
   private Collection<PartitionWrite> partitionRecords() {
     PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
     Map<Integer, PartitionWrite> byPartition = new LinkedHashMap<>();
@@ -124,6 +124,9 @@ public final class ProduceRequest {
       RecordResult.Failed rejection = rejection(partition, i, size);
       if (rejection == null) {
         byPartition.computeIfAbsent(partition, begin).add(i);
+      } else if (command.validation() == Validation.ALL_FIRST) {
+        throw rejection.code()
+            .exception("Record " + i + " is invalid, so no record was written. " + rejection.message());
       } else {
         results.failed(i, rejection);
       }

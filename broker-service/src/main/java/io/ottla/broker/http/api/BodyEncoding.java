@@ -36,20 +36,26 @@ final class BodyEncoding {
    * @throws OttlaException 415 for an unknown charset, or 400 if the body's encoding cannot be determined
    */
   static byte[] utf8(byte[] body, @Nullable String contentType, Copying copying) throws IOException {
+    return utf8(body, contentType, copying, (message, _) -> ErrorCode.MALFORMED_BODY.exception(message));
+  }
+
+  /** Like {@link #utf8(byte[], String, Copying)}, but {@code unreadable} creates the error for invalid text. */
+  static byte[] utf8(byte[] body, @Nullable String contentType, Copying copying, BodyReader.Unreadable unreadable)
+      throws IOException {
     Charset declared = declared(contentType);
     try {
       TextEncoding encoding = TextEncoding.of(body, Math.min(body.length, TextEncoding.HEAD_BYTES), declared);
       if (encoding.charset().equals(declared) && Utf8.isValid(body) && !isAscii(body)) {
-        throw ErrorCode.MALFORMED_BODY.exception("The body could be UTF-8 as well as " + declared
-            + ", which Content-Type declares; send it in UTF-8, and declare no other charset.");
+        throw unreadable.error("The body could be UTF-8 as well as " + declared
+            + ", which Content-Type declares; send it in UTF-8, and declare no other charset.", 0);
       }
       boolean isPlain = encoding.mark() == 0 && encoding.charset().equals(StandardCharsets.UTF_8);
       byte[] text = isPlain ? body : copying.readAll(encoding.utf8(new ByteArrayInputStream(body)));
       return TextEncoding.utf8(text, StandardCharsets.UTF_8);
     } catch (UnreadableText e) {
       String likely = e.likelyEncoding();
-      throw ErrorCode.MALFORMED_BODY.exception("The body cannot be read as text: " + e.text() + "."
-          + (likely == null ? "" : " Send it in UTF-8, or add ;charset=" + likely + " to Content-Type."));
+      throw unreadable.error("The body cannot be read as text: " + e.text() + "."
+          + (likely == null ? "" : " Send it in UTF-8, or add ;charset=" + likely + " to Content-Type."), e.line());
     }
   }
 

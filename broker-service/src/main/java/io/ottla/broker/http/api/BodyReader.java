@@ -58,11 +58,43 @@ public final class BodyReader {
     return read(request, ApiFilter.memory(request), 1);
   }
 
+  /** Reads the body like {@link #readBytes}, but returns the decompressed bytes without treating them as text. */
+  public byte[] readInflated(HttpServletRequest request) throws IOException {
+    HeldMemory memory = ApiFilter.memory(request);
+    return readSent(request, memory, limit(memory, 1), 1);
+  }
+
+  /** Creates the error for a body that is not valid text. */
+  @FunctionalInterface
+  public interface Unreadable {
+    /** @param line the invalid line, counted from 1, or 0 if the error concerns the whole body */
+    OttlaException error(String message, long line);
+  }
+
+  /**
+   * Returns the result of {@link #readInflated} in UTF-8: the same array, or a converted copy that also counts against
+   * the memory budget.
+   */
+  public byte[] toUtf8(HttpServletRequest request, byte[] body, Unreadable unreadable) throws IOException {
+    HeldMemory memory = ApiFilter.memory(request);
+    return BodyEncoding.utf8(body, request.getContentType(), text -> readAll(text, memory, -1, limit(memory, 1), 1),
+        unreadable);
+  }
+
+  /** Counts bytes toward the user's produce quota that the request writes in addition to its body. */
+  public static void countExtraBytes(HttpServletRequest request, long bytes) {
+    HttpTransport.of(request).setExtraBytes(bytes);
+  }
+
+  private int limit(HeldMemory memory, int heapFactor) {
+    return (int) Math.min(maxBytes, (memory.largest() - memory.bytes()) / (1 + heapFactor));
+  }
+
   /**
    * @param heapFactor the expected heap size of the parsed body, as a multiple of its length
    */
   private byte[] read(HttpServletRequest request, HeldMemory memory, int heapFactor) throws IOException {
-    int limit = (int) Math.min(maxBytes, (memory.largest() - memory.bytes()) / (1 + heapFactor));
+    int limit = limit(memory, heapFactor);
     byte[] sent = readSent(request, memory, limit, heapFactor);
     return BodyEncoding.utf8(sent, request.getContentType(), text -> {
       byte[] copy = readAll(text, memory, -1, limit, heapFactor);

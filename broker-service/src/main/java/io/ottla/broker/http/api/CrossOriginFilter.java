@@ -1,19 +1,25 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.cors.CorsUtils;
 import org.springframework.web.filter.CorsFilter;
 
-/** A CORS filter for the listeners that have allowed origins. The other listeners reject preflight requests. */
+/**
+ * A CORS filter for the listeners that have allowed origins. The other listeners reject preflight requests, and mark
+ * the requests of foreign web pages for {@link #rejectForeignPage}.
+ */
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
@@ -21,14 +27,46 @@ public final class CrossOriginFilter extends CorsFilter {
       "Unavailable-Partitions", "Group-Generation", "Offset-Reset", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
       "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location", "Schema-Version");
 
+  /** Request attribute that is set if a web page of an origin that is not allowed tries to change something. */
+  private static final String FOREIGN = "io.ottla.origin.foreign";
+
   private final IntFunction<List<String>> origins;
+  private final IntFunction<ClientListener> listeners;
 
   /**
    * @param origins returns the allowed origins of the listener on a port
+   * @param listeners returns the listener on a port
    */
-  public CrossOriginFilter(IntFunction<List<String>> origins) {
+  public CrossOriginFilter(IntFunction<List<String>> origins, IntFunction<ClientListener> listeners) {
     super(request -> configuration(origins.apply(request.getLocalPort())));
     this.origins = origins;
+    this.listeners = listeners;
+  }
+
+  /**
+   * Protects an endpoint against cross-site request forgery. Browsers send text and form bodies without a preflight
+   * request, so any web page could otherwise write to a broker that its visitor can reach.
+   *
+   * @throws OttlaException NOT_AUTHORIZED if the method is neither GET nor HEAD, and the {@code Origin} is neither the
+   *     broker's own nor an allowed one
+   */
+  public static void rejectForeignPage(HttpServletRequest request) {
+    if (request.getAttribute(FOREIGN) != null) {
+      throw foreignPage(request);
+    }
+  }
+
+  private static OttlaException foreignPage(HttpServletRequest request) {
+    return ErrorCode.NOT_AUTHORIZED.exception("Web pages of the origin '" + request.getHeader("Origin")
+        + "' may not send this request. Add the origin to the setting http.cors.allowed.origins.");
+  }
+
+  /** Lets the page of an allowed origin read these response headers, whose names are not known in advance. */
+  public static void expose(HttpServletResponse response, Collection<String> names) {
+    String exposed = response.getHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS);
+    if (exposed != null) {
+      response.setHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, exposed + ", " + String.join(", ", names));
+    }
   }
 
   private static @Nullable CorsConfiguration configuration(List<String> origins) {
@@ -59,6 +97,23 @@ public final class CrossOriginFilter extends CorsFilter {
         return;
       }
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+    } else {
+      String origin = request.getHeader("Origin");
+      CorsConfiguration allowed = configuration(origins.apply(request.getLocalPort()));
+      if (allowed == null || allowed.checkOrigin(origin) == null) {
+        request.setAttribute(ClientListener.ATTRIBUTE, listeners.apply(request.getLocalPort()));
+        if (OwnOrigin.matches(request, origin)) {
+          chain.doFilter(request, response); // Spring does not recognize the broker's own origin behind a proxy.
+          return;
+        }
+        if (!ApiFilter.isRead(request)) {
+          if (allowed != null) {
+            ErrorResponseWriter.write(request, response, foreignPage(request));
+            return;
+          }
+          request.setAttribute(FOREIGN, true);
+        }
+      }
     }
     super.doFilterInternal(request, response, chain);
   }

@@ -17,6 +17,7 @@ final class HttpTransport implements ClientTransport {
 
   private final HttpServletRequest request;
   private final AtomicLong inflatedBytes = new AtomicLong();
+  private volatile long extraBytes;
 
   /** Identifies an HTTP connection by its {@code open} check, which is equal for all requests on the same socket. */
   private record HttpConnection(BooleanSupplier open) implements Connection {
@@ -59,6 +60,11 @@ final class HttpTransport implements ClientTransport {
     };
   }
 
+  /** Sets the bytes that {@link #requestBytes} reports in addition to the body. */
+  void setExtraBytes(long bytes) {
+    extraBytes = bytes;
+  }
+
   @Override
   public Connection connection() {
     return new HttpConnection(AnyHostProtocol.socketState(request));
@@ -71,7 +77,8 @@ final class HttpTransport implements ClientTransport {
 
   @Override
   public long requestBytes() {
-    return Math.max(inflatedBytes.get(), Math.max(request.getContentLengthLong(), AnyHostProtocol.bytesRead(request)));
+    return extraBytes
+        + Math.max(inflatedBytes.get(), Math.max(request.getContentLengthLong(), AnyHostProtocol.bytesRead(request)));
   }
 
   @Override

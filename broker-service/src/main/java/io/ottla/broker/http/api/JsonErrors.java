@@ -49,23 +49,32 @@ public final class JsonErrors {
         case null, default -> describeField(field);
       };
     }
+    JsonLocation location = e.getLocation();
+    return describeSyntax(e, location == null ? "" : at(location.getLineNr(), location.getColumnNr()));
+  }
+
+  /** Describes a parser's error at this position, for a parser that has read only a part of the body. */
+  public static String describe(JsonProcessingException e, int line, int column) {
+    return describeSyntax(e, at(line, column));
+  }
+
+  private static String describeSyntax(JsonProcessingException e, String at) {
     String message = String.valueOf(e.getOriginalMessage());
     if (e instanceof StreamConstraintsException) {
       return "The JSON body exceeds a limit (" + JsonLimits.MAX_DEPTH + " levels, numbers of "
-          + JsonLimits.MAX_NUMBER_LENGTH + " characters, names of " + JsonLimits.MAX_NAME_LENGTH + ")" + at(e) + ".";
+          + JsonLimits.MAX_NUMBER_LENGTH + " characters, names of " + JsonLimits.MAX_NAME_LENGTH + ")" + at + ".";
     }
     if (e instanceof InputCoercionException) {
-      return "A number is out of range" + at(e) + ".";
+      return "A number is out of range" + at + ".";
     }
     if (message.startsWith("Duplicate field")) {
-      return "A name occurs twice in one object" + at(e) + ".";
+      return "A name occurs twice in one object" + at + ".";
     }
-    return "Malformed JSON" + at(e) + cause(message) + ".";
+    return "Malformed JSON" + at + cause(message) + ".";
   }
 
-  private static String at(JsonProcessingException e) {
-    JsonLocation location = e.getLocation();
-    return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+  private static String at(int line, int column) {
+    return " at line " + line + ", column " + column;
   }
 
   private static String cause(String message) {

@@ -16,10 +16,7 @@ public final class QueryParameters {
   private QueryParameters() {
   }
 
-  /**
-   * Returns a query parameter, or null if it is absent. Without a query string, this method skips {@code getParameter},
-   * because Tomcat would try to read the body as a form.
-   */
+  /** Returns a query parameter, or null if it is absent. */
   public static @Nullable String text(HttpServletRequest request, String name) {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }

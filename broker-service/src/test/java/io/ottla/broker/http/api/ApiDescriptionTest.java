@@ -110,7 +110,9 @@ class ApiDescriptionTest {
       }
       call(operation, url, body.getKey(), body.getValue(), "Accept", "text/html");
       if (!operation.bodies().isEmpty()) {
-        assertThat(call(operation, url, "text/plain", body.getValue()).statusCode()).isEqualTo(415);
+        boolean anyBody = operation.node().at("/requestBody/content").has("text/plain");
+        String unsupported = anyBody ? "application/vnd.kafka.v2+json" : "text/plain";
+        assertThat(call(operation, url, unsupported, body.getValue()).statusCode()).isEqualTo(415);
         for (String wrong : new String[] {"", "{", "{}", "[]", "null", "{\"nope\":1}", "x".repeat(300_000)}) {
           call(operation, url, body.getKey(), wrong);
         }

@@ -120,6 +120,6 @@ class TopicRecordsApiTest {
   void unknownTopicsAndFormatsAreRefusedAsForOnePartition() throws Exception {
     assertThat(ApiServer.get("/topics/nothing/records").statusCode()).isEqualTo(404);
     assertThat(ApiServer.get(PATH, "image/png").statusCode()).isEqualTo(406);
-    assertThat(ApiServer.post(PATH, "application/json", "{}").statusCode()).isEqualTo(405);
+    assertThat(ApiServer.send("PUT", PATH, "application/json", "{}").statusCode()).isEqualTo(405);
   }
 }

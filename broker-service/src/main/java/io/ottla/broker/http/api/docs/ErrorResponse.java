@@ -127,7 +127,8 @@ public enum ErrorResponse {
     }
     String produce = operation.getResponses().containsKey("204") && path.startsWith("/topics") ? "Produce" : "";
     for (ErrorResponse error : errors) {
-      String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource" : types.size() > 1 ? "Records" : produce);
+      String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource"
+          : types.contains(MediaTypes.JSON) ? produce + "Json" : types.size() > 1 ? "Records" : produce);
       components.addResponses(name, error.response(types, produce + "Error"));
       operation.getResponses().put("" + HttpError.of(error.code).status(), new ApiResponse().$ref(name));
     }

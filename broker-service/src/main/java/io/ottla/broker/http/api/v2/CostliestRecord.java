@@ -16,6 +16,11 @@ final class CostliestRecord {
 
   /** Estimates the heap bytes to parse the most expensive record. Invalid or truncated JSON counts as one record. */
   static long in(byte[] body) {
+    return in(body, DEPTH);
+  }
+
+  /** Like {@link #in(byte[])}, for records at this nesting depth. A value at the top has depth 1. */
+  static long in(byte[] body, int recordDepth) {
     long costliest = 0;
     long cost = 0;
     int depth = 0;
@@ -24,7 +29,7 @@ final class CostliestRecord {
       switch (body[i]) {
         case '{', '[' -> {
           depth++;
-          cost = depth == DEPTH ? PER_BYTE : cost + PER_ELEMENT;
+          cost = depth == recordDepth ? PER_BYTE : cost + PER_ELEMENT;
         }
         case '}', ']' -> {
           costliest = Math.max(costliest, cost);

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.produce.Acks;
 import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
@@ -12,14 +11,11 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.PathParameters;
-import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -67,47 +63,28 @@ public final class ProduceController {
   @PostMapping("/topics/{topic}/partitions/{partition}")
   void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
       HttpServletRequest request, HttpServletResponse response) throws IOException {
-    int number = PathParameters.partition(partition);
-    cluster.image().topic(topic).ifPresent(known -> {
-      if (known.partition(number).isEmpty()) {
-        throw PathParameters.unknownPartition(partition);
-      }
-    });
-    produce(records, topic, number, request, response);
+    produce(records, topic, ProduceParameters.partition(cluster, topic, partition), request, response);
   }
 
   private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     records.admitProduce();
     EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
-    boolean async = QueryParameters.flag(request, "async", false);
-    Acks acks = async ? Acks.NONE : acks(QueryParameters.text(request, "acks"));
-    int timeoutMs = QueryParameters.number(request, "timeout", limits.produceTimeoutMs(), 1, limits.produceTimeoutMs());
-    boolean textKeys = QueryParameters.flag(request, "text_keys", false);
+    ProduceParameters query = ProduceParameters.of(request, limits);
     HeldMemory memory = ApiFilter.memory(request);
-    List<ProducerRecord> parsed = parse(request, format, textKeys, partition, memory);
+    List<ProducerRecord> parsed = parse(request, format, query.textKeys(), partition, memory);
     ClientListener listener = ClientListener.of(request);
     RecordResults results = RecordResults
-        .of(produce(records, new ProduceCommand(topic, parsed, acks, timeoutMs, Validation.SCHEMA_FIRST), memory,
+        .of(produce(records,
+            new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST), memory,
             listener));
-    for (int i = 0; i < results.size(); i++) {
-      RecordResult.Failed failed = results.failure(i);
-      if (failed != null) {
-        ApiFilter.countError(request, HttpError.of(failed.code()).errorCode());
-      }
-    }
+    ProduceJson.countErrors(results, request);
     ProduceJson json = ProduceJson.of(results, listener);
-    if (async && json.failure() == null) {
+    if (query.async() && json.failure() == null) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }
-    response.setStatus(json.status());
-    if (json.isRetriable()) {
-      response.setHeader("Retry-After", "1");
-    }
-    response.setContentType(MediaTypes.V2);
-    response.setContentLength(json.body().length());
-    json.body().writeTo(response.getOutputStream());
+    json.writeTo(response, MediaTypes.V2);
   }
 
   private static List<RecordResult> produce(RecordGateway records, ProduceCommand command, HeldMemory memory,
@@ -130,15 +107,5 @@ public final class ProduceController {
         ClientListener.of(request).allowsRepeatedPartition(), limits.maxRecords(), memory);
     memory.reserve(0);
     return parsed;
-  }
-
-  private static Acks acks(@Nullable String text) {
-    return switch (text) {
-      case null -> Acks.ALL;
-      case "all", "-1" -> Acks.ALL;
-      case "1" -> Acks.LEADER;
-      case "0" -> Acks.NONE;
-      default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'acks' must be all, 1 or 0.");
-    };
   }
 }

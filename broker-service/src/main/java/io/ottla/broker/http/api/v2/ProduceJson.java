@@ -2,12 +2,16 @@ package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.RecordResults;
+import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The response to a produce request: one entry per record, in the order of the request. If no record was written, it
  * also has the status and the fields of an error.
  *
- * @param failure the error of the whole request, or null if any record was written
+ * @param failure the error of the whole request, or null if the request has succeeded
+ * @param outcome whether a failed request may have written records
  */
-record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
+record ProduceJson(RecordResult.@Nullable Failed failure, Outcome outcome, JsonBytes body) {
   private static final byte[] OFFSETS = JsonBytes.ascii("\"offsets\":[");
   private static final byte[] PARTITION = JsonBytes.ascii("{\"partition\":");
   private static final byte[] OFFSET = JsonBytes.ascii(",\"offset\":");
@@ -31,9 +36,32 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
   static ProduceJson of(List<RecordResult> list, ClientListener listener) {
     RecordResults results = RecordResults.of(list);
     RecordResult.Failed failure = failure(results, listener);
+    return of(results, failure, failure == null ? Outcome.REFUSED : failure.code().outcome(), listener);
+  }
+
+  /**
+   * Returns a response that is an error if any record has failed. If other records were written, the outcome of the
+   * request is unknown, because a rejected request must have had no effect.
+   */
+  static ProduceJson requiringAll(RecordResults results, ClientListener listener) {
+    RecordResult.Failed failure = null;
+    boolean written = false;
+    for (int i = 0; i < results.size(); i++) {
+      RecordResult.Failed failed = results.failure(i);
+      if (failed == null) {
+        written = true;
+      } else if (failure == null || (isRefused(failure) && !isRefused(failed))) {
+        failure = failed;
+      }
+    }
+    return of(results, failure, written || failure == null ? Outcome.UNKNOWN : failure.code().outcome(), listener);
+  }
+
+  private static ProduceJson of(RecordResults results, RecordResult.@Nullable Failed failure, Outcome outcome,
+      ClientListener listener) {
     JsonBytes out = failure == null
         ? new JsonBytes(64 + BYTES_PER_ENTRY * results.size()).raw('{')
-        : ErrorResponseWriter.begin(number(failure, listener), failure.message(), failure.code().outcome()).raw(',');
+        : ErrorResponseWriter.begin(number(failure, listener), failure.message(), outcome).raw(',');
     out.raw(OFFSETS);
     for (int i = 0; i < results.size(); i++) {
       if (i > 0) {
@@ -46,7 +74,7 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
         failed(out, failed, listener);
       }
     }
-    return new ProduceJson(failure, out.raw(END));
+    return new ProduceJson(failure, outcome, out.raw(END));
   }
 
   /** If all records failed, returns the first failure that may still have been written, or else the first failure. */
@@ -92,6 +120,26 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
 
   /** Returns whether the request failed with 503 and wrote nothing, so that the client can safely retry it. */
   boolean isRetriable() {
-    return failure != null && status() == 503 && isRefused(failure);
+    return failure != null && status() == 503 && outcome == Outcome.REFUSED;
+  }
+
+  void writeTo(HttpServletResponse response, String mediaType) throws IOException {
+    response.setStatus(status());
+    if (isRetriable()) {
+      response.setHeader("Retry-After", "1");
+    }
+    response.setContentType(mediaType);
+    response.setContentLength(body.length());
+    body.writeTo(response.getOutputStream());
+  }
+
+  /** Counts the error code of each failed record in the error metrics. */
+  static void countErrors(RecordResults results, HttpServletRequest request) {
+    for (int i = 0; i < results.size(); i++) {
+      RecordResult.Failed failed = results.failure(i);
+      if (failed != null) {
+        ApiFilter.countError(request, HttpError.of(failed.code()).errorCode());
+      }
+    }
   }
 }
