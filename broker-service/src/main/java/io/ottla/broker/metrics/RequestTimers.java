@@ -14,6 +14,8 @@ public final class RequestTimers {
   public enum Call {
     PRODUCE("POST", "/topics/{topic}"),
     PRODUCE_TO_PARTITION("POST", "/topics/{topic}/partitions/{partition}"),
+    PRODUCE_BODY("POST", "/topics/{topic}/records"),
+    PRODUCE_BODY_TO_PARTITION("POST", "/topics/{topic}/partitions/{partition}/records"),
     READ("GET", "/topics/{topic}/partitions/{partition}/records"),
     READ_TOPIC("GET", "/topics/{topic}/records");
 

@@ -50,7 +50,9 @@ class DirectRecordsTest {
 
   private static List<String> answers(String topic) throws Exception {
     List<String> answers = new ArrayList<>();
-    for (String path : List.of("", "/partitions/0", "/partitions/x", "/partitions/77")) {
+    for (String path : List.of("", "/partitions/0", "/partitions/x", "/partitions/77", "/records",
+        "/partitions/0/records",
+        "/partitions/77/records")) {
       for (String query : List.of("", "?acks=1", "?acks=some", "?a=%ff")) {
         ApiServer.freshCluster();
         answers.add(shown(ApiServer.post("/topics/" + topic + path + query, JSON, "{\"records\":[{\"value\":1}]}")));

@@ -9,6 +9,7 @@ import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.metrics.RequestTimers;
+import io.ottla.broker.metrics.RequestTimers.Call;
 import io.ottla.broker.security.ClientGateways;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -28,16 +29,19 @@ public final class DirectRecords implements DirectHandler {
 
   private final ClientGateways gateways;
   private final ProduceController produces;
+  private final BodyProduceController bodies;
   private final RecordsController reads;
   private final TopicRecordsController topicReads;
   private final StartedInterceptor started;
   private final ErrorAdvice errors;
   private final RequestTimers timers;
 
-  DirectRecords(ClientGateways gateways, ProduceController produces, RecordsController reads,
+  DirectRecords(ClientGateways gateways, ProduceController produces, BodyProduceController bodies,
+      RecordsController reads,
       TopicRecordsController topicReads, StartedInterceptor started, ErrorAdvice errors, MeterRegistry meters) {
     this.gateways = gateways;
     this.produces = produces;
+    this.bodies = bodies;
     this.reads = reads;
     this.topicReads = topicReads;
     this.started = started;
@@ -51,17 +55,19 @@ public final class DirectRecords implements DirectHandler {
     if (!path.matches()) {
       return false;
     }
-    boolean read = path.group(3) != null;
-    if (!request.getMethod().equals(read ? "GET" : "POST")) {
+    boolean records = path.group(3) != null;
+    boolean read = records && request.getMethod().equals("GET");
+    if (!read && !request.getMethod().equals("POST")) {
       return false;
     }
     String topic = path.group(1);
     String partition = path.group(2);
+    boolean anyBody = records && !read;
     RequestTimers.Sample sample = timers.start(partition == null
-        ? read ? RequestTimers.Call.READ_TOPIC : RequestTimers.Call.PRODUCE
-        : read ? RequestTimers.Call.READ : RequestTimers.Call.PRODUCE_TO_PARTITION);
+        ? read ? Call.READ_TOPIC : anyBody ? Call.PRODUCE_BODY : Call.PRODUCE
+        : read ? Call.READ : anyBody ? Call.PRODUCE_BODY_TO_PARTITION : Call.PRODUCE_TO_PARTITION);
     try {
-      handle(topic, partition, read, request, response);
+      handle(topic, partition, read, anyBody, request, response);
     } catch (Exception e) { // convert the exception to an error response, as Spring MVC does
       errors.handle(e, request, response);
     } catch (Error e) {
@@ -72,15 +78,20 @@ public final class DirectRecords implements DirectHandler {
     return true;
   }
 
-  private void handle(String topic, @Nullable String partition, boolean read, HttpServletRequest request,
+  private void handle(String topic, @Nullable String partition, boolean read, boolean anyBody,
+      HttpServletRequest request,
       HttpServletResponse response) throws IOException, InterruptedException {
     started.admit(request, topic, partition);
     QueryParameters.requireDecodable(request);
-    if (!read) {
+    if (!read && !anyBody) {
       Accept.requireJson(request);
     }
     RecordGateway records = gateways.records(AuthenticationFilter.context(request));
-    if (partition == null && read) {
+    if (partition == null && anyBody) {
+      bodies.produce(records, topic, request, response);
+    } else if (partition != null && anyBody) {
+      bodies.produceToPartition(records, topic, partition, request, response);
+    } else if (partition == null && read) {
       topicReads.read(records, topic, request, response);
     } else if (partition == null) {
       produces.produce(records, topic, request, response);
