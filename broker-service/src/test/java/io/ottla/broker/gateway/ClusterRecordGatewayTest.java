@@ -11,6 +11,7 @@ import io.ottla.broker.gateway.produce.Acks;
 import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.gateway.produce.Validation;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.OffsetSpec;
@@ -628,6 +629,20 @@ class ClusterRecordGatewayTest {
     assertThat(((RecordResult.Failed) results.get(0)).code()).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
     assertThat(((RecordResult.Failed) results.get(1)).code()).isEqualTo(ErrorCode.INVALID_TIMESTAMP);
     assertThat(results.get(2)).isEqualTo(new RecordResult.Written(0, 0, 1_000_000L));
+  }
+
+  @Test
+  void oneInvalidRecordRejectsARequestThatIsValidatedFirstBeforeAnyPartitionIsWritten() {
+    ProducerRecord huge = new ProducerRecord(0, null, null, new byte[1_100_000], List.of());
+    ProduceCommand command = new ProduceCommand("orders", List.of(record(0, null, "a"), record(1, null, "b"), huge),
+        Acks.ALL, 1000, Validation.ALL_FIRST);
+
+    assertThatThrownBy(() -> gateway.produce(command, HeldMemory.unlimited())).hasMessageStartingWith("Record 2 ")
+        .isInstanceOfSatisfying(OttlaException.class,
+            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.RECORD_TOO_LARGE));
+
+    assertThat(produce(1000, record(0, null, "c"), record(1, null, "d")))
+        .extracting(result -> ((RecordResult.Written) result).offset()).containsExactly(0L, 0L);
   }
 
   /** Partition 0 is led here, partition 1 by a peer; neither clock is this gateway's business. */

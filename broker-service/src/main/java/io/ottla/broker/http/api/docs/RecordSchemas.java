@@ -41,7 +41,7 @@ public final class RecordSchemas {
       @Schema(description = "With status 422 of a read: the topic of the undecodable record.") String topic,
       int partition, long offset) {}
 
-  @Schema(description = "No record was written, or the outcome is unknown. `offsets` is present if the records "
+  @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
       + "failed individually.")
   @Required({"error_code", "message", "outcome"})
   record ProduceError(@Schema(description = CODE) int errorCode, @Schema(description = MESSAGE) String message,

@@ -78,8 +78,10 @@ final class BodyParser {
     if (body.length > 0) {
       throw ErrorCode.INVALID_REQUEST.exception("A request with Record-Tombstone: true must have an empty body.");
     }
-    records.add(partition, fields.timestamp(), key.set(sharedKey()), value.set(null),
-        fields.headers(format.storedType()));
+    List<Header> headers = fields.headers(format.storedType());
+    memory.add(ObjectSize.of(0, headers));
+    records.add(partition, fields.timestamp(), key.set(sharedKey()), value.set(null), headers);
+    chargeRepeated(headers);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.gateway.produce.RecordResults;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
@@ -34,6 +35,16 @@ class ProduceJsonTest {
     ProduceJson noLeader = ProduceJson.of(List.of(NO_LEADER, NO_LEADER), LISTENER);
     assertThat(noLeader.status()).isEqualTo(503);
     assertThat(noLeader.isRetriable()).isTrue();
+  }
+
+  @Test
+  void aRequestThatRequiresAllRecordsFailsWithAnUnknownOutcomeIfOnlySomeWereWritten() {
+    ProduceJson partial = ProduceJson.requiringAll(RecordResults.of(List.of(WRITTEN, NO_LEADER)), LISTENER);
+    assertThat(partial.status()).isEqualTo(503);
+    assertThat(partial.isRetriable()).isFalse();
+    assertThat(partial.body().toString())
+        .startsWith("{\"error_code\":50302,\"message\":\"none\",\"outcome\":\"unknown\",\"offsets\":[");
+    assertThat(ProduceJson.requiringAll(RecordResults.of(List.of(NO_LEADER)), LISTENER).isRetriable()).isTrue();
   }
 
   @Test
