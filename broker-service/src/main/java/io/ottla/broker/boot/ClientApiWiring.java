@@ -21,6 +21,7 @@ import io.ottla.broker.http.api.v2.ConsumersController;
 import io.ottla.broker.http.api.v2.DirectRecords;
 import io.ottla.broker.http.api.v2.MetadataController;
 import io.ottla.broker.http.api.v2.ProduceController;
+import io.ottla.broker.http.api.v2.RawRecordController;
 import io.ottla.broker.http.api.v2.RecordsController;
 import io.ottla.broker.http.api.v2.TopicRecordsController;
 import io.ottla.broker.http.api.v3.produce.ProduceRecordsController;
@@ -58,7 +59,7 @@ import org.springframework.util.function.SingletonSupplier;
     AdminApiWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class, ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
     ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class,
-    BodyProduceController.class})
+    BodyProduceController.class, RawRecordController.class})
 public class ClientApiWiring {
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {

@@ -113,6 +113,15 @@ public final class AnyHostProtocol extends Http11NioProtocol {
         && !request.getMethod().equals("HEAD") ? connection.bulkOutput(tomcat) : tomcat;
   }
 
+  /** Sets Content-Type verbatim. The servlet API would rewrite its charset, and log an unknown charset. */
+  public static void setExactContentType(ServletRequest request, ServletResponse response, String type) {
+    if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
+      connection.getRequest().getResponse().setContentTypeNoCharset(type);
+    } else {
+      response.setContentType(type);
+    }
+  }
+
   @Override
   protected Processor createProcessor() {
     return new AnyHostProcessor(this, getAdapter());

@@ -29,7 +29,7 @@ public final class ApiDocument {
   private static final Set<String> COMMON_HEADERS = Set.of("content-type", "content-length", "transfer-encoding",
       "date",
       "connection", "keep-alive", "cache-control", "x-content-type-options", "x-request-id", "vary",
-      "content-disposition");
+      "content-disposition", "content-security-policy");
 
   private final JsonNode document;
   private final List<Operation> operations = new ArrayList<>();
@@ -112,7 +112,10 @@ public final class ApiDocument {
     List<String> differences = new ArrayList<>(headers(described.path("headers"), answer));
     JsonNode content = described.path("content");
     String type = answer.headers().firstValue("Content-Type").orElse("").replaceAll(";.*", "");
-    if (answer.body().isEmpty() != content.isEmpty()) {
+    if (content.has("*/*")) {
+      // A record's value has any type and may be empty. The names of its headers are not known in advance.
+      differences.removeIf(difference -> difference.matches("header (record-header|ce)-.*"));
+    } else if (answer.body().isEmpty() != content.isEmpty()) {
       differences.add(content.isEmpty() ? "no body is documented" : "a body is documented");
     } else if (!answer.body().isEmpty()) {
       differences.addAll(content.has(type)

@@ -507,4 +507,21 @@ class SecurityCasesTest {
       assertThat(server.cluster.produced).hasSize(2);
     });
   }
+
+  @Test
+  void anyBodyAndRawReadsRespectAclsAndRepeatedHeadersCountTowardTheQuota() throws Exception {
+    server.reset();
+    refused(server.send("bob", "POST", "/topics/b1/records", "text/plain", "a"), 403, 40301);
+    ok(server.send("admin", "POST", "/topics/b1/records", "text/plain", "a"));
+    assertThat(server.get("bob", "/topics/b1/partitions/0/records/0").body()).isEqualTo("a");
+    refused(server.get("alice", "/topics/b1/partitions/0/records/0"), 403, 40301);
+
+    server.cluster.change(List.of(new MetadataRecord.UserRecord(new User("shipper", ClosedServer.VERIFIER, true)),
+        ClosedServer.allow("shipper", AclOperation.WRITE, ResourceType.TOPIC, "b1"),
+        new MetadataRecord.QuotaRecord(new QuotaEntity("shipper", null, null), "producer_byte_rate", 1000.0)));
+    HttpRequest lines = server.as("shipper", "/topics/b1/records?split=lines").header("Record-Key", "k".repeat(1000))
+        .POST(HttpRequest.BodyPublishers.ofString("a\n".repeat(20))).build();
+    ok(server.send(lines));
+    refused(server.send(lines), 429, 42901);
+  }
 }

@@ -66,7 +66,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
    * identified by one of its operation ids. Other paths follow alphabetically.
    */
   private static final List<String> ORDER = List.of("""
-      createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition produceRecords
+      createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition readRecord produceRecords
       produceBatch createConsumer subscribe assignPartitions poll commitOffsets seek seekToBeginning seekToEnd
       listConsumerGroups listGroupConsumers describeGroupConsumer listConsumerAssignments
       describeConsumerAssignment listLags describeLag describeLagSummary deleteConsumer

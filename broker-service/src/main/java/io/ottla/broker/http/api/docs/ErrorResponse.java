@@ -38,6 +38,9 @@ public enum ErrorResponse {
       + "that does not exist.", ErrorCode.NOT_AUTHORIZED, "Not authorized: this needs WRITE on topic orders."),
   NOT_FOUND("The topic (40401, 40403), the partition (40402) or another resource in the path (404) does not exist.",
       ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
+  NO_RECORD("The topic (40401, 40403) or the partition (40402) does not exist, or compaction has removed the record "
+      + "(40412).", ErrorCode.RECORD_NOT_FOUND,
+      "Partition orders-0 has no record at offset 7, because compaction has removed it."),
   NOT_ACCEPTABLE("The Accept header allows none of the available media types.", ErrorCode.NOT_ACCEPTABLE,
       "This endpoint returns application/json, which the Accept header does not allow."),
   TOO_SLOW("The body took too long to arrive.", ErrorCode.CLIENT_TOO_SLOW, "The request body could not be read."),
@@ -72,6 +75,9 @@ public enum ErrorResponse {
       LINK),
   UNDECODABLE_IN_TOPIC(undecodable("`Next-Cursor` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("follow the Link header"), NEXT_CURSOR, TOPIC_ID, LINK),
+  UNDECODABLE_RECORD("The record cannot be represented in this format. The `auto` format can represent it.",
+      ErrorCode.UNDECODABLE_RECORD,
+      "The record at offset 7 cannot be represented in the format json. Read it with format=auto."),
   UNDECODABLE_IN_POLL(undecodable("The consumer's position stays before it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("seek to offset 8"), ResponseHeader.OFFSET_RESET),
   THROTTLED("A quota is exceeded or too many authentications have failed (42901), or the broker receives more "
@@ -123,9 +129,11 @@ public enum ErrorResponse {
     Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.defaultFor(path)));
     ApiResponse success = operation.getResponses().get("200");
     if (success != null && success.getContent() != null) {
-      types.addAll(success.getContent().keySet());
+      success.getContent().keySet().forEach(type -> types.add(type.equals("*/*") ? MediaTypes.JSON : type));
     }
-    String produce = operation.getResponses().containsKey("204") && path.startsWith("/topics") ? "Produce" : "";
+    String produce =
+        operation.getResponses().containsKey("204") && method == HttpMethod.POST && path.startsWith("/topics")
+            ? "Produce" : "";
     for (ErrorResponse error : errors) {
       String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource"
           : types.contains(MediaTypes.JSON) ? produce + "Json" : types.size() > 1 ? "Records" : produce);

@@ -62,6 +62,7 @@ record Examples(String clusterId, List<Integer> brokers) {
       case "cluster" -> parameter.description("The cluster's ID, from `GET /v3/clusters`.").example(clusterId);
       case "topic" -> describe(parameter, "The topic's name.", "orders");
       case "partition" -> describe(parameter, "The partition's number, starting at 0.", "0");
+      case "offset" -> describe(parameter, "The record's offset.", "0");
       case "group" -> describe(parameter, "The consumer group's name. Its first consumer creates it.", "readers");
       case "instance", "consumer" -> describe(parameter, "The consumer's name in its group.", "reader-1");
       case "broker" -> describe(parameter, "The broker's ID.", "101");

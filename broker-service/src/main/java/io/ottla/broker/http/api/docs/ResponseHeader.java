@@ -25,6 +25,12 @@ public enum ResponseHeader {
   NEXT_CURSOR("", true, "The next position in each partition, for the parameter `cursor`."),
   UNAVAILABLE_PARTITIONS("", false, "The partitions that could not be read, usually because they have no leader. "
       + "The cursor keeps their positions."),
+  RECORD_TOPIC("", false, "The record's topic."),
+  RECORD_PARTITION("int32", false, "The record's partition."),
+  RECORD_OFFSET("int64", false, "The record's offset."),
+  RECORD_TIMESTAMP("int64", false, "The record's timestamp, in milliseconds since 1970."),
+  RECORD_KEY("", false, "The record's key, if it is printable ASCII."),
+  RECORD_KEY_BASE64("", false, "The record's key in base64, if it is not printable ASCII."),
   LOCATION("uri", true, "The URL of the created resource.");
 
   private final String format;

@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.consumer.ConsumerPoll.TopicRecords;
 import io.ottla.broker.gateway.fetch.PartitionRecords;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.tomcat.AnyHostProtocol;
@@ -82,6 +83,20 @@ final class RecordsJson {
     response.setContentType(format.mediaType());
     response.setContentLengthLong(length());
     writeTo(AnyHostProtocol.bulkOutput(request, response));
+  }
+
+  /** Writes the only record as a JSON object, without the array. */
+  void writeSingleTo(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    response.setContentType(MediaTypes.JSON);
+    response.setContentLengthLong(recordBytes);
+    OutputStream client = AnyHostProtocol.bulkOutput(request, response);
+    JsonBytes out = new JsonBytes(bufferBytes(), MinimumDataRate.enforce(client));
+    try {
+      parts.getFirst().writeTo(out, true);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    out.writeTo(client);
   }
 
   void writeTo(OutputStream client) throws IOException {
