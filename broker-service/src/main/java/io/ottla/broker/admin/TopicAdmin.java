@@ -55,6 +55,11 @@ public final class TopicAdmin {
         .orElseThrow(() -> ErrorCode.UNKNOWN_PARTITION.exception("Partition " + partition + " not found."));
   }
 
+  /** Returns the cluster's metadata level, which determines the features that producers can use. Needs no ACL. */
+  public int metadataLevel() {
+    return cluster.image().level();
+  }
+
   public boolean isInternal(TopicImage topic) {
     return cluster.image().isInternal(topic);
   }

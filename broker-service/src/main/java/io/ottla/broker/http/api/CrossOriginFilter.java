@@ -24,7 +24,8 @@ public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
       "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Log-Start-Offset",
-      "Unavailable-Partitions", "Group-Generation", "Offset-Reset", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
+      "Unavailable-Partitions", "Metadata-Level",
+      "Group-Generation", "Offset-Reset", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
       "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location", "Schema-Version");
 
   /** Request attribute that is set if a web page of an origin that is not allowed tries to change something. */

@@ -228,4 +228,11 @@ class RequestAccessApiTest {
     assertThat(server.send(user, "POST", "/v3/clusters/c1/topics/a-1/partitions/0/records:delete", "application/json",
         "{\"before_offset\":1}").statusCode()).isEqualTo(200);
   }
+
+  @Test
+  void aUserWhoMayOnlyWriteToATopicLearnsTheMetadataLevel() throws Exception {
+    server.cluster.change(List.of(ClosedServer.allow("bob", AclOperation.WRITE, ResourceType.TOPIC, "a-1")));
+    assertThat(server.get("bob", "/topics/a-1").headers().firstValue("Metadata-Level"))
+        .hasValue(Integer.toString(server.cluster.image().level()));
+  }
 }

@@ -14,6 +14,8 @@ public enum ResponseHeader {
   HIGH_WATERMARK("int64", true, "The end of the readable records."),
   LOG_START_OFFSET("int64", true, "The first offset that is still in the log."),
   TOPIC_ID("uuid", true, "The topic's ID. A topic that is deleted and re-created has a new ID and its own offsets."),
+  METADATA_LEVEL("int32", false, "The cluster's metadata level. At level 3 or higher, every broker honors the header "
+      + "`Idempotency-Key`."),
   CONSUMER_WARNING("", false, "A part of the request has no effect or matches nothing yet, or the session expired."),
   OFFSET_RESET("", false, "The positions that were outside their logs and that this poll has reset, such as "
       + "`orders-0;from=2;to=10`, separated by commas."),

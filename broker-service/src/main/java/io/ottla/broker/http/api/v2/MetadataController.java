@@ -13,6 +13,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
@@ -24,6 +25,7 @@ import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +70,11 @@ public final class MetadataController {
 
   @Operation(operationId = "describeTopic", summary = "Describe a topic with its partitions and effective settings")
   @ApiResponse(responseCode = "200", description = "The topic.")
+  @ApiDoc(headers = ResponseHeader.METADATA_LEVEL)
   @GetMapping("/topics/{topic}")
-  TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic) {
+  TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic, HttpServletResponse response) {
     TopicImage found = topics.find(topic).orElseThrow(PathParameters::unhosted);
+    response.setIntHeader("Metadata-Level", topics.metadataLevel());
     return new TopicView(topic, configs.valuesIfAllowed(found), partitions(found));
   }
 
