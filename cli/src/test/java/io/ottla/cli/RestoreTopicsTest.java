@@ -1,10 +1,13 @@
 package io.ottla.cli;
 
+import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.containing;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
+import static com.github.tomakehurst.wiremock.client.WireMock.notContaining;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
@@ -13,6 +16,8 @@ import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.tomakehurst.wiremock.http.Fault;
+import com.github.tomakehurst.wiremock.stubbing.Scenario;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -21,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +60,7 @@ class RestoreTopicsTest {
           """.getBytes(StandardCharsets.UTF_8));
     }
     SERVER.answer(C + "/topics", "{\"data\":[]}");
+    SERVER.answer("/topics/t", "{\"partitions\":[{\"partition\":0}]}");
     SERVER.answer(C + "/topics/t/configs", "{\"data\":[]}");
     SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":2}");
     for (String change : new String[] {"/topics", "/topics/t/configs:alter", "/broker-configs:alter"}) {
@@ -78,6 +85,23 @@ class RestoreTopicsTest {
     assertThat(outcome.err()).contains("2 records acknowledged", "retention.ms is raised from 5");
     SERVER.verify(putRequestedFor(urlPathEqualTo("/consumers/g/offsets"))
         .withRequestBody(equalToJson("{\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":1}]}")));
+  }
+
+  @Test
+  void aLostResponseIsRetriedWithTheSameKeyIfTheClusterSupportsKeys() {
+    SERVER.stubFor(get("/topics/t")
+        .willReturn(okJson("{\"partitions\":[{\"partition\":0}]}").withHeader("Metadata-Level", "3")));
+    SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(containing("Mg=="))
+        .withRequestBody(notContaining("MQ==")).inScenario("lost").whenScenarioStateIs(Scenario.STARTED)
+        .willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)).willSetStateTo("well"));
+
+    Outcome outcome = restore();
+
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    List<String> keys = SERVER
+        .findAll(postRequestedFor(urlPathEqualTo("/topics/t")).withRequestBody(notContaining("MQ=="))).stream()
+        .map(request -> request.getHeader("Idempotency-Key")).toList();
+    assertThat(keys).hasSize(2).doesNotContainNull().containsOnly(keys.getFirst());
   }
 
   @Test

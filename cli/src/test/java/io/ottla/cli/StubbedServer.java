@@ -14,11 +14,11 @@ import io.ottla.cli.Cli.Outcome;
 import java.util.stream.Stream;
 
 /** A broker of cluster {@code c1} that has nothing but what a test gives it. */
-final class StubbedServer extends WireMockExtension {
+public final class StubbedServer extends WireMockExtension {
   /** Where the cluster's own resources are. */
   static final String CLUSTER = "/v3/clusters/c1";
 
-  StubbedServer() {
+  public StubbedServer() {
     super(extensionOptions().options(options().dynamicPort().bindAddress("127.0.0.1")));
   }
 
@@ -35,7 +35,7 @@ final class StubbedServer extends WireMockExtension {
   }
 
   /** Runs a command that asks this server. */
-  Outcome run(Cli cli, String... arguments) {
+  public Outcome run(Cli cli, String... arguments) {
     return cli.run(Stream.concat(Stream.of(arguments), Stream.of("--server", baseUrl())).toArray(String[]::new));
   }
 }

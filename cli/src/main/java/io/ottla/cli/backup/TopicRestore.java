@@ -67,7 +67,7 @@ final class TopicRestore {
     if (!inherited.isEmpty()) {
       maintenance.alterConfigs(name, new Changes(inherited, List.of(), false));
     }
-    load(name, contents.partitionCount());
+    load(name);
     verify(name, contents);
     if (!options.applyRetention()) {
       settings.keepRecords(contents.oldestFirstTimestamp(), contents.largestPartitionBytes(),
@@ -76,13 +76,13 @@ final class TopicRestore {
     maintenance.alterConfigs(name, settings.afterLoading());
   }
 
-  private void load(String topic, int partitions) throws IOException, InterruptedException {
+  private void load(String topic) throws IOException, InterruptedException {
     ProduceRun.Request request = new ProduceRun.Request(topic, InputOptions.BACKUP, null, "all", IN_FLIGHT,
         BATCH_RECORDS, BATCH_BYTES, RETRY_FOR, false, false, false, false);
     try (InputStream records = directory.readRecords(topic)) {
       Console in = new Console(records, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
           console.err(), Terminals.NONE, false);
-      int result = new ProduceRun(in, client, request, partitions).run();
+      int result = new ProduceRun(in, client, request, topics.produceTarget(topic)).run();
       if (result != ExitCode.OK) {
         throw new CommandFailure(result, "topic " + topic + " is incomplete, and the topics after it are missing",
             START_AGAIN);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public final class ClusterClient {
   public static final String V2 = "application/vnd.kafka.v2+json";
   public static final String JSON = "application/json";
   private static final String CLUSTERS = "/v3/clusters";
+  private static final Duration DISCOVERY_INTERVAL = Duration.ofMinutes(1);
   private final HttpTransport transport;
   private final List<URI> servers;
   private final Duration timeout;
@@ -35,6 +37,7 @@ public final class ClusterClient {
   private volatile @Nullable String clusterPath;
   /** The index of the broker to try first, which is the last one that responded without a server error. */
   private final AtomicInteger preferred = new AtomicInteger();
+  private final AtomicLong nextDiscoveryNs = new AtomicLong(System.nanoTime());
 
   public ClusterClient(List<URI> servers, Duration timeout) {
     this(servers, timeout, warning -> {}, ClientCredentials.NONE);
@@ -71,6 +74,21 @@ public final class ClusterClient {
         servers.add(url);
       }
     }
+  }
+
+  /** Starts {@link #discoverBrokers} in the background, unless this method has started it within the last minute. */
+  public void refreshBrokers() {
+    long now = System.nanoTime();
+    long due = nextDiscoveryNs.get();
+    if (now - due < 0 || !nextDiscoveryNs.compareAndSet(due, now + DISCOVERY_INTERVAL.toNanos()))
+      return;
+    Thread.ofVirtual().name("brokers").start(() -> {
+      try {
+        discoverBrokers();
+      } catch (CommandFailure | IllegalArgumentException | InterruptedException e) {
+        // Continue with the brokers that are already known.
+      }
+    });
   }
 
   /**

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -106,20 +107,29 @@ public final class HttpTransport {
   /**
    * An HTTP request that can be sent to any server. The path includes the query, and the body may be empty.
    *
+   * @param headers additional request headers
    * @param again whether to retry once if the connection breaks, since the server may have just closed the connection
    */
-  public record Call(String method, String path, String accept, String contentType, byte[] body, boolean again) {
+  public record Call(String method, String path, String accept, String contentType, byte[] body,
+      Map<String, String> headers, boolean again) {
     public Call(String method, String path, String accept, String contentType, byte[] body) {
-      this(method, path, accept, contentType, body, false);
+      this(method, path, accept, contentType, body, Map.of(), false);
     }
 
     public static Call get(String path, String accept) {
-      return new Call("GET", path, accept, "", new byte[0], true);
+      return new Call("GET", path, accept, "", new byte[0], Map.of(), true);
     }
 
     /** Returns a copy of this request that is never retried. */
     public Call once() {
-      return new Call(method, path, accept, contentType, body);
+      return new Call(method, path, accept, contentType, body, headers, false);
+    }
+
+    /** Returns a copy of this request with an additional header. */
+    public Call with(String header, String value) {
+      Map<String, String> all = new HashMap<>(headers);
+      all.put(header, value);
+      return new Call(method, path, accept, contentType, body, Map.copyOf(all), again);
     }
   }
 
@@ -172,19 +182,10 @@ public final class HttpTransport {
   private Result send(URI server, Call call, Duration timeout, @Nullable CallerSession session)
       throws InterruptedException {
     URI uri = resolve(server, call.path());
-    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout).header("Accept", call.accept());
+    HttpRequest.Builder request = request(call, timeout);
     if (session != null) {
       request.header(SESSION_HEADER, session.sign(call.method(),
           uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()), call.body()).text());
-    }
-    if (authorization != null) {
-      request.header("Authorization", authorization);
-    }
-    if (call.body().length == 0) {
-      request.method(call.method(), HttpRequest.BodyPublishers.noBody());
-    } else {
-      request.header("Content-Type", call.contentType()).method(call.method(),
-          HttpRequest.BodyPublishers.ofByteArray(call.body()));
     }
     try {
       HttpResponse<byte[]> response = send(server, uri, request);
@@ -218,6 +219,17 @@ public final class HttpTransport {
       plain.add(server.getAuthority());
       return send(server, uri, request);
     }
+  }
+
+  private HttpRequest.Builder request(Call call, Duration timeout) {
+    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout).header("Accept", call.accept());
+    call.headers().forEach(request::header);
+    if (authorization != null) {
+      request.header("Authorization", authorization);
+    }
+    return call.body().length == 0 ? request.method(call.method(), HttpRequest.BodyPublishers.noBody())
+        : request.header("Content-Type", call.contentType()).method(call.method(),
+            HttpRequest.BodyPublishers.ofByteArray(call.body()));
   }
 
   private static URI resolve(URI server, String path) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import java.util.OptionalInt;
 /** A client for the topic operations of the REST API. */
 public final class Topics {
   private static final int EXISTS_CODE = 40002;
+  private static final int IDEMPOTENCY_LEVEL = 3;
+  private static final Duration DEFAULT_KEY_WINDOW = Duration.ofDays(1);
   private final ClusterClient client;
 
   public Topics(ClusterClient client) {
@@ -38,10 +41,38 @@ public final class Topics {
 
   /** Returns the topic's partitions, leaders, replicas and effective configuration. Fails if it does not exist. */
   public JsonNode describe(String name) {
+    return description(name).json();
+  }
+
+  /**
+   * The properties of a topic that a producer needs.
+   *
+   * @param keyWindow how long the topic remembers an idempotency key, or zero if the cluster does not support keys
+   */
+  public record ProduceTarget(int partitions, Duration keyWindow) {
+    public boolean supportsKeys() {
+      return keyWindow.isPositive();
+    }
+  }
+
+  /** Describes a topic for a producer, with one request that the ACL to write permits. Fails if it does not exist. */
+  public ProduceTarget produceTarget(String name) {
+    Reply reply = description(name);
+    JsonNode topic = reply.json();
+    // A broker that predates idempotency keys does not send the header, and would ignore a key.
+    int level = reply.headers().firstValue("Metadata-Level").filter(text -> text.matches("[0-9]{1,9}"))
+        .map(Integer::parseInt).orElse(0);
+    // The response has no settings unless the user may describe them.
+    long windowMs = topic.path("configs").path("idempotency.window.ms").asLong(DEFAULT_KEY_WINDOW.toMillis());
+    return new ProduceTarget(topic.path("partitions").size(),
+        level < IDEMPOTENCY_LEVEL ? Duration.ZERO : Duration.ofMillis(windowMs));
+  }
+
+  private Reply description(String name) {
     Reply reply = client.read("/topics/" + ClusterClient.segment(name), ClusterClient.V2);
     if (reply.status() == 404)
       throw notFound(name);
-    return ClusterClient.checked(reply).json();
+    return ClusterClient.checked(reply);
   }
 
   /** Returns whether the described topic has this many partitions, each with a leader and this many ISR members. */

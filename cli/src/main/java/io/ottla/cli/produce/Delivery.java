@@ -1,6 +1,7 @@
 package io.ottla.cli.produce;
 
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The result of one attempt to send a batch. */
@@ -19,6 +20,14 @@ sealed interface Delivery {
 
   /** No record was written because the request is too large. Smaller requests may succeed. */
   record TooLarge() implements Delivery {}
+
+  /**
+   * No record was written because some values violate the topic's schema. The broker may have reported only the first
+   * violations.
+   *
+   * @param reasons the violations of each reported record, by its index in the request; not empty
+   */
+  record SchemaViolation(SortedMap<Integer, String> reasons) implements Delivery {}
 
   record Entry(Fate fate, int partition, long offset, @Nullable String reason) {}
 

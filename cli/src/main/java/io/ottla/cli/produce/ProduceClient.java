@@ -16,6 +16,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,39 +32,98 @@ final class ProduceClient {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final int AMBIGUOUS = 50003;
   private static final int TOO_LARGE = 413;
+  private static final int UNPROCESSABLE = 422;
+  private static final int LEVEL_TOO_LOW = 40901;
+  private static final int KEY_IN_USE = 40910;
   /** Added to the client's timeout, so that the server times out first and its own response arrives. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
   private final ClusterClient client;
   private final String path;
+  private final boolean usesKeys;
 
-  ProduceClient(ClusterClient client, String topic, String acks) {
+  /** @param usesKeys whether every request has an {@code Idempotency-Key} */
+  ProduceClient(ClusterClient client, String topic, String acks, boolean usesKeys) {
     this.client = client;
     this.path = "/topics/" + ClusterClient.segment(topic) + "?acks=" + ClusterClient.segment(acks) + "&timeout="
         + client.timeout().toMillis();
+    this.usesKeys = usesKeys;
   }
 
-  /** Sends the batch once, to one server. A caller rotates through the servers by incrementing {@code serverOffset}. */
-  Delivery send(List<InputRecord> batch, int serverOffset) throws InterruptedException {
-    Call call = new Call("POST", path, ClusterClient.V2, BINARY, body(batch));
-    return switch (client.attempt(call, serverOffset, client.timeout().plus(MARGIN))) {
-      case Result.Responded(var reply) -> classify(reply, batch.size());
+  /** An encoded request. If it has an idempotency key, sending it several times writes each record at most once. */
+  record Request(List<InputRecord> records, Call call) {}
+
+  boolean usesKeys() {
+    return usesKeys;
+  }
+
+  /** Encodes a request, with a new idempotency key if keys are in use. */
+  Request request(List<InputRecord> records) {
+    Call call = new Call("POST", path, ClusterClient.V2, BINARY, body(records));
+    return new Request(records, usesKeys ? call.with("Idempotency-Key", UUID.randomUUID().toString()) : call);
+  }
+
+  /** Sends the request once, to one server. A caller rotates through the servers with {@code serverOffset}. */
+  Delivery send(Request request, int serverOffset) throws InterruptedException {
+    if (usesKeys)
+      client.refreshBrokers();
+    return switch (client.attempt(request.call(), serverOffset, client.timeout().plus(MARGIN))) {
+      case Result.Responded(var reply) -> classify(reply, request.records().size());
       case Result.NotSent(var reason) -> new Delivery.NotWritten(reason);
       case Result.NoResponse(var reason) -> new Delivery.Unknown(reason);
     };
   }
 
-  private static Delivery classify(Reply reply, int count) {
+  private Delivery classify(Reply reply, int count) {
+    if (reply.status() == UNPROCESSABLE && reply.hasErrorField("errors")) {
+      SortedMap<Integer, String> violations = violations(reply, count);
+      if (!violations.isEmpty())
+        return new Delivery.SchemaViolation(violations);
+    }
     // If an error response has per-record results, use them, because they are more precise than the status.
-    if (reply.ok() || reply.hasErrorField("offsets"))
-      return entries(reply, count);
+    if (reply.ok() || reply.hasErrorField("offsets")) {
+      try {
+        return entries(reply, count);
+      } catch (CommandFailure notJson) {
+        if (!usesKeys)
+          throw notJson;
+        return new Delivery.Unknown(notJson.text());
+      }
+    }
     CommandFailure failure = ClusterClient.failure(reply);
     if (reply.status() == TOO_LARGE && count > 1)
       return new Delivery.TooLarge();
-    return switch (fate(reply.errorCode(), reply.status(), "")) {
+    return switch (usesKeys ? fateWithKey(reply) : fate(reply.errorCode(), reply.status(), "")) {
       case NOT_WRITTEN -> new Delivery.NotWritten(failure.text());
       case UNKNOWN, WRITTEN -> new Delivery.Unknown(failure.text());
       case REJECTED -> new Delivery.Refused(failure.exitCode(), failure.text());
     };
+  }
+
+  /** Classifies the error of a whole request that has an idempotency key. */
+  private static Fate fateWithKey(Reply reply) {
+    boolean refused = reply.outcome().equals("refused");
+    // A server error without an outcome comes from a proxy, which may have forwarded the request.
+    if (reply.outcome().equals("unknown") || reply.errorCode() == KEY_IN_USE || (reply.status() >= 500 && !refused))
+      return Fate.UNKNOWN;
+    // The metadata level never decreases, so this broker has not yet learned of the upgrade.
+    if (reply.status() >= 500 || reply.errorCode() == LEVEL_TOO_LOW)
+      return Fate.NOT_WRITTEN;
+    return fate(reply.errorCode(), reply.status(), "");
+  }
+
+  private static SortedMap<Integer, String> violations(Reply reply, int count) {
+    SortedMap<Integer, String> found = new TreeMap<>();
+    for (JsonNode error : reply.json().path("errors")) {
+      int index = error.path("record").asInt(-1);
+      String pointer = error.path("path").asText();
+      String text = (pointer.isEmpty() ? "" : pointer + ": ") + error.path("message").asText();
+      // Both parts can quote the record's value, whose control characters must not reach a terminal.
+      if (index >= 0 && index < count)
+        found.merge(index, text.replaceAll("\\p{Cc}", "?"), (first, next) -> first + "; " + next);
+    }
+    found.replaceAll(
+        (_, text) -> "the value violates the topic's schema: " + text + " (error_code " + reply.errorCode() + ")");
+    return found;
   }
 
   private static Delivery entries(Reply reply, int count) {
@@ -91,7 +153,7 @@ final class ProduceClient {
   static Fate fate(int errorCode, int status, String outcome) {
     if ("refused".equalsIgnoreCase(outcome))
       return status >= 500 ? Fate.NOT_WRITTEN : Fate.REJECTED;
-    if ("unknown".equalsIgnoreCase(outcome) || errorCode == AMBIGUOUS)
+    if ("unknown".equalsIgnoreCase(outcome) || errorCode == AMBIGUOUS || errorCode == KEY_IN_USE)
       return Fate.UNKNOWN;
     if (status == 429 || status == 503)
       return Fate.NOT_WRITTEN;

@@ -1,6 +1,5 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.command.ClientCommand;
@@ -29,9 +28,12 @@ import picocli.CommandLine.Parameters;
             + "format do not. The two forms are different keys and can go to different partitions. Use --keys json or "
             + "--keys text to make them match.",
         "",
-        "If the start of the input is invalid or ambiguous, the command fails before it writes anything. A record "
-            + "that was definitely not written is retried. If a response is lost, the command exits with code 7 and "
-            + "reports the affected lines; --retry-unknown retries them instead.",
+        "If the start of the input is invalid or ambiguous, the command fails before it writes anything. Every "
+            + "request has an Idempotency-Key, so the command retries it at any broker without writing a record twice.",
+        "",
+        "Keys require --acks all and a cluster at metadata level 3. Without keys, the command retries only records "
+            + "that were definitely not written. If a response is lost, it exits with code 7 and reports the affected "
+            + "lines; --retry-unknown retries them instead.",
         "",
         "Exit codes: 0 all records written, 1 rejected, 2 usage error, 3 topic not found, 5 access denied, 6 not "
             + "written because no server was available, 7 outcome unknown, 8 written except for rejected lines."})
@@ -90,10 +92,11 @@ public final class ProduceCommand extends ClientCommand {
       description = "Maximum bytes per request (default: ${DEFAULT-VALUE}).")
   private int batchBytes;
   @Option(names = "--retry-for", paramLabel = "SECONDS", defaultValue = "60",
-      description = "How long to retry records that were definitely not written (default: ${DEFAULT-VALUE}).")
+      description = "How long to retry a request that has failed (default: ${DEFAULT-VALUE}).")
   private int retrySeconds;
   @Option(names = "--retry-unknown",
-      description = "Retry records whose outcome is unknown. No record is lost, but duplicates are possible.")
+      description = "Retry records whose outcome is unknown even without an idempotency key. No record is lost, but "
+          + "duplicates are possible.")
   private boolean retryUnknown;
   @Option(names = "--skip-rejected",
       description = "Continue after an invalid line or a rejected record, and exit with code 8.")
@@ -113,8 +116,7 @@ public final class ProduceCommand extends ClientCommand {
         Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
     ProduceRun.check(request);
     ClusterClient client = client();
-    JsonNode described = new Topics(client).describe(topic);
-    return new ProduceRun(console(), client, request, described.path("partitions").size()).run();
+    return new ProduceRun(console(), client, request, new Topics(client).produceTarget(topic)).run();
   }
 
   private @Nullable Charset charset() {

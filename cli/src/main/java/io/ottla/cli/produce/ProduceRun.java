@@ -1,6 +1,7 @@
 package io.ottla.cli.produce;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Topics.ProduceTarget;
 import io.ottla.cli.produce.Tally.Counts;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
@@ -23,6 +24,7 @@ public final class ProduceRun {
   private static final Duration FINISH_AFTER_INTERRUPT = Duration.ofSeconds(10);
   private final Console console;
   private final Request request;
+  private final boolean usesKeys;
   private final Tally tally = new Tally();
   private final Producer producer;
   private final CountDownLatch finished = new CountDownLatch(1);
@@ -39,17 +41,18 @@ public final class ProduceRun {
       int batchRecords, int batchBytes, Duration retryFor, boolean retryUnknown, boolean skipRejected,
       boolean printOffsets, boolean json) {}
 
-  /**
-   * @param partitions the topic's partition count
-   */
-  public ProduceRun(Console console, ClusterClient client, Request request, int partitions) {
+  public ProduceRun(Console console, ClusterClient client, Request request, ProduceTarget target) {
     this.console = console;
     this.request = request;
+    // A key would raise the acknowledgment level to all, which the user has not asked for.
+    this.usesKeys = target.supportsKeys() && (request.acks().equals("all") || request.acks().equals("-1"));
+    if (usesKeys)
+      client.refreshBrokers();
     // If all records go to one partition, keep only one batch in flight to preserve their total order.
-    int lanes = request.partition() != null || partitions == 1 ? 1 : request.inFlight();
+    int lanes = request.partition() != null || target.partitions() == 1 ? 1 : request.inFlight();
     Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
-        request.retryFor(), request.retryUnknown(), request.skipRejected());
-    this.producer = new Producer(new ProduceClient(client, request.topic(), request.acks()), options, tally,
+        new BatchSender.Policy(request.retryFor(), target.keyWindow(), request.retryUnknown(), request.skipRejected()));
+    this.producer = new Producer(new ProduceClient(client, request.topic(), request.acks(), usesKeys), options, tally,
         this::acknowledged);
   }
 
@@ -172,7 +175,10 @@ public final class ProduceRun {
               seconds, counts.acknowledged() / seconds, counts.complete() && problem == null ? ""
                   : "; every line through " + counts.durableThrough() + " is settled"));
     }
-    if (exitCode == ExitCode.UNKNOWN_OUTCOME) {
+    if (exitCode == ExitCode.UNKNOWN_OUTCOME && usesKeys) {
+      console.printErr("       no retry confirmed whether the remaining records were written; check the topic before "
+          + "you produce them again");
+    } else if (exitCode == ExitCode.UNKNOWN_OUTCOME) {
       console.printErr(
           "       it is unknown whether the remaining records were written; add --retry-unknown to retry such records "
               + "(this may create duplicates)");
