@@ -19,12 +19,14 @@ import io.ottla.broker.gateway.produce.ProduceRules;
 import io.ottla.broker.gateway.produce.ProducerIdSource;
 import io.ottla.broker.gateway.produce.ProducerKind;
 import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.gateway.produce.SchemaCheck;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -73,7 +75,15 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final GatewayLimits limits;
   private final ProducerIdSource producerIds;
   private final LongConsumer queued;
+  private final SchemaValidator schemas;
   private final Map<TopicIdPartition, PartitionBatcher> batchers;
+
+  /** Creates a gateway with its own cache of compiled schemas. */
+  public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
+      BiFunction<Endpoint, List<Caller>, PartitionService> peers, MonotonicClock clock, GatewayLimits limits,
+      ProducerIdSource producerIds, LongConsumer queued, EventLoop loop) {
+    this(view, local, peers, clock, limits, producerIds, queued, loop, SchemaValidator.withoutMetrics());
+  }
 
   /**
    * @param local supplies the partitions that this broker leads, or null while the broker starts
@@ -85,7 +95,9 @@ public final class ClusterRecordGateway implements RecordGateway {
    */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers,
-      MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, EventLoop loop) {
+      MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, EventLoop loop,
+      SchemaValidator schemas) {
+    this.schemas = schemas;
     this.sender = new BatchSender(loop);
     this.view = view;
     this.router = new LeaderRouter(view, local, peers, clock, new PollWaits(), List.of());
@@ -109,6 +121,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.limits = shared.limits;
     this.producerIds = shared.producerIds;
     this.queued = shared.queued;
+    this.schemas = shared.schemas;
   }
 
   /** Returns a gateway that forwards requests on behalf of these callers and shares this gateway's produce batches. */
@@ -127,7 +140,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     TopicImage topic = topic(image, command.topic());
     requireNotInternal(image, topic);
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
-        .run(memory);
+        .run(SchemaCheck.run(schemas, topic, command, memory), memory);
   }
 
   private ProduceRules rules(MetadataImage image, TopicImage topic) {

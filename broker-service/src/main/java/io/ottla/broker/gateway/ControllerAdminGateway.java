@@ -14,6 +14,7 @@ import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreatePartitionsResponse;
@@ -73,7 +74,7 @@ public final class ControllerAdminGateway implements AdminGateway {
       // @formatter:off: the formatter cannot wrap a list of patterns
       case CreateTopicRequest _, CreateOffsetsTopicRequest _, DeleteTopicRequest _, AlterTopicConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
-          UpdateFeaturesRequest _ -> controllers.administer(request, clients);
+          AlterTopicSchemaRequest _, UpdateFeaturesRequest _ -> controllers.administer(request, clients);
       // @formatter:on
       // @formatter:on
     };

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.ProducerIds;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
@@ -74,6 +75,7 @@ final class EntryApplication {
       case PartitionRecord partition -> apply(partition);
       case PartitionChange partitionChange -> apply(partitionChange);
       case ConfigRecord config -> apply(config);
+      case SchemaRecord schema -> apply(schema);
       case ProducerIds ids -> apply(ids);
       case FeatureLevel feature -> apply(feature);
       case SecurityRecord part -> apply(part);
@@ -169,6 +171,15 @@ final class EntryApplication {
     TreePMap<String, String> updated = value == null ? old.minus(config.key()) : old.plus(config.key(), value);
     configs = updated.isEmpty() ? configs.minus(resource) : configs.plus(resource, updated);
     changedConfigs.add(resource);
+  }
+
+  private void apply(SchemaRecord schema) {
+    require(level >= MetadataLevel.KAFKA_PROTOCOL, "schemas are not supported at metadata level " + level, schema);
+    TopicImage topic = topic(schema.topicId(), schema);
+    require(schema.version() == topic.schema().version() + (schema.document() == null ? 0 : 1),
+        "schema version does not follow " + topic.schema().version(), schema);
+    touchedTopics.put(topic.id(), topic.withSchema(new TopicSchema(schema.version(), schema.document())));
+    changedConfigs.add(ConfigResource.topic(topic.name()));
   }
 
   /** Requires the next producer id to increase, so that no block of ids is allocated twice. */

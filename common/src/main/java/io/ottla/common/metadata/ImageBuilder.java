@@ -2,6 +2,7 @@ package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.security.SecurityImage;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class ImageBuilder {
     topic.partitions.add(state);
   }
 
-  /** Adds a config, feature level or security record, which snapshots store in the same form as log entries do. */
+  /** Adds a config, schema, feature level or security record, which have the same form as in log entries. */
   public void add(MetadataRecord part) {
     switch (part) {
       case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->
@@ -65,6 +66,7 @@ public final class ImageBuilder {
         require(level == MetadataLevel.FIRST, "level " + next + " after level " + level);
         level = MetadataLevel.requireSupported(next);
       }
+      case SchemaRecord schema -> addSchema(schema);
       case SecurityRecord change -> security = SecurityRecords.apply(security, change, index);
       case ConfigRecord _,FeatureLevel _ -> throw new IllegalArgumentException("invalid record " + part);
       default -> throw new MetadataReplayException("a snapshot cannot contain " + part);
@@ -76,6 +78,15 @@ public final class ImageBuilder {
     TreePMap<String, String> all = values == null ? TreePMap.empty() : values;
     require(!all.containsKey(key), "setting " + key + " of " + resource + " occurs twice");
     configs = configs.plus(resource, all.plus(key, value));
+  }
+
+  private void addSchema(SchemaRecord schema) {
+    closeTopic();
+    TopicImage topic = topicsById.get(schema.topicId());
+    if (topic == null || topic.schema().version() > 0 || schema.version() <= 0) {
+      throw new IllegalArgumentException("invalid or repeated schema of topic " + schema.topicId());
+    }
+    topicsById = topicsById.plus(topic.id(), topic.withSchema(new TopicSchema(schema.version(), schema.document())));
   }
 
   public void producerIds(long next) {

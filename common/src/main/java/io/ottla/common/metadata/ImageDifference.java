@@ -58,6 +58,10 @@ final class ImageDifference {
         require(old.name().equals(topic.name()) && old.partitions().size() <= topic.partitions().size(),
             "an earlier state of topic " + old.name());
         comparePartitions(old.partitions(), topic);
+        if (!old.schema().equals(topic.schema())) {
+          require(old.schema().version() <= topic.schema().version(), "an earlier schema of topic " + old.name());
+          changedConfigs.add(ConfigResource.topic(topic.name()));
+        }
       }
     }
   }

@@ -8,6 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -62,6 +63,13 @@ final class ImageDigest {
       number(image.level());
       flush();
       hash.update(MetadataJson.encode(SecurityRecords.of(image.security())));
+    }
+    for (TopicImage topic : image.topics()) {
+      if (topic.schema().version() > 0) {
+        id(topic.id());
+        number(topic.schema().version());
+        text(Objects.requireNonNullElse(topic.schema().document(), ""));
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param changedPartitions the created or changed partitions that still exist, with their new state
  * @param deletedTopics the deleted topics, in their last state
  * @param changedBrokers the brokers that were registered, changed or unregistered
+ * @param changedConfigs the resources whose settings changed, and the topics whose schema changed
  */
 public record MetadataDelta(MetadataImage before, MetadataImage image,
     SortedMap<TopicIdPartition, PartitionState> changedPartitions, Map<UUID, TopicImage> createdTopics,

@@ -75,7 +75,7 @@ public sealed interface MetadataRecord {
    */
   record TopicRecord(UUID topicId, String name) implements MetadataRecord {}
 
-  /** Deletes a topic with its partitions and settings. */
+  /** Deletes a topic with its partitions, settings and schema. */
   record RemoveTopic(UUID topicId) implements MetadataRecord {}
 
   /**
@@ -133,6 +133,12 @@ public sealed interface MetadataRecord {
 
   /** Sets a cluster, broker or topic setting, or deletes the setting if {@code value} is null. */
   record ConfigRecord(ConfigResource resource, String key, @Nullable String value) implements MetadataRecord {}
+
+  /**
+   * Sets a topic's JSON Schema, or deletes the schema if {@code document} is null. A new document has the next version,
+   * and a deletion keeps the version. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher.
+   */
+  record SchemaRecord(UUID topicId, int version, @Nullable String document) implements MetadataRecord {}
 
   /**
    * Allocates a block of producer ids to a broker, from the first unallocated id (inclusive) to {@code nextProducerId}

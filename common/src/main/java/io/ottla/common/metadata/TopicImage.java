@@ -11,21 +11,23 @@ public final class TopicImage {
   private final UUID id;
   private final String name;
   private final PartitionList partitions;
+  private final TopicSchema schema;
   /** Computed lazily. The race is benign: concurrent threads compute the same result. */
   private @Nullable TopicShares shares;
 
-  private TopicImage(UUID id, String name, PartitionList partitions) {
+  private TopicImage(UUID id, String name, PartitionList partitions, TopicSchema schema) {
     this.id = id;
     this.name = name;
     this.partitions = partitions;
+    this.schema = schema;
   }
 
   static TopicImage empty(UUID id, String name) {
-    return new TopicImage(id, name, PartitionList.EMPTY);
+    return new TopicImage(id, name, PartitionList.EMPTY, TopicSchema.NONE);
   }
 
   static TopicImage of(UUID id, String name, List<PartitionState> partitions) {
-    return new TopicImage(id, name, PartitionList.of(partitions));
+    return new TopicImage(id, name, PartitionList.of(partitions), TopicSchema.NONE);
   }
 
   /** Returns the topic id, which is random and never reused. */
@@ -46,6 +48,15 @@ public final class TopicImage {
     return number < 0 || number >= partitions.size() ? Optional.empty() : Optional.of(partitions.get(number));
   }
 
+  public TopicSchema schema() {
+    return schema;
+  }
+
+  /** Returns whether the values that clients produce must match a schema. */
+  public boolean hasSchema() {
+    return schema.document() != null;
+  }
+
   /** Returns this topic's replica, leader and ISR counts per broker. */
   public TopicShares shares() {
     TopicShares counted = shares;
@@ -58,13 +69,17 @@ public final class TopicImage {
 
   TopicImage withPartition(int number, PartitionState state) {
     return new TopicImage(id, name,
-        number == partitions.size() ? partitions.plus(state) : partitions.with(number, state));
+        number == partitions.size() ? partitions.plus(state) : partitions.with(number, state), schema);
+  }
+
+  TopicImage withSchema(TopicSchema next) {
+    return new TopicImage(id, name, partitions, next);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other == this || (other instanceof TopicImage topic && id.equals(topic.id) && name.equals(topic.name)
-        && partitions.equals(topic.partitions));
+        && partitions.equals(topic.partitions) && schema.equals(topic.schema));
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -221,6 +222,7 @@ public class ClusterControl {
         case DeleteTopicRequest delete -> topics.delete(image, delete);
         case CreatePartitionsRequest create -> topics.createPartitions(image, create);
         case AlterTopicConfigsRequest alter -> TopicConfigControl.alter(image, alter);
+        case AlterTopicSchemaRequest alter -> TopicSchemaControl.alter(image, alter);
         case AlterClusterConfigsRequest alter -> ClusterConfigControl.alter(image, alter);
         case ElectLeadersRequest elect -> new ElectLeaders(image, new BoundedEntry(maxEntryRecords), elect).decide();
         case ReassignPartitionsRequest reassign ->

@@ -59,8 +59,8 @@ public final class ProduceRequest {
     this.results = new RecordResults(records.size());
   }
 
-  public List<RecordResult> run(HeldMemory memory) {
-    Collection<PartitionWrite> writes = partitionRecords();
+  public List<RecordResult> run(SchemaCheck schema, HeldMemory memory) {
+    Collection<PartitionWrite> writes = partitionRecords(schema);
     long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
     memory.addUpToAll(batches); // capped, so that even the largest request can run when it is alone
     try {
@@ -112,7 +112,7 @@ public final class ProduceRequest {
   }
 
   /** Groups the records by partition, in request order. An invalid record fails here, alone or with the request. */
-  private Collection<PartitionWrite> partitionRecords() {
+  private Collection<PartitionWrite> partitionRecords(SchemaCheck schema) {
     PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
     Map<Integer, PartitionWrite> byPartition = new LinkedHashMap<>();
     Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, records, command.acks(), rules,
@@ -122,6 +122,7 @@ public final class ProduceRequest {
       sizeInBytes += size;
       int partition = chooser.choose(records, i);
       RecordResult.Failed rejection = rejection(partition, i, size);
+      rejection = rejection == null ? schema.rejection(i, partition) : rejection;
       if (rejection == null) {
         byPartition.computeIfAbsent(partition, begin).add(i);
       } else if (command.validation() == Validation.ALL_FIRST) {

@@ -3,6 +3,7 @@ package io.ottla.broker.gateway.produce;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Murmur2;
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -129,6 +130,17 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
 
   boolean hasKey(int index) {
     return length(index, KEY) >= 0;
+  }
+
+  /** Returns a view of the record's value, or null for a tombstone. */
+  @Nullable
+  ByteBuffer value(int index) {
+    int length = length(index, VALUE);
+    return length < 0 ? null : ByteBuffer.wrap(arrays[2 * index + 1], at(index, VALUE), length);
+  }
+
+  List<Header> headers(int index) {
+    return headers.get(index);
   }
 
   int partitionOfKey(int index, int partitions) {

@@ -25,6 +25,7 @@ import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -160,7 +161,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           reassign.targets().stream().allMatch(target -> target.replicas() != null);
       // @formatter:off
       case AlterTopicConfigsRequest _, AlterClusterConfigsRequest _, CreateOffsetsTopicRequest _,
-          DecommissionBrokerRequest _, AlterSecurityRequest _ ->
+          DecommissionBrokerRequest _, AlterSecurityRequest _, AlterTopicSchemaRequest _ ->
           true;
       // @formatter:on
       case UpdateFeaturesRequest _ -> false; // may take long, because it waits for unresponsive controllers

@@ -55,6 +55,8 @@ import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
+import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
+import io.ottla.common.wire.admin.AlterTopicSchemaResponse;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreatePartitionsResponse;
@@ -448,6 +450,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
           () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + delete.name() + " not found.")).id(), 5);
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,AlterSecurityRequest _ ->
           new AlterTopicConfigsResponse(5);
+      case AlterTopicSchemaRequest _ -> new AlterTopicSchemaResponse(1, true, 5);
       case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(2, 2, List.of(), 0);
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);
       case ElectLeadersRequest elect -> elect(elect);

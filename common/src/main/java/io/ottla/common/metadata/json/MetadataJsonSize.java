@@ -18,6 +18,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramCredentialRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
@@ -63,6 +64,7 @@ final class MetadataJsonSize {
       case PartitionChange change -> numbers(change.replicas()) + numbers(change.isr()) + numbers(change.elr())
           + numbers(change.adding()) + numbers(change.removing()) + ids(change.directories());
       case ConfigRecord config -> text(config.resource().name()) + text(config.key()) + text(config.value());
+      case SchemaRecord schema -> text(schema.document());
       case FeatureLevel feature -> text(feature.name());
       case SecurityRecord part -> bound(part);
     };

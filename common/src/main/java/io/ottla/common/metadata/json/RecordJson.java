@@ -19,6 +19,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramCredentialRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
@@ -68,6 +69,7 @@ final class RecordJson {
       case PartitionChange partition -> new Typed("PartitionChange", partition);
       case ConfigRecord config -> new Typed("Config",
           new Config(config.resource().type(), config.resource().name(), config.key(), config.value()));
+      case SchemaRecord schema -> new Typed("Schema", schema);
       case ProducerIds ids -> new Typed("ProducerIds", ids);
       case FeatureLevel feature -> new Typed("FeatureLevel", feature);
       case UserRecord(User user) -> new Typed("User", user);
@@ -94,6 +96,7 @@ final class RecordJson {
       case "Partition" -> partition(in.fields(Partition.class), in);
       case "PartitionChange" -> interned(in.fields(PartitionChange.class), in);
       case "Config" -> config(in.fields(Config.class));
+      case "Schema" -> in.fields(SchemaRecord.class);
       case "ProducerIds" -> in.fields(ProducerIds.class);
       case "FeatureLevel" -> requireSupportedLevel(in.fields(FeatureLevel.class));
       case "User" -> new UserRecord(in.fields(User.class));

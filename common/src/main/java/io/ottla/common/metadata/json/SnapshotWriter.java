@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.SecurityRecords;
@@ -44,6 +45,9 @@ final class SnapshotWriter {
       line(new Typed("TopicState", new ImageSnapshot.TopicLine(topic.id(), topic.name(), partitions.size())));
       for (int number = 0; number < partitions.size(); number++) {
         line(new Typed("PartitionState", partition(number, partitions.get(number))));
+      }
+      if (topic.schema().version() > 0) {
+        line(RecordJson.stored(new SchemaRecord(topic.id(), topic.schema().version(), topic.schema().document())));
       }
     }
     for (var resource : image.allConfigs().entrySet()) {

@@ -20,6 +20,7 @@ import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -115,6 +116,7 @@ public final class AclEnforcer {
       case DeleteTopicRequest delete -> require(image, client, DELETE, ResourceType.TOPIC, delete.name());
       case CreatePartitionsRequest create -> require(image, client, ALTER, ResourceType.TOPIC, create.topic());
       case AlterTopicConfigsRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
+      case AlterTopicSchemaRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterClusterConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
       case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(image, client, DESCRIBE);
       case AlterSecurityRequest alter when alter.isPasswordChangeOf(client.principal()) -> {

@@ -7,6 +7,7 @@ public enum AdminCall {
   CREATE_TOPIC("/cluster/v1/topics", CreateTopicRequest.class, CreateTopicResponse.class),
   DELETE_TOPIC("/cluster/v1/topics/delete", DeleteTopicRequest.class, DeleteTopicResponse.class),
   ALTER_TOPIC_CONFIGS("/cluster/v1/topics/configs", AlterTopicConfigsRequest.class, AlterTopicConfigsResponse.class),
+  ALTER_TOPIC_SCHEMA("/cluster/v1/topics/schema", AlterTopicSchemaRequest.class, AlterTopicSchemaResponse.class),
   CREATE_PARTITIONS("/cluster/v1/topics/partitions", CreatePartitionsRequest.class, CreatePartitionsResponse.class),
   ELECT_LEADERS("/cluster/v1/partitions/elect", ElectLeadersRequest.class, ElectLeadersResponse.class),
   REASSIGN_PARTITIONS("/cluster/v1/partitions/reassign", ReassignPartitionsRequest.class,

@@ -7,6 +7,7 @@ package io.ottla.common.wire.admin;
  * @param <R> the response type
  */
 public sealed interface AdminRequest<R extends AdminResponse>
-    permits AlterClusterConfigsRequest, AlterSecurityRequest, AlterTopicConfigsRequest, CreateOffsetsTopicRequest,
-    CreatePartitionsRequest, CreateTopicRequest, DecommissionBrokerRequest, DeleteTopicRequest, ElectLeadersRequest,
-    ReassignPartitionsRequest, UnregisterBrokerRequest, UpdateFeaturesRequest {}
+    permits AlterClusterConfigsRequest, AlterSecurityRequest, AlterTopicConfigsRequest, AlterTopicSchemaRequest,
+    CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, DecommissionBrokerRequest,
+    DeleteTopicRequest, ElectLeadersRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,
+    UpdateFeaturesRequest {}

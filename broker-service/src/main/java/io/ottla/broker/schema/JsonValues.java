@@ -1,0 +1,132 @@
+package io.ottla.broker.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Map;
+
+/** Parses and compares JSON values within a {@link Budget}. Numbers keep their exact decimal value. */
+final class JsonValues {
+  /** Duplicate names are rejected, because a consumer might read the member that was not validated. */
+  private static final ObjectReader READER = JsonMapper
+      .builder(JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build())
+      .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+      .build().readerFor(JsonNode.class);
+  /** The heap bytes for each input byte: the decoded input, and the strings of the tree. */
+  private static final int TEXT_BYTES = 4;
+  private static final int CONTAINER_OR_MEMBER_BYTES = 120;
+  private static final int ELEMENT_BYTES = 48;
+
+  private JsonValues() {
+  }
+
+  /** Parses exactly one JSON value in UTF-8, or throws {@link UnusableInputException}. */
+  static JsonNode parse(ByteBuffer bytes, Budget budget) {
+    budget.spend(1 + bytes.remaining() / 8);
+    budget.allocate(treeBytes(bytes));
+    try {
+      CharBuffer text = UTF_8.newDecoder().decode(bytes);
+      try (JsonParser parser = READER.createParser(text.array(), 0, text.limit())) {
+        if (parser.nextToken() == null) {
+          throw new UnusableInputException("it is empty, which is not JSON");
+        }
+        JsonNode value = READER.readValue(parser);
+        if (parser.nextToken() != null) {
+          throw new UnusableInputException("it is not JSON: more text follows the first value");
+        }
+        return value;
+      }
+    } catch (CharacterCodingException e) {
+      throw new UnusableInputException("it is not JSON: the bytes are not UTF-8");
+    } catch (StreamConstraintsException | NumberFormatException e) {
+      throw new UnusableInputException("it is nested too deeply, or has a number or name that is too long");
+    } catch (MismatchedInputException e) {
+      throw new UnusableInputException("an object has the same name twice" + position(e));
+    } catch (IOException e) {
+      throw new UnusableInputException("it is not JSON: syntax error" + position(e));
+    }
+  }
+
+  private static String position(IOException failure) {
+    JsonLocation at = failure instanceof JsonProcessingException json ? json.getLocation() : null;
+    return at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+  }
+
+  /** Estimates the heap size of the parsed tree from the punctuation outside strings. */
+  private static long treeBytes(ByteBuffer bytes) {
+    long size = (long) TEXT_BYTES * bytes.remaining();
+    boolean inString = false;
+    boolean escaped = false;
+    for (int at = bytes.position(); at < bytes.limit(); at++) {
+      byte next = bytes.get(at);
+      if (inString) {
+        inString = escaped || next != '"';
+        escaped = !escaped && next == '\\';
+      } else if (next == '"') {
+        inString = true;
+      } else if (next == '{' || next == '[' || next == ':') {
+        size += CONTAINER_OR_MEMBER_BYTES;
+      } else if (next == ',') {
+        size += ELEMENT_BYTES;
+      }
+    }
+    return size;
+  }
+
+  /**
+   * Returns a text that is the same for two values if and only if JSON Schema considers them equal. A hash set of such
+   * strings stays fast when their hash codes collide, which a set of trees does not.
+   */
+  static String canonical(JsonNode value, Budget budget) {
+    StringBuilder text = new StringBuilder();
+    append(value, text, budget);
+    return text.toString();
+  }
+
+  private static void append(JsonNode value, StringBuilder text, Budget budget) {
+    budget.spend(1L + value.size() + (value.isNumber() ? numberSteps(value) : 0));
+    if (value.isObject()) {
+      text.append('{');
+      for (Map.Entry<String, JsonNode> member : value.properties().stream().sorted(Map.Entry.comparingByKey())
+          .toList()) {
+        appendString(member.getKey(), text, budget);
+        append(member.getValue(), text, budget);
+      }
+      text.append('}');
+    } else if (value.isArray()) {
+      text.append('[');
+      for (JsonNode element : value) {
+        append(element, text, budget);
+      }
+      text.append(']');
+    } else if (value.isTextual()) {
+      appendString(value.textValue(), text, budget);
+    } else {
+      text.append(value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asText()).append(',');
+    }
+  }
+
+  private static void appendString(String string, StringBuilder text, Budget budget) {
+    budget.spend(string.length() / 16);
+    text.append('"').append(string.length()).append(':').append(string);
+  }
+
+  /** Returns the work of arithmetic on a number, which is quadratic in its digits but independent of its exponent. */
+  static long numberSteps(JsonNode number) {
+    long digits = number.isInt() || number.isLong() ? 0 : number.decimalValue().precision();
+    return digits * digits / 256;
+  }
+}

@@ -1,0 +1,71 @@
+package io.ottla.broker.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.NodePath;
+
+/** A decorator that charges the work of a keyword to the {@link Budget}. Subschemas charge their own work. */
+final class MeteredKeyword implements KeywordValidator {
+  /** The part of the input that the keyword's work depends on. */
+  private enum Work {
+    CONSTANT,
+    CHARACTERS,
+    CHILDREN,
+    ANNOTATIONS,
+    DYNAMIC_SCOPE
+  }
+
+  private final KeywordValidator keyword;
+  private final Work work;
+  private final long fixedSteps;
+
+  /** @param argument the keyword's value in the schema */
+  MeteredKeyword(KeywordValidator keyword, JsonNode argument) {
+    this.keyword = keyword;
+    this.work = switch (keyword.getKeyword()) {
+      case "minLength", "maxLength" -> Work.CHARACTERS;
+      case "items", "contains", "propertyNames", "additionalProperties", "patternProperties" -> Work.CHILDREN;
+      case "dependencies", "dependentRequired", "dependentSchemas" -> Work.CHILDREN;
+      case "unevaluatedItems", "unevaluatedProperties" -> Work.ANNOTATIONS;
+      case "$dynamicRef", "$recursiveRef" -> Work.DYNAMIC_SCOPE;
+      default -> Work.CONSTANT;
+    };
+    this.fixedSteps = 1 + switch (keyword.getKeyword()) {
+      case "enum", "const" -> 0;
+      // These copy their subschemas into an error, or scan lists of names.
+      case "not", "contains", "dependencies", "dependentRequired" -> argument.toString().length() / 32;
+      case "allOf", "anyOf", "oneOf", "prefixItems" -> argument.size();
+      default -> argument.isNumber() ? JsonValues.numberSteps(argument) : argument.size() / 4;
+    };
+  }
+
+  @Override
+  public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath location) {
+    Evaluation evaluation = (Evaluation) context;
+    long steps = fixedSteps + (value.isNumber() ? JsonValues.numberSteps(value) : 0) + switch (work) {
+      case CONSTANT -> 0;
+      case CHARACTERS -> value.isTextual() ? value.textValue().length() / 32 : 0;
+      case CHILDREN, ANNOTATIONS -> value.size();
+      case DYNAMIC_SCOPE -> 2 * evaluation.depth();
+    };
+    // In the scope of unevaluatedItems and unevaluatedProperties, keywords search the schemas that enclose them.
+    boolean searches = context.isUnevaluatedItemsPresent() || context.isUnevaluatedPropertiesPresent();
+    evaluation.budget().spend(steps + (searches ? evaluation.depth() / 8 : 0));
+    if (work == Work.ANNOTATIONS) {
+      evaluation.spendOnAnnotations(location, value.size());
+    }
+    evaluation.evaluate(keyword, value, root, location);
+  }
+
+  @Override
+  public String getKeyword() {
+    return keyword.getKeyword();
+  }
+
+  @Override
+  public SchemaLocation getSchemaLocation() {
+    return keyword.getSchemaLocation();
+  }
+}
