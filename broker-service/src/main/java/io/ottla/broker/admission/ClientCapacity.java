@@ -70,6 +70,11 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boole
     return Math.min(fit, Math.max(MIN_PERMITS, fit / 3));
   }
 
+  /** Returns how many live tails fit. They leave a quarter of any listener's connections to other requests. */
+  public int tails() {
+    return Math.max(1, connectionsPerListener() / 4 * 3);
+  }
+
   /** Returns how many long polls and produce streams, with their connections, fit into the memory budget. */
   public int longLivedRequests(MemoryBudget memory) {
     return (int) Math.min(connections(), memory.largestHolding() / (MemoryBudget.REQUEST_BYTES + BYTES_PER_CONNECTION));

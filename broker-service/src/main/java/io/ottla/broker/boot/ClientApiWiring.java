@@ -56,7 +56,8 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
-    AdminApiWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class, ProduceController.class,
+    AdminApiWiring.class, TailWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class,
+    ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
     ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class,
     BodyProduceController.class, RawRecordController.class})

@@ -1,12 +1,15 @@
 package io.ottla.broker.security;
 
+import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.LocalCoordinators;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.tail.TailAccess;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.security.Caller;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the application layer. A protocol adapter authenticates a client, gets a {@link RequestContext}
@@ -50,6 +53,19 @@ public final class ClientGateways {
   public GroupGateway groups(RequestContext context) {
     return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> !context.transport().isClientGone()),
         access, context);
+  }
+
+  /**
+   * Admits a live tail, which outlives its request. The caller must close the result.
+   *
+   * @param transport the tail's connection, which must not reference the request
+   * @param group the consumer group, or null for the tail of a partition or a topic
+   */
+  public TailAccess tail(RequestContext request, ClientTransport transport, TailLimits limits, List<String> topics,
+      @Nullable String group) {
+    return new AuthorizedTail(gateways, access,
+        new RequestContext(request.authentication(), request.listener(), transport, request.usage().ofTail(transport)),
+        limits, topics, group);
   }
 
   public AuthorizedKafkaGroups kafkaGroups(RequestContext context) {

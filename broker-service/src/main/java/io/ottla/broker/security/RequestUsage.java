@@ -19,6 +19,7 @@ public final class RequestUsage implements AutoCloseable {
   private @Nullable String quota;
   private long chargedBytes;
   private boolean longLived;
+  private boolean isTail;
 
   /** @param metered false if the listener applies quotas and limits itself, in which case this object does nothing */
   RequestUsage(Caller caller, ClientTransport transport, Throttle throttle, UserLimits limits, boolean metered) {
@@ -27,6 +28,18 @@ public final class RequestUsage implements AutoCloseable {
     this.transport = transport;
     this.throttle = throttle;
     this.limits = limits;
+  }
+
+  /** Returns the usage of a live tail that continues this request. Tails are limited separately from long polls. */
+  RequestUsage ofTail(ClientTransport tailTransport) {
+    RequestUsage usage = new RequestUsage(caller, tailTransport, throttle, limits, metered);
+    usage.isTail = true;
+    return usage;
+  }
+
+  /** Returns a tenth of the debt that the user's quota can record, so that no charged bytes are forgiven. */
+  long burstBytes(String byteQuota) {
+    return Math.max(1, throttle.maxCharge(caller, byteQuota) / 10);
   }
 
   /**
@@ -63,7 +76,7 @@ public final class RequestUsage implements AutoCloseable {
    * @throws ThrottledException if the user has too many of them
    */
   synchronized void markLongLived() {
-    if (metered && !longLived) {
+    if (metered && !longLived && !isTail) {
       limits.beginLongLived(caller);
       longLived = true;
     }

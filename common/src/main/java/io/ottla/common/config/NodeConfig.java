@@ -339,7 +339,13 @@ public record NodeConfig(
       @Doc("The maximum time in milliseconds that a read request may wait for records.") int maxPollWaitMs,
       @Name("http.produce.timeout.ms") @DefaultValue("30000") @Positive(message = COUNT)
       @Doc("The time in milliseconds after which a produce request times out with an unknown outcome.")
-      int produceTimeoutMs) {}
+      int produceTimeoutMs,
+      @Name("http.tail.max.connections") @DefaultValue("10000") @Positive(message = COUNT)
+      @Doc("The maximum number of live tails on a broker. The limit is lower if the heap or the file descriptors allow "
+          + "fewer. One authenticated user may have half of them.") int maxTails,
+      @Name("http.tail.max.age.ms") @DefaultValue("3600000") @Positive(message = COUNT)
+      @Doc("The time in milliseconds after which the broker ends a live tail, so that its client reconnects.")
+      int maxTailAgeMs) {}
 
   // @formatter:on
 

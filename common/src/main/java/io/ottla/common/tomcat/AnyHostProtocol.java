@@ -7,13 +7,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.apache.coyote.ActionCode;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;
 import org.apache.coyote.ErrorState;
 import org.apache.coyote.Processor;
+import org.apache.coyote.UpgradeToken;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11Processor;
+import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
@@ -120,6 +124,20 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     } else {
       response.setContentType(type);
     }
+
+  }
+
+  static SocketWrapperBase<?> socket(ServletRequest request) {
+    return Objects.requireNonNull(processor(request).socket());
+  }
+
+  /** Passes the connection to the handler when the request ends, without writing anything more to it. */
+  static void handOver(ServletRequest request, InternalHttpUpgradeHandler handler) {
+    processor(request).action(ActionCode.UPGRADE, new UpgradeToken(handler, null, null, "detached"));
+  }
+
+  private static AnyHostProcessor processor(ServletRequest request) {
+    return (AnyHostProcessor) Objects.requireNonNull(request.getAttribute(CONNECTION));
   }
 
   @Override

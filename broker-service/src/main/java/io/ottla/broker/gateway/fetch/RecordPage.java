@@ -17,6 +17,7 @@ public final class RecordPage {
 
   private final int maxBytes;
   private final int maxRecords;
+  private final long maxHeapBytes;
   private final HeldMemory memory;
   private final PackedRecords.Builder records = new PackedRecords.Builder();
   private long lastOffset;
@@ -26,6 +27,12 @@ public final class RecordPage {
   private boolean full;
 
   public RecordPage(int maxBytes, int maxRecords, HeldMemory memory) {
+    this(maxBytes, maxRecords, Long.MAX_VALUE, memory);
+  }
+
+  /** @param maxHeapBytes the limit on the records' heap size, which includes their headers */
+  RecordPage(int maxBytes, int maxRecords, long maxHeapBytes, HeldMemory memory) {
+    this.maxHeapBytes = maxHeapBytes;
     this.maxBytes = maxBytes;
     this.maxRecords = maxRecords;
     this.memory = memory;
@@ -45,7 +52,7 @@ public final class RecordPage {
     }
     List<Header> headers = record.headers();
     long larger = size + ObjectSize.of(more, headers);
-    if (larger > reserved && !reserve(larger + STEP, first)) {
+    if ((!first && larger > maxHeapBytes) || (larger > reserved && !reserve(larger + STEP, first))) {
       full = true;
       return false;
     }

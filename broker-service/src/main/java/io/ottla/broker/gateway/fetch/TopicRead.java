@@ -95,7 +95,7 @@ public final class TopicRead {
     this.offsets = offsets;
     this.memory = memory;
     this.heldBefore = memory.bytes();
-    this.page = new RecordPage(command.maxBytes(), command.maxRecords(), memory);
+    this.page = new RecordPage(command.maxBytes(), command.maxRecords(), command.maxHeapBytes(), memory);
     boolean[] named = new boolean[partitions];
     for (ReadPosition position : command.positions()) {
       reads.add(new PartitionRead(position));

@@ -17,16 +17,23 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMs how long to wait for the first record of any partition; 0 to return immediately
  * @param topicId the expected topic id, or null to accept any; a mismatch fails with UNKNOWN_TOPIC_ID
  * @param check runs periodically while the read waits, and aborts the read by throwing
+ * @param maxHeapBytes the limit on the heap size of the records; at least one record is returned if any is available
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
-    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
+    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes) {
 
   public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
       int maxRecords, int timeoutMs, @Nullable UUID topicId) {
     this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);
   }
 
+  public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
+      int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
+    this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check, Long.MAX_VALUE);
+  }
+
   public TopicReadCommand checkedBy(AccessCheck access) {
-    return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access);
+    return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access,
+        maxHeapBytes);
   }
 }

@@ -96,6 +96,47 @@ public final class Accept {
     return batches > 0 && batches >= best;
   }
 
+  /**
+   * Returns the type of live tail that the {@code Accept} header prefers to every type of an ordinary read, or null.
+   *
+   * @param hasBatches whether the endpoint can also return binary record batches
+   */
+  public static @Nullable TailType preferredTail(HttpServletRequest request, boolean hasBatches) {
+    String header = header(request);
+    String lower = header == null ? "" : header.toLowerCase(Locale.ROOT);
+    if (!lower.contains(TailType.SSE) && !lower.contains(TailType.LINES)) {
+      return null;
+    }
+    List<Range> ranges = ranges(lower);
+    float ordinary = 0;
+    for (Range range : ranges) {
+      boolean served = range.isGeneric() || EmbeddedFormat.named(range.type()) != null
+          || (hasBatches && range.type().equals(MediaTypes.BATCHES));
+      ordinary = served ? Math.max(ordinary, range.quality()) : ordinary;
+    }
+    return tailAbove(ordinary, ranges);
+  }
+
+  /** Returns the type of live tail that the {@code Accept} header names with the highest weight, or null. */
+  public static @Nullable TailType namedTail(HttpServletRequest request) {
+    String header = header(request);
+    return header == null ? null : tailAbove(0, ranges(header));
+  }
+
+  private static @Nullable TailType tailAbove(float weight, List<Range> ranges) {
+    TailType best = null;
+    float highest = weight;
+    for (Range range : ranges) {
+      for (TailType type : TailType.values()) {
+        if (range.type().equals(type.mediaType()) && range.quality() > highest) {
+          best = type;
+          highest = range.quality();
+        }
+      }
+    }
+    return best;
+  }
+
   /** Returns whether the client accepts this format, by name or through a wildcard. */
   public static boolean allows(HttpServletRequest request, EmbeddedFormat format) {
     String header = header(request);

@@ -82,9 +82,12 @@ public final class ApiFilter implements Filter {
 
   /** Records in the error metrics that this code was returned to a client. */
   public static void countError(HttpServletRequest request, int errorCode) {
-    if (request.getAttribute(ERRORS) instanceof IntConsumer errors) {
-      errors.accept(errorCode);
-    }
+    errorCounter(request).accept(errorCode);
+  }
+
+  /** Returns the callback of {@link #countError}, which stays valid after the request has ended. */
+  static IntConsumer errorCounter(HttpServletRequest request) {
+    return request.getAttribute(ERRORS) instanceof IntConsumer errors ? errors : _ -> {};
   }
 
   @Override

@@ -12,6 +12,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /**
  * Writes error responses: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. The outcome is
@@ -72,6 +74,10 @@ public final class ErrorResponseWriter {
     JsonBytes body = body(listener.errorCode(error), listener.message(request, error.errorCode(), failure.getMessage()),
         outcome, listener.details(failure));
     int status = error.status();
+    if ((status == 429 || status == 503) && TailType.requestedBy(request) == TailType.EVENT_STREAM) {
+      writeAsEvent(response, body, failure instanceof ThrottledException throttled ? throttled.waitSeconds() : 1);
+      return;
+    }
     response.setStatus(status);
     response.setContentType(type(request, status));
     response.setContentLength(body.length());
@@ -82,6 +88,31 @@ public final class ErrorResponseWriter {
     }
     body.writeTo(response.getOutputStream());
     response.flushBuffer();
+  }
+
+  /** Reports a temporary error with status 200, because a browser's EventSource never retries any other status. */
+  private static void writeAsEvent(HttpServletResponse response, JsonBytes error, long retrySeconds)
+      throws IOException {
+    byte[] events = ("retry: " + 1000 * Math.max(1, retrySeconds) + "\n\nevent: failure\ndata: " + error + "\n\n")
+        .getBytes(UTF_8);
+    response.setStatus(HttpServletResponse.SC_OK);
+    response.setContentType(TailType.SSE);
+    response.setHeader("X-Accel-Buffering", "no");
+    response.setContentLength(events.length);
+    response.getOutputStream().write(events);
+    response.flushBuffer();
+  }
+
+  /** Returns a function that counts and formats the errors of a read that outlives its request. */
+  public static Function<OttlaException, String> detached(HttpServletRequest request) {
+    ClientListener listener = ClientListener.of(request);
+    IntConsumer counter = ApiFilter.errorCounter(request);
+    return failure -> {
+      HttpError error = HttpError.of(failure.code(), listener.dialect());
+      counter.accept(error.errorCode());
+      return body(listener.errorCode(error), failure.getMessage(), Outcome.REFUSED, listener.details(failure))
+          .toString();
+    };
   }
 
   private static String type(HttpServletRequest request, int status) {

@@ -108,39 +108,56 @@ final class PartitionJson {
   /** Writes the encodable records as JSON array elements, with a leading comma unless {@code first} is true. */
   void writeTo(JsonBytes out, boolean first) {
     for (int i = 0; i < shown; i++) {
-      write(first && i == 0 ? out : out.raw(','), i);
+      write(first && i == 0 ? out : out.raw(','), i, false);
+      out.raw('}');
     }
   }
 
-  private void write(JsonBytes out, int i) {
+  /** Writes one record without any line break, and without the closing brace so that the caller can add members. */
+  void writeOpenLine(JsonBytes out, int i) {
+    write(out, i, true);
+  }
+
+  private void write(JsonBytes out, int i, boolean oneLine) {
     byte[] bytes = records.bytes(i);
-    write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING);
-    write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING);
+    write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING, oneLine);
+    write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING, oneLine);
     out.raw(beforeOffset).number(records.offset(i)).raw(TIMESTAMP).number(records.timestamp(i));
     if (!records.headers(i).isEmpty()) {
       headers(out, records.headers(i));
     }
-    out.raw('}');
   }
 
-  private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName) {
+  private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName, boolean oneLine) {
     if (size < 0) {
       out.nullValue();
       return;
     }
     int end = at + size;
     switch (format) {
-      case JSON -> out.raw(bytes, at, end);
+      case JSON -> json(out, bytes, at, end, oneLine);
       case TEXT -> out.string(bytes, at, end);
       case BINARY -> out.base64(bytes, at, end);
       case AUTO -> {
         switch (forms[field]) {
-          case JSON -> out.raw(bytes, at, end);
+          case JSON -> json(out, bytes, at, end, oneLine);
           case TEXT -> out.string(bytes, at, end).raw(encodingName).string(StoredAs.TEXT.encoding());
           case BASE64 -> out.base64(bytes, at, end).raw(encodingName).string(StoredAs.BASE64.encoding());
         }
       }
     }
+  }
+
+  /** Copies stored JSON. A line break in valid JSON is always white space between tokens, so it can be dropped. */
+  private static void json(JsonBytes out, byte[] bytes, int at, int end, boolean oneLine) {
+    int from = at;
+    for (int i = at; oneLine && i < end; i++) {
+      if (bytes[i] == '\n' || bytes[i] == '\r') {
+        out.raw(bytes, from, i);
+        from = i + 1;
+      }
+    }
+    out.raw(bytes, from, end);
   }
 
   private static void headers(JsonBytes out, List<Header> headers) {

@@ -14,6 +14,7 @@ import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -49,8 +50,10 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Records")
 public final class RecordsController {
   private final HttpLimits limits;
+  private final TailRequests tails;
 
-  RecordsController(NodeConfig config) {
+  RecordsController(NodeConfig config, TailRequests tails) {
+    this.tails = tails;
     limits = config.http();
   }
 
@@ -79,6 +82,11 @@ public final class RecordsController {
       HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     int number = PathParameters.partition(partition);
+    TailType tail = Accept.preferredTail(request, true);
+    if (tail != null) {
+      tails.partition(command(topic, number, request), tail, request, response);
+      return;
+    }
     if (Accept.prefersBatches(request)) {
       readBatches(records, command(topic, number, request), request, response);
       return;
@@ -150,17 +158,23 @@ public final class RecordsController {
       return read.get();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_TRIMMED || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-        PartitionOffsets range = records.offsets(command.topic(), command.partition());
-        response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
-        response.setHeader("High-Watermark", Long.toString(range.end()));
-        ErrorCode code =
-            ClientListener.of(request).treatsOutOfRangeAsBadQuery() ? ErrorCode.INVALID_QUERY_PARAMETER : e.code();
-        throw code.exception("Offset " + command.from()
-            + (e.code() == ErrorCode.OFFSET_TRIMMED ? " was removed" : " is beyond the end") + "; read from "
-            + range.beginning() + " (offset=earliest) to " + range.end() + " (offset=latest).");
+        throw outOfRange(records, command, e.code(), request, response);
       }
       throw e;
     }
+  }
+
+  /** Creates the error for an offset outside the log, and sets the headers with the log's range. */
+  static OttlaException outOfRange(RecordGateway records, ReadCommand command, ErrorCode cause,
+      HttpServletRequest request, HttpServletResponse response) {
+    PartitionOffsets range = records.offsets(command.topic(), command.partition());
+    response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
+    response.setHeader("High-Watermark", Long.toString(range.end()));
+    ErrorCode code =
+        ClientListener.of(request).treatsOutOfRangeAsBadQuery() ? ErrorCode.INVALID_QUERY_PARAMETER : cause;
+    return code.exception("Offset " + command.from()
+        + (cause == ErrorCode.OFFSET_TRIMMED ? " was removed" : " is beyond the end") + "; read from "
+        + range.beginning() + " (offset=earliest) to " + range.end() + " (offset=latest).");
   }
 
   /** Creates the error for a record that the requested format cannot represent, with a hint on how to skip it. */

@@ -8,6 +8,7 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -43,8 +44,10 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Records")
 public final class TopicRecordsController {
   private final HttpLimits limits;
+  private final TailRequests tails;
 
-  TopicRecordsController(NodeConfig config) {
+  TopicRecordsController(NodeConfig config, TailRequests tails) {
+    this.tails = tails;
     limits = config.http();
   }
 
@@ -70,6 +73,11 @@ public final class TopicRecordsController {
   @GetMapping("/topics/{topic}/records")
   void read(RecordGateway records, @PathVariable String topic, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
+    TailType tail = Accept.preferredTail(request, false);
+    if (tail != null) {
+      tails.topic(command(topic, request), tail, request, response);
+      return;
+    }
     long startMs = System.currentTimeMillis();
     EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());

@@ -1,0 +1,17 @@
+package io.ottla.broker.gateway.tail;
+
+/**
+ * The options that all kinds of tail share.
+ *
+ * @param follow false to end at the end offsets that the partitions have when the tail starts
+ * @param maxRecords the number of records after which the tail ends, or {@link #UNLIMITED}
+ * @param keepAliveMs the longest time without a write to the client
+ */
+public record TailOptions(boolean follow, long maxRecords, int keepAliveMs) {
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** Returns whether the tail ends by itself. */
+  public boolean isFinite() {
+    return !follow || maxRecords != UNLIMITED;
+  }
+}

@@ -1,0 +1,40 @@
+package io.ottla.broker.http.api;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The media types of a live tail. */
+public enum TailType {
+  EVENT_STREAM(TailType.SSE),
+  NDJSON(TailType.LINES);
+
+  public static final String SSE = "text/event-stream";
+  public static final String LINES = "application/x-ndjson";
+  private static final Pattern PATH = Pattern
+      .compile("/(?:topics/[^/]+(?<partition>/partitions/[^/]+)?|(?<group>consumers)/[^/]+)/records");
+
+  private final String mediaType;
+
+  TailType(String mediaType) {
+    this.mediaType = mediaType;
+  }
+
+  public String mediaType() {
+    return mediaType;
+  }
+
+  /** Returns the type of the tail that a request opens, or null if it opens none. It needs no prior routing. */
+  static @Nullable TailType requestedBy(HttpServletRequest request) {
+    if (!request.getMethod().equals("GET")) {
+      return null;
+    }
+    Matcher path = PATH.matcher(ApiPath.normalise(request.getRequestURI()));
+    if (!path.matches()) {
+      return null;
+    }
+    return path.group("group") != null ? Accept.namedTail(request)
+        : Accept.preferredTail(request, path.group("partition") != null);
+  }
+}
