@@ -17,6 +17,7 @@ import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Context;
 import io.ottla.cli.configs.ConfigsCommand;
 import io.ottla.cli.consume.ConsumeCommand;
+import io.ottla.cli.consume.TailCommand;
 import io.ottla.cli.groups.GroupsCommand;
 import io.ottla.cli.local.Installation;
 import io.ottla.cli.partitions.PartitionsCommand;
@@ -47,7 +48,8 @@ import picocli.CommandLine.ParameterException;
     versionProvider = Ottla.Version.class,
     subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
         DownCommand.class, TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
-        ConsumeCommand.class, GroupsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
+        ConsumeCommand.class, TailCommand.class,
+        GroupsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
         KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
         BenchCommand.class, BackupCommand.class, RestoreCommand.class, Ottla.Completion.class},
     footer = {"", "Quick start:", "  ottla up", "  ottla topics create demo --partitions 6",

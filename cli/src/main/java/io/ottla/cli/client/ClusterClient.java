@@ -7,10 +7,13 @@ import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +165,18 @@ public final class ClusterClient {
    */
   public Result attempt(Call call, int serverOffset, Duration limit) throws InterruptedException {
     return exchange(call, Math.floorMod(preferred.get() + serverOffset, servers.size()), limit);
+  }
+
+  /** Returns the known servers, starting with the one that last responded without a server error. */
+  public List<URI> servers() {
+    List<URI> ordered = new ArrayList<>(servers);
+    Collections.rotate(ordered, -preferred.get());
+    return ordered;
+  }
+
+  /** Opens a streaming response at one of the {@link #servers}, as {@link HttpTransport#open} does. */
+  public LineStream open(URI server, Call call, Duration silenceLimit) throws IOException, InterruptedException {
+    return transport.open(server, call, silenceLimit);
   }
 
   private Result exchange(Call call, int index, Duration limit) throws InterruptedException {

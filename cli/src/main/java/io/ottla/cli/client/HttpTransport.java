@@ -157,6 +157,21 @@ public final class HttpTransport {
         : again;
   }
 
+  /**
+   * Sends a request to a client listener and returns as soon as the response's headers have arrived.
+   *
+   * @param silenceLimit how long to wait for the headers, and then for each part of the body
+   * @throws IOException if no response arrives; the message is suitable for the user
+   */
+  public LineStream open(URI server, Call call, Duration silenceLimit) throws IOException, InterruptedException {
+    HttpRequest request = request(call, silenceLimit).uri(resolve(server, call.path())).build();
+    try {
+      return new LineStream(server, client.send(request, HttpResponse.BodyHandlers.ofPublisher()), silenceLimit);
+    } catch (IOException | UnresolvedAddressException e) {
+      throw new IOException(reason(e), e);
+    }
+  }
+
   private static boolean requiresSecret(Result result) {
     return result instanceof Result.Responded(Reply reply) && reply.status() == 401
         && reply.headers().firstValue("WWW-Authenticate").filter(SESSION_HEADER::equals).isPresent();
