@@ -53,6 +53,8 @@ class BenchCommandTest {
   private Path home;
   private final HttpServer server;
   private final Map<String, AtomicInteger> topics = new ConcurrentHashMap<>();
+  private final List<String> keys = Collections.synchronizedList(new ArrayList<>());
+  private volatile int metadataLevel = 3;
 
   BenchCommandTest() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -73,6 +75,9 @@ class BenchCommandTest {
     String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     byte[] answer = answer(exchange.getRequestMethod(), exchange.getRequestURI().getPath(),
         "" + exchange.getRequestURI().getQuery(), body).getBytes(StandardCharsets.UTF_8);
+    if (body.startsWith("{\"records\""))
+      keys.add(String.join(",", exchange.getRequestHeaders().getOrDefault("Idempotency-Key", List.of())));
+    exchange.getResponseHeaders().set("Metadata-Level", Integer.toString(metadataLevel));
     exchange.sendResponseHeaders(answer.length == 0 ? 404 : 200, answer.length == 0 ? -1 : answer.length);
     exchange.getResponseBody().write(answer);
     exchange.close();
@@ -128,6 +133,23 @@ class BenchCommandTest {
 
   private static List<String> withoutFigures(String text) {
     return text.lines().map(line -> line.replaceAll("(?<=\\| |: |p50 |p99 )[0-9][0-9.,]*", "N")).toList();
+  }
+
+  @Test
+  void everyIdempotentRequestHasOneUniqueKeyEvenIfConnectionsShareTheirRequests() {
+    Outcome outcome = bench("--idempotent", "--records", "1", "--connections", "34", "--repeat", "2", "--drain", "0");
+    assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+    assertThat(outcome.out()).contains("each with an idempotency key");
+    assertThat(keys).hasSizeGreaterThan(1).doesNotHaveDuplicates().allMatch(key -> key.matches("[0-9a-f-]+"));
+  }
+
+  @Test
+  void idempotentRequestsAreNotMeasuredOnAClusterThatWouldIgnoreTheKeys() {
+    metadataLevel = 2;
+    Outcome outcome = bench("--idempotent");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.err()).contains("ottla features upgrade");
+    assertThat(topics).isEmpty();
   }
 
   @Test

@@ -28,6 +28,8 @@ public final class BenchOptions {
       description = "Count produce requests that are rejected with 429 or 503 and Retry-After, or partly with error "
           + "50302, and continue. By default, they end the run.")
   boolean overload;
+  @Option(names = "--idempotent", description = "Send a unique Idempotency-Key with every produce request.")
+  public boolean idempotent;
   @Option(names = "--drain", paramLabel = "N", defaultValue = "500000",
       description = "Records to consume at the end, or 0 for none (default: ${DEFAULT-VALUE}).")
   public long drain;
@@ -112,7 +114,7 @@ public final class BenchOptions {
     lines.put("values", valueBytes + " bytes, keyed");
     lines.put("requests",
         (rate == 0 ? "each caller waits for its answer" : String.format(Locale.ROOT, "%.0f a second", rate))
-            + ", acks=all");
+            + ", acks=all" + (idempotent ? ", each with an idempotency key" : ""));
     lines.put("run", warmupSeconds + " s of warm-up, then " + repetitions + " × "
         + Double.toString(seconds).replaceFirst("\\.0$", "") + " s for each row");
     lines.putAll(notes);

@@ -47,6 +47,11 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     this.samples = new SampleRecords(options.valueBytes, options.seed);
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
     this.written = options.topic.isEmpty() ? createTopic(name) : options.topic;
+    if (options.idempotent && !topics.produceTarget(written).supportsKeys()) {
+      createdTopics.forEach(topics::delete);
+      throw new CommandFailure(ExitCode.FAILED, "--idempotent requires a cluster that supports idempotency keys",
+          "upgrade all nodes, and then run `ottla features upgrade`");
+    }
     this.drained =
         options.topic.isEmpty() && options.drain > 0 && supportsPartitionReads() ? createTopic(name + "-drain") : "";
     this.supportsBatches = !drained.isEmpty() && supportsBatches();
@@ -109,7 +114,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
           : scripts.get(i % distinct);
       scripts.add(new ProduceScript(like, i / distinct, overload));
     }
-    return LoadLoop.run(scripts, schedule);
+    return LoadLoop.run(options.idempotent ? scripts.stream().map(IdempotentScript::new).toList() : scripts, schedule);
   }
 
   private Endpoint endpoint(int connection) {
