@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class BatchBuilder {
+  /** The most bytes that {@link #guard} adds to a batch, before compression. */
+  public static final int MAX_GUARD_BYTES = 64;
+
   private static final long NO_TIMESTAMP = TimestampRules.NONE;
 
   private byte[] buffer;
@@ -24,6 +27,7 @@ public final class BatchBuilder {
   private long producerId = -1;
   private short producerEpoch = -1;
   private int baseSequence = -1;
+  private byte[] guardHeader = GuardFormat.NO_HEADER;
 
   /** Creates a builder whose buffer starts with the given capacity and grows as needed. */
   public BatchBuilder(int initialCapacity) {
@@ -40,6 +44,15 @@ public final class BatchBuilder {
     producerId = -1;
     producerEpoch = -1;
     baseSequence = -1;
+    guardHeader = GuardFormat.NO_HEADER;
+  }
+
+  /** Stores a deduplication marker with the batch. Must be called before any record is added. */
+  public void guard(WriteGuard guard) {
+    if (count > 0) {
+      throw new IllegalStateException("the marker must be set before the first record is added");
+    }
+    guardHeader = GuardFormat.header(guard);
   }
 
   /** Sets the id, epoch and base sequence of an idempotent producer. */
@@ -103,6 +116,10 @@ public final class BatchBuilder {
     long timestampDelta = timestamp - baseTimestamp;
     byte[][] headerKeys = headerKeys(headers);
     int bodySize = bodySize(timestampDelta, count, keySize, valueSize, headers, headerKeys);
+    boolean marked = count == 0 && guardHeader.length > 0;
+    if (marked) {
+      bodySize += guardHeader.length + Varint.sizeOfInt(headers.size() + 1) - Varint.sizeOfInt(headers.size());
+    }
     ensureCapacity(Varint.MAX_INT_BYTES + bodySize);
     int at = Varint.putInt(buffer, position, bodySize);
     buffer[at++] = 0;
@@ -110,10 +127,14 @@ public final class BatchBuilder {
     at = Varint.putInt(buffer, at, count);
     at = putBytes(at, key, keyAt, keySize);
     at = putBytes(at, value, valueAt, valueSize);
-    at = Varint.putInt(buffer, at, headers.size());
+    at = Varint.putInt(buffer, at, headers.size() + (marked ? 1 : 0));
     for (int i = 0; i < headerKeys.length; i++) {
       at = putBytes(at, headerKeys[i]);
       at = putBytes(at, headers.get(i).value());
+    }
+    if (marked) {
+      System.arraycopy(guardHeader, 0, buffer, at, guardHeader.length);
+      at += guardHeader.length;
     }
     position = at;
     count++;
@@ -153,7 +174,7 @@ public final class BatchBuilder {
     batch.putInt(BatchFormat.LENGTH, position - BatchFormat.LENGTH_PREFIX);
     batch.putInt(BatchFormat.PARTITION_LEADER_EPOCH, -1);
     batch.put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2);
-    batch.putShort(BatchFormat.ATTRIBUTES, (short) 0);
+    batch.putShort(BatchFormat.ATTRIBUTES, (short) (guardHeader.length > 0 ? BatchFormat.GUARDED_BIT : 0));
     batch.putInt(BatchFormat.LAST_OFFSET_DELTA, count - 1);
     batch.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestamp);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestamp);

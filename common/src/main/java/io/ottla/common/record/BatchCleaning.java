@@ -3,6 +3,7 @@ package io.ottla.common.record;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The batch transformations for log compaction. Offsets never change: a batch that has lost records still covers its
@@ -10,6 +11,12 @@ import java.util.BitSet;
  * The batches of a log therefore stay contiguous. Every result has a newly computed checksum.
  */
 public final class BatchCleaning {
+  /** The key of the control record that holds a marker: version 0 and the type "OT", which Kafka does not define. */
+  private static final byte[] GUARD_CONTROL_KEY = {0, 0, 'O', 'T'};
+  /** The attributes that describe the records of a batch, and that a rewrite sets again. */
+  private static final int REWRITTEN_BITS =
+      BatchFormat.COMPRESSION_MASK | BatchFormat.DELETE_HORIZON_BIT | BatchFormat.GUARDED_BIT;
+
   private BatchCleaning() {
   }
 
@@ -56,7 +63,7 @@ public final class BatchCleaning {
     ByteBuffer empty = ByteBuffer.allocate(BatchFormat.RECORDS);
     empty.put(0, batch.bytes(), 0, BatchFormat.RECORDS);
     empty.putInt(BatchFormat.LENGTH, BatchFormat.RECORDS - BatchFormat.LENGTH_PREFIX);
-    int attributes = BatchFormat.attributes(empty, 0) & ~BatchFormat.COMPRESSION_MASK & ~BatchFormat.DELETE_HORIZON_BIT;
+    int attributes = BatchFormat.attributes(empty, 0) & ~REWRITTEN_BITS;
     empty.putShort(BatchFormat.ATTRIBUTES, (short) attributes);
     empty.putLong(BatchFormat.BASE_TIMESTAMP, batch.maxTimestamp());
     empty.putInt(BatchFormat.COUNT, 0);
@@ -64,12 +71,41 @@ public final class BatchCleaning {
   }
 
   /**
+   * Returns a control batch that preserves the marker of a batch without retained records. Consumers skip control
+   * batches. The offset range, the epoch and the largest timestamp, on which retention depends, are preserved.
+   */
+  public static ByteBuffer guardOnly(RecordBatch batch, WriteGuard guard) {
+    byte[] guardHeader = GuardFormat.header(guard);
+    byte[] body = new byte[2 * BatchBuilder.MAX_GUARD_BYTES];
+    // The record has the batch's last offset, so that a consumer's position moves past the whole batch.
+    int at = Varint.putInt(body, Varint.putLong(body, 1, 0), (int) (batch.lastOffset() - batch.baseOffset()));
+    at = Varint.putInt(body, at, GUARD_CONTROL_KEY.length);
+    System.arraycopy(GUARD_CONTROL_KEY, 0, body, at, GUARD_CONTROL_KEY.length);
+    at = Varint.putInt(body, Varint.putInt(body, at + GUARD_CONTROL_KEY.length, 0), 1); // an empty value, one header
+    int size = at + guardHeader.length;
+    ByteBuffer control = ByteBuffer.allocate(BatchFormat.RECORDS + Varint.sizeOfInt(size) + size);
+    int from = Varint.putInt(control.array(), BatchFormat.RECORDS, size);
+    control.put(0, batch.bytes(), 0, BatchFormat.RECORDS).put(from, body, 0, at).put(from + at, guardHeader);
+    control.putInt(BatchFormat.LENGTH, control.capacity() - BatchFormat.LENGTH_PREFIX);
+    control.putShort(BatchFormat.ATTRIBUTES, (short) (BatchFormat.CONTROL_BIT | BatchFormat.GUARDED_BIT));
+    control.putLong(BatchFormat.BASE_TIMESTAMP, batch.maxTimestamp());
+    control.putInt(BatchFormat.COUNT, 1);
+    return withChecksum(control);
+  }
+
+  /** Like {@link #retained(RecordBatch, BitSet, long, WriteGuard)}, and preserves the batch's marker. */
+  public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs) {
+    return retained(batch, kept, deleteHorizonMs, batch.guard());
+  }
+
+  /**
    * Returns a copy of the batch with a subset of its records. Their offsets, timestamps and compression are preserved.
    *
    * @param kept the indexes of the records to keep; must not be empty
    * @param deleteHorizonMs the delete horizon of the result, or -1 for none
+   * @param guard the marker to store in the first retained record, or null for none
    */
-  public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs) {
+  public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs, @Nullable WriteGuard guard) {
     long base = deleteHorizonMs >= 0 ? deleteHorizonMs : batch.baseTimestamp();
     byte[] out = new byte[batch.sizeInBytes()];
     int length = 0;
@@ -77,18 +113,21 @@ public final class BatchCleaning {
     RecordCursor cursor = batch.cursor();
     for (int i = 0; cursor.next(); i++) {
       if (kept.get(i)) {
+        byte[] guardHeader = GuardFormat.header(length == 0 ? guard : null);
         long delta = cursor.timestamp() - base;
-        int body = 1 + Varint.sizeOfLong(delta) + Varint.sizeOfInt(cursor.offsetDelta()) + cursor.restSize();
+        int body = 1 + Varint.sizeOfLong(delta) + Varint.sizeOfInt(cursor.offsetDelta()) + cursor.restSize(guardHeader);
         out = withCapacity(out, length, Varint.MAX_INT_BYTES + body);
         int at = Varint.putInt(out, length, body);
         out[at++] = 0;
         at = Varint.putInt(out, Varint.putLong(out, at, delta), cursor.offsetDelta());
-        cursor.copyRest(out, at);
-        length = at + cursor.restSize();
+        cursor.copyRest(out, at, guardHeader);
+        length = at + cursor.restSize(guardHeader);
         max = Math.max(max, cursor.timestamp());
       }
     }
-    return assemble(batch, Arrays.copyOf(out, length), kept.cardinality(), base, max, deleteHorizonMs >= 0);
+    int bits =
+        (deleteHorizonMs >= 0 ? BatchFormat.DELETE_HORIZON_BIT : 0) | (guard != null ? BatchFormat.GUARDED_BIT : 0);
+    return assemble(batch, Arrays.copyOf(out, length), kept.cardinality(), base, max, bits);
   }
 
   private static byte[] withCapacity(byte[] out, int length, int more) {
@@ -96,12 +135,12 @@ public final class BatchCleaning {
   }
 
   private static ByteBuffer assemble(RecordBatch batch, byte[] records, int count, long baseTimestamp,
-      long maxTimestamp, boolean hasHorizon) {
+      long maxTimestamp, int bits) {
     ByteBuffer plain = ByteBuffer.allocate(BatchFormat.RECORDS + records.length);
     plain.put(0, batch.bytes(), 0, BatchFormat.RECORDS).put(BatchFormat.RECORDS, records);
     plain.putInt(BatchFormat.LENGTH, plain.capacity() - BatchFormat.LENGTH_PREFIX);
-    int kept = BatchFormat.attributes(plain, 0) & ~BatchFormat.COMPRESSION_MASK & ~BatchFormat.DELETE_HORIZON_BIT;
-    plain.putShort(BatchFormat.ATTRIBUTES, (short) (kept | (hasHorizon ? BatchFormat.DELETE_HORIZON_BIT : 0)));
+    int kept = BatchFormat.attributes(plain, 0) & ~REWRITTEN_BITS;
+    plain.putShort(BatchFormat.ATTRIBUTES, (short) (kept | bits));
     plain.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestamp);
     plain.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestamp);
     plain.putInt(BatchFormat.COUNT, count);

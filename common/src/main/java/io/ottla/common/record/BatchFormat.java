@@ -57,7 +57,9 @@ public final class BatchFormat {
 
   /** Set by the log cleaner. The base timestamp is then the time after which the batch's tombstones may be removed. */
   public static final int DELETE_HORIZON_BIT = 0x40;
-  /** The bits that producers must not set: the delete horizon bit and all undefined bits. */
+  /** Set on a batch that stores a {@link WriteGuard}; see {@link GuardFormat}. Kafka does not define this bit. */
+  public static final int GUARDED_BIT = 0x4000;
+  /** The bits that clients must not set: the delete horizon bit and all bits that Kafka does not define. */
   public static final int UNUSED_BITS = 0xFFC0;
 
   private BatchFormat() {
@@ -141,6 +143,11 @@ public final class BatchFormat {
   /** Returns whether the batch uses LogAppendTime, in which case all records have the leader's append time. */
   public static boolean hasAppendTime(ByteBuffer buffer, int at) {
     return (attributes(buffer, at) & LOG_APPEND_TIME_BIT) != 0;
+  }
+
+  /** Returns whether the batch stores a {@link WriteGuard}. */
+  public static boolean isGuarded(ByteBuffer buffer, int at) {
+    return (attributes(buffer, at) & GUARDED_BIT) != 0;
   }
 
   /** Sets the base offset and the leader epoch, as the leader does on append. The checksum covers neither. */

@@ -62,7 +62,7 @@ public final class BatchValidator {
    *     INVALID_REQUEST
    */
   public static int checkForAppend(ByteBuffer buffer, int at, int limit, AppendLimits limits, long nowMs) {
-    int size = checkFrame(buffer, at, limit, limits);
+    int size = checkFrame(buffer, at, limit, limits, BatchFormat.UNUSED_BITS & ~BatchFormat.GUARDED_BIT);
     List<RecordError> rejected = new ArrayList<>();
     long max = checkRecords(buffer, at, limits, nowMs, rejected, false);
     if (max != BatchFormat.maxTimestamp(buffer, at)) {
@@ -83,7 +83,7 @@ public final class BatchValidator {
   public static void checkClientBatch(ByteBuffer batch, AppendLimits limits, long nowMs) {
     int at = batch.position();
     if (batch.remaining() <= BatchFormat.MAGIC || BatchFormat.magic(batch, at) != BatchFormat.MAGIC_V2
-        || checkFrame(batch, at, batch.limit(), limits) != batch.remaining()) {
+        || checkFrame(batch, at, batch.limit(), limits, BatchFormat.UNUSED_BITS) != batch.remaining()) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
           "The data for a partition must be exactly one record batch in format version 2.");
     }
@@ -105,7 +105,7 @@ public final class BatchValidator {
   }
 
   /** Validates everything but the records, and returns the size of the batch. */
-  private static int checkFrame(ByteBuffer buffer, int at, int limit, AppendLimits limits) {
+  private static int checkFrame(ByteBuffer buffer, int at, int limit, AppendLimits limits, int forbiddenBits) {
     String problem = headerProblem(buffer, at, limit);
     if (problem != null) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, problem);
@@ -119,19 +119,19 @@ public final class BatchValidator {
     if (problem != null) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, problem);
     }
-    checkAttributes(BatchFormat.attributes(buffer, at));
+    checkAttributes(BatchFormat.attributes(buffer, at), forbiddenBits);
     return size;
   }
 
-  private static void checkAttributes(int attributes) {
+  private static void checkAttributes(int attributes, int forbiddenBits) {
     Compression compression = Compression.ofAttributes(attributes);
     if (compression == Compression.UNKNOWN) {
       throw new OttlaException(ErrorCode.UNSUPPORTED_COMPRESSION,
           "the batch has the unknown compression code " + (attributes & BatchFormat.COMPRESSION_MASK));
     }
-    if ((attributes & BatchFormat.UNUSED_BITS) != 0) {
+    if ((attributes & forbiddenBits) != 0) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "a producer may not set attributes 0x"
-          + Integer.toHexString(attributes & BatchFormat.UNUSED_BITS));
+          + Integer.toHexString(attributes & forbiddenBits));
     }
     if ((attributes & (BatchFormat.TRANSACTIONAL_BIT | BatchFormat.CONTROL_BIT)) != 0) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "transactional and control batches are not supported");

@@ -43,6 +43,10 @@ public final class LeaderTime {
       builder.producer(BatchFormat.producerId(batch, 0), BatchFormat.producerEpoch(batch, 0),
           BatchFormat.baseSequence(batch, 0));
     }
+    WriteGuard guard = GuardFormat.of(batch, 0);
+    if (guard != null) {
+      builder.guard(guard);
+    }
     try {
       RecordCursor cursor = new RecordCursor(batch, 0);
       while (cursor.next()) {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A zero-copy view of one whole batch in a buffer. It is valid only as long as the buffer's bytes do not change. The
@@ -82,7 +83,12 @@ public final class RecordBatch implements Iterable<Record> {
     return Compression.ofAttributes(BatchFormat.attributes(buffer, at));
   }
 
-  /** Returns whether the batch contains a transaction marker instead of data. */
+  /** Returns the batch's deduplication marker, or null if it has none. */
+  public @Nullable WriteGuard guard() {
+    return GuardFormat.of(buffer, at);
+  }
+
+  /** Returns whether the batch contains a control record instead of data. */
   public boolean isControl() {
     return (BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) != 0;
   }

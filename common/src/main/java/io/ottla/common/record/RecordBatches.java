@@ -59,8 +59,8 @@ public final class RecordBatches {
   }
 
   /**
-   * Removes the batches without records from a buffer of verified batches, in place, and reduces the buffer's limit. If
-   * no batch has records, the buffer is unchanged.
+   * Removes the empty batches and the control batches from a buffer of verified batches, in place, and reduces the
+   * buffer's limit. If no batch has records, the buffer is unchanged.
    *
    * @return whether any batch has records
    */
@@ -69,7 +69,7 @@ public final class RecordBatches {
     int at = kept;
     while (at < buffer.limit()) {
       int size = BatchFormat.sizeInBytes(buffer, at);
-      if (BatchFormat.count(buffer, at) > 0) {
+      if (BatchFormat.count(buffer, at) > 0 && (BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) == 0) {
         if (kept < at) {
           buffer.put(kept, buffer, at, size);
         }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A flyweight iterator over the records of one batch, which allocates no object per record. A compressed batch is
  * decompressed completely first. The cursor throws {@link MalformedBatchException} if a field extends beyond its record
  * or a record beyond its batch. It is not thread-safe, and the batch's bytes must not change while it is in use.
+ *
+ * <p>The cursor hides the header that holds a guarded batch's marker (see {@link GuardFormat}).
  */
 public final class RecordCursor {
   private static final int NULL_SIZE = -1;
@@ -19,6 +21,7 @@ public final class RecordCursor {
   private final long baseTimestamp;
   /** Whether the batch uses LogAppendTime, in which case every record has the batch's maximum timestamp. */
   private final boolean appendTime;
+  private final boolean guarded;
   private final long maxTimestamp;
   private final int count;
   private int index = -1;
@@ -31,6 +34,8 @@ public final class RecordCursor {
   private int headerCount;
   private int headersAt;
   private int restAt;
+  /** The end of the visible headers. The marker, if the record has one, lies between this position and the end. */
+  private int headersEnd;
   private int end;
 
   RecordCursor(ByteBuffer buffer, int at) {
@@ -42,6 +47,7 @@ public final class RecordCursor {
     baseOffset = BatchFormat.baseOffset(buffer, at);
     baseTimestamp = buffer.getLong(at + BatchFormat.BASE_TIMESTAMP);
     appendTime = (BatchFormat.attributes(buffer, at) & BatchFormat.LOG_APPEND_TIME_BIT) != 0;
+    guarded = BatchFormat.isGuarded(buffer, at);
     maxTimestamp = BatchFormat.maxTimestamp(buffer, at);
     count = BatchFormat.count(buffer, at);
   }
@@ -68,14 +74,39 @@ public final class RecordCursor {
     headerCount = records.readInt();
     headersAt = records.position;
     require(headerCount >= 0, "header count is negative");
+    boolean marked = guarded && index == 0;
+    if (marked) {
+      require(headerCount > 0, "the first record of a guarded batch has no marker");
+      headerCount--;
+    }
     for (int i = 0; i < headerCount; i++) {
-      int headerKeySize = readSize();
-      require(headerKeySize >= 0, "header key is null");
-      skip(headerKeySize);
-      skip(readSize());
+      skipHeader();
+    }
+    headersEnd = records.position;
+    if (marked) {
+      skipHeader();
     }
     require(records.position == end, "record length does not match its size field");
     return true;
+  }
+
+  private void skipHeader() {
+    int headerKeySize = readSize();
+    require(headerKeySize >= 0, "header key is null");
+    skip(headerKeySize);
+    skip(readSize());
+  }
+
+  /** Returns the marker that the current record stores, or null if it stores no valid marker. */
+  @Nullable
+  WriteGuard guard() {
+    if (headersEnd == end) {
+      return null;
+    }
+    records.position = headersEnd; // Reading the last header restores the position to the end of the record.
+    skip(readSize());
+    int size = Math.max(0, readSize());
+    return GuardFormat.read(ByteBuffer.wrap(records.bytes, skip(size), size));
   }
 
   /** Returns the record's offset relative to the batch's base offset. */
@@ -122,13 +153,14 @@ public final class RecordCursor {
       return List.of();
     }
     List<Header> headers = new ArrayList<>(headerCount);
-    records.position = headersAt; // Reading all headers restores the position to the end of the record.
+    records.position = headersAt;
     for (int i = 0; i < headerCount; i++) {
       int nameSize = readSize();
       String name = new String(records.bytes, skip(nameSize), nameSize, StandardCharsets.UTF_8);
       int size = readSize();
       headers.add(new Header(name, copy(skip(size), size)));
     }
+    records.position = end;
     return headers;
   }
 
@@ -144,14 +176,29 @@ public final class RecordCursor {
     System.arraycopy(records.bytes, valueAt, target, at + keyBytes, Math.max(0, valueSize));
   }
 
-  /** Returns the encoded size of the key, value and headers: the part of a record after its offset and timestamp. */
-  int restSize() {
-    return end - restAt;
+  /**
+   * Returns the encoded size of the key, value and headers: the part of a record after its offset and timestamp.
+   *
+   * @param guardHeader the encoded header that replaces the record's marker; empty for none
+   */
+  int restSize(byte[] guardHeader) {
+    return payloadSize() + Varint.sizeOfInt(headerCountWith(guardHeader)) + headersEnd - headersAt + guardHeader.length;
   }
 
-  /** Copies the encoded key, value and headers into {@code target}. */
-  void copyRest(byte[] target, int at) {
-    System.arraycopy(records.bytes, restAt, target, at, restSize());
+  /** Copies the encoded key, value and headers into {@code target}; see {@link #restSize}. */
+  void copyRest(byte[] target, int at, byte[] guardHeader) {
+    System.arraycopy(records.bytes, restAt, target, at, payloadSize());
+    int to = Varint.putInt(target, at + payloadSize(), headerCountWith(guardHeader));
+    System.arraycopy(records.bytes, headersAt, target, to, headersEnd - headersAt);
+    System.arraycopy(guardHeader, 0, target, to + headersEnd - headersAt, guardHeader.length);
+  }
+
+  private int payloadSize() {
+    return valueAt + Math.max(0, valueSize) - restAt;
+  }
+
+  private int headerCountWith(byte[] guardHeader) {
+    return headerCount + (guardHeader.length > 0 ? 1 : 0);
   }
 
   private int readSize() {
