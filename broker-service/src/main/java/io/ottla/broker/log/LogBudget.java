@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.guard.GuardBudget;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,23 +25,35 @@ public final class LogBudget {
 
   private final long maxSegments;
   private final long maxProducers;
+  private final GuardBudget guards;
   private final @Nullable LongSupplier clockMs;
   private final AtomicInteger logs = new AtomicInteger();
   private final AtomicLong segments = new AtomicLong();
 
   LogBudget(long maxSegments, long maxProducers, @Nullable LongSupplier clockMs) {
+    this(maxSegments, maxProducers, Long.MAX_VALUE, clockMs);
+  }
+
+  private LogBudget(long maxSegments, long maxProducers, long maxGuardBytes, @Nullable LongSupplier clockMs) {
+    this.guards = new GuardBudget(maxGuardBytes);
     this.maxSegments = maxSegments;
     this.maxProducers = maxProducers;
     this.clockMs = clockMs;
   }
 
   /**
-   * Gives segments and producer state a sixteenth of the heap each.
+   * Gives segments and producer state a sixteenth of the heap each, and idempotency keys and sessions an eighth.
    *
    * @param clockMs the broker's monotonic clock
    */
   public static LogBudget of(long heapBytes, LongSupplier clockMs) {
-    return new LogBudget(heapBytes / 16 / SEGMENT_HEAP_BYTES, heapBytes / 16 / PRODUCER_HEAP_BYTES, clockMs);
+    return new LogBudget(heapBytes / 16 / SEGMENT_HEAP_BYTES, heapBytes / 16 / PRODUCER_HEAP_BYTES, heapBytes / 8,
+        clockMs);
+  }
+
+  /** Returns the budget for idempotency keys and producer sessions, which is not divided into equal shares. */
+  public GuardBudget guards() {
+    return guards;
   }
 
   void addLogs(int count) {

@@ -1,14 +1,13 @@
 package io.ottla.broker.log;
 
-import java.nio.ByteBuffer;
-
-import org.jspecify.annotations.Nullable;
-
+import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchCompression;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.LeaderTime;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a log.
@@ -23,11 +22,13 @@ import io.ottla.common.record.LeaderTime;
  * @param compaction the compaction settings, or null if the log is not compacted
  * @param segmentJitterMs the maximum jitter that is subtracted from {@code segmentMs} for each segment
  * @param flushPolicy the flush policy for appends whose acknowledgment does not require a flush
+ * @param guardLimits the limits for idempotency keys
  * @param budget the limits shared with the broker's other logs; a log keeps the budget that it was opened with
  */
 public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs,
     int segmentIndexBytes, Retention retention, @Nullable Compression compression,
-    @Nullable Compaction compaction, long segmentJitterMs, FlushPolicy flushPolicy, LogBudget budget) {
+    @Nullable Compaction compaction, long segmentJitterMs, FlushPolicy flushPolicy, GuardLimits guardLimits,
+    LogBudget budget) {
   private static final int DEFAULT_INDEX_BYTES = 10 * 1024 * 1024;
 
   public static final LogConfig DEFAULT = new LogConfig(1024 * 1024 * 1024, 4096, AppendLimits.DEFAULT);
@@ -54,7 +55,7 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
       Retention retention, @Nullable Compression compression, @Nullable Compaction compaction, long segmentJitterMs,
       FlushPolicy flushPolicy) {
     this(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression, compaction,
-        segmentJitterMs, flushPolicy, LogBudget.UNLIMITED);
+        segmentJitterMs, flushPolicy, GuardLimits.NONE, LogBudget.UNLIMITED);
   }
 
   /** Creates settings that roll segments by size only and never delete records automatically. */
@@ -66,7 +67,12 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
 
   public LogConfig within(LogBudget shared) {
     return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression,
-        compaction, segmentJitterMs, flushPolicy, shared);
+        compaction, segmentJitterMs, flushPolicy, guardLimits, shared);
+  }
+
+  public LogConfig withGuardLimits(GuardLimits newLimits) {
+    return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression,
+        compaction, segmentJitterMs, flushPolicy, newLimits, budget);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.producer.ProducerTracker;
@@ -323,10 +324,12 @@ final class LogRecovery {
     }
     directory.flush();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
-    return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        ProducerTracker.recover(directory, view, epochs, config.budget()), recoveryPoint,
-        CleanerPoint.load(directory, endOffset),
-        margin);
+    ProducerTracker producers = ProducerTracker.recover(directory, view, epochs, config.budget());
+    CleanerPoint cleaned = CleanerPoint.load(directory, endOffset);
+    GuardTracker guards = new GuardTracker(directory, epochs, config.budget().guards());
+    guards.recover(view);
+    return new PartitionLog(new LogSegments(directory, view, config, journal), epochs, producers, guards,
+        recoveryPoint, cleaned, margin);
   }
 
   /**

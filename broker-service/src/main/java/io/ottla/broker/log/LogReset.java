@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.guard.GuardFile;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.producer.ProducerSnapshots;
 import io.ottla.broker.log.segment.Segment;
@@ -53,6 +54,7 @@ final class LogReset {
       }
     }
     ProducerSnapshots.deleteAll(directory);
+    GuardFile.delete(directory);
     Segment fresh = Segment.create(directory, newStartOffset);
     directory.flush();
     return fresh;

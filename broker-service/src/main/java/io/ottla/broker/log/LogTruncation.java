@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.LogFailedException.CorruptLogException;
+import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerTracker;
@@ -20,6 +21,7 @@ final class LogTruncation {
   private final LogSegments segments;
   private final LeaderEpochCache epochs;
   private final ProducerTracker producers;
+  private final GuardTracker guards;
   private final RecoveryPoint recoveryPoint;
   private final CleanerPoint cleaned;
   /**
@@ -33,11 +35,13 @@ final class LogTruncation {
    */
   private boolean resetPending;
 
-  LogTruncation(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, RecoveryPoint recoveryPoint,
+  LogTruncation(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, GuardTracker guards,
+      RecoveryPoint recoveryPoint,
       CleanerPoint cleaned) {
     this.segments = segments;
     this.epochs = epochs;
     this.producers = producers;
+    this.guards = guards;
     this.recoveryPoint = recoveryPoint;
     this.cleaned = cleaned;
   }
@@ -70,6 +74,7 @@ final class LogTruncation {
       }
       epochs.truncateFromEnd(segments.view().logEndOffset());
       if (segments.view().logEndOffset() < before.logEndOffset()) {
+        guards.truncated(segments.view().logEndOffset());
         producers.truncated(segments.view());
       }
     } catch (IOException e) {
@@ -135,6 +140,7 @@ final class LogTruncation {
   private void restart(long newStartOffset) throws IOException {
     resetPending = true;
     producers.reset();
+    guards.reset();
     try {
       try {
         segments.restart(newStartOffset);

@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.PartitionMetadata;
@@ -37,7 +38,8 @@ public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
     LogView view = new LogView(new Segment[] {Segment.first(directory)}, 0, 0, 0, 0);
     LeaderEpochCache epochs = new LeaderEpochCache(directory, epochs());
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        new ProducerTracker(directory, epochs, ProducerStates.EMPTY, config.budget()), recoveryPoint,
+        new ProducerTracker(directory, epochs, ProducerStates.EMPTY, config.budget()),
+        new GuardTracker(directory, epochs, config.budget().guards()), recoveryPoint,
         new CleanerPoint(directory, 0),
         margin);
   }

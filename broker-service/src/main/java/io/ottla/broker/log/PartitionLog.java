@@ -1,5 +1,7 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.guard.GuardState;
+import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerBatch;
@@ -46,19 +48,22 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private final LogSegments segments;
   private final LeaderEpochCache epochs;
   private final ProducerTracker producers;
+  private final GuardTracker guards;
   private final CleanerPoint cleaned;
   private final FreeSpaceMargin margin;
   private final LogTruncation truncation;
 
   /** Takes ownership of recovered segments, which must all be flushed. */
-  PartitionLog(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, RecoveryPoint recoveryPoint,
+  PartitionLog(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, GuardTracker guards,
+      RecoveryPoint recoveryPoint,
       CleanerPoint cleaned, FreeSpaceMargin margin) {
     this.margin = margin;
     this.segments = segments;
     this.epochs = epochs;
     this.producers = producers;
+    this.guards = guards;
     this.cleaned = cleaned;
-    this.truncation = new LogTruncation(segments, epochs, producers, recoveryPoint, cleaned);
+    this.truncation = new LogTruncation(segments, epochs, producers, guards, recoveryPoint, cleaned);
   }
 
   public TopicIdPartition id() {
@@ -114,6 +119,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   /** Replaces the settings for subsequent appends. */
   public void updateConfig(LogConfig newConfig) {
     segments.updateConfig(newConfig);
+    guards.state().configure(newConfig.guardLimits());
   }
 
   // ---- appending
@@ -184,6 +190,16 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return producers.states();
   }
 
+  /** Returns the idempotency keys and producer sessions at the log end offset. */
+  public GuardState guards() {
+    return guards.state();
+  }
+
+  @Override
+  public void onCommitted(long highWatermark) {
+    guards.state().committed(highWatermark);
+  }
+
   @Override
   public AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch) {
     segments.checkUsable();
@@ -202,7 +218,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     if (!batches.hasRemaining()) {
       return new AppendResult(logEndOffset(), logEndOffset(), 0, 0);
     }
-    prepareAppend(batches.remaining());
+    prepareAppend(batches);
     LogView before = segments.view();
     PendingAppend append = segments.write();
     try {
@@ -210,6 +226,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       epochs.replace(nextEpochs);
       ProducerStates nextStates = producers.states().after(batches);
       segments.publish(before, append);
+      guards.appended(batches, before, segments.view());
       producers.appended(nextStates, before, segments.view(), batches.remaining());
       return new AppendResult(before.logEndOffset(), logEndOffset(), count, batches.remaining());
     } catch (StorageFullException e) {
@@ -221,11 +238,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /** Checks that enough disk space is free, then writes the checkpoints that were deferred while the disk was full. */
-  private void prepareAppend(int bytes) {
+  private void prepareAppend(ByteBuffer batches) {
     try {
-      margin.admitAppend(segments.directory().metadata().topicName(), bytes);
+      margin.admitAppend(segments.directory().metadata().topicName(), batches.remaining());
       truncation.finishReset();
       epochs.save();
+      guards.beforeAppend(batches, logEndOffset());
     } catch (StorageFullException e) {
       throw segments.full(e);
     } catch (IOException e) {
@@ -381,8 +399,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     // Flush first, because recovery treats a log that ends below its start offset as corrupt.
     flush();
     try {
+      guards.checkpoint(logEndOffset()); // sessions outlive their records, so recovery cannot rely on the log
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
+      guards.state().startAt(offset);
     } catch (StorageFullException e) {
       throw segments.full(e);
     } catch (IOException e) {
@@ -452,10 +472,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
         flush();
         segments.view().active().flushIndexes();
         producers.close(logEndOffset());
+        guards.checkpoint(logEndOffset());
       }
     } catch (IOException e) {
       throw segments.failed("cannot flush the indexes and write the producer snapshot", e);
     } finally {
+      guards.release();
       segments.close();
     }
   }

@@ -96,4 +96,8 @@ public interface ReplicaLog {
    *     unchanged
    */
   void resetTo(long offset);
+
+  /** Tells the log the high watermark, so that it can drop state that only a truncation would need. */
+  default void onCommitted(long highWatermark) {
+  }
 }

@@ -56,6 +56,7 @@ public final class LogRetention implements AutoCloseable {
           });
         }
       });
+      replica.log().guards().expire(clock.now().earliestMs());
       // This is a separate step because deleting files needs no disk space, so it must run even if the steps above
       // failed on a full disk.
       replica.maintain("retention", () -> replica.log().removeRetired(clock.millis()));

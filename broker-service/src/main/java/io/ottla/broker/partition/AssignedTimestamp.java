@@ -36,9 +36,12 @@ public record AssignedTimestamp(long ms, boolean toAll) {
    *
    * @return null if no timestamp was assigned, or if the records that received it have been removed
    */
-  public static @Nullable AssignedTimestamp ofOriginal(ByteBuffer sent, ByteBuffer stored) {
+  public static @Nullable AssignedTimestamp ofOriginal(@Nullable ByteBuffer sent, ByteBuffer stored) {
     if (BatchFormat.hasAppendTime(stored, stored.position())) {
       return new AssignedTimestamp(BatchFormat.maxTimestamp(stored, stored.position()), true);
+    }
+    if (sent == null || (BatchFormat.attributes(stored, stored.position()) & BatchFormat.CONTROL_BIT) != 0) {
+      return null;
     }
     int missing = LeaderTime.isMissing(sent, sent.position()) ? firstWithoutTime(first(sent)) : -1;
     RecordCursor cursor = first(stored).cursor();

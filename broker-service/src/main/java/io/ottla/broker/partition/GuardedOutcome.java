@@ -1,10 +1,15 @@
 package io.ottla.broker.partition;
 
+import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a guarded append or of a lookup. Every result that reports records reports committed records. */
 public sealed interface GuardedOutcome {
+  static GuardedOutcome failed(ErrorCode code, String message) {
+    return new Plain(new AppendOutcome.Failed(code, message));
+  }
+
   /** The batch was appended and acknowledged, or it failed like any other batch. */
   record Plain(AppendOutcome outcome) implements GuardedOutcome {}
 

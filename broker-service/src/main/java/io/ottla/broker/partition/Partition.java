@@ -74,6 +74,9 @@ public final class Partition {
     if (acks != -1 && BatchFormat.isIdempotent(sent, sent.position(), sent.limit())) {
       return rejected(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
     }
+    if (sent.remaining() >= BatchFormat.RECORDS && BatchFormat.isGuarded(sent, sent.position())) {
+      return rejected(ErrorCode.INVALID_REQUEST, "a batch with a request marker requires a guarded append");
+    }
     long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     ByteBuffer batch = log.config().inStoredForm(sent, nowMs);
@@ -173,8 +176,11 @@ public final class Partition {
   /**
    * Returns the timestamp that this or an earlier leader assigned to the original of a duplicate batch. Returns null if
    * none was assigned or the records have been removed.
+   *
+   * @param sent the duplicate, or null if it is not available
    */
-  private @Nullable AssignedTimestamp timeOfOriginal(ByteBuffer sent, long baseOffset) {
+  @Nullable
+  AssignedTimestamp timeOfOriginal(@Nullable ByteBuffer sent, long baseOffset) {
     try {
       ByteBuffer stored = log.verified(log.read(baseOffset, 1, Long.MAX_VALUE));
       return stored.hasRemaining() ? AssignedTimestamp.ofOriginal(sent, stored) : null;

@@ -1,7 +1,9 @@
 package io.ottla.broker.partition;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -29,6 +31,35 @@ public interface PartitionService {
    * @param timeoutMs how long to wait for the acknowledgement before failing with REQUEST_TIMED_OUT
    */
   CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks, long timeoutMs);
+
+  /**
+   * Appends one batch that stores a {@link WriteGuard}, with acks=all, unless the leader finds an earlier attempt or a
+   * check fails. The caller must have checked that the cluster has metadata level 3.
+   *
+   * <p>A batch with a key is a duplicate if a known run overlaps its ordinals or has another partition count. Errors
+   * are reported as {@link GuardedOutcome.Plain}. They include IDEMPOTENCY_KEY_REUSED, STALE_PARTITION_COUNT, and
+   * IDEMPOTENCY_KEY_IN_USE if the original of a duplicate is not committed within the timeout.
+   *
+   * @param batch as for {@link #append}, without a producer id
+   */
+  default CompletableFuture<GuardedOutcome> appendGuarded(TopicIdPartition partition, ByteBuffer batch,
+      GuardOptions options, long timeoutMs) {
+    return CompletableFuture.completedFuture(GuardedOutcome.failed(ErrorCode.INVALID_REQUEST, "guarded appends are "
+        + "not supported"));
+  }
+
+  /**
+   * Returns the committed runs of a request, without appending anything. If no run exists, the result is an empty
+   * {@link GuardedOutcome.Known}, and no leader accepts a new request that was routed with fewer than
+   * {@code knownPartitions} partitions afterwards. A leader that cannot guarantee that yet fails the lookup with
+   * LEADER_NOT_AVAILABLE. The result for a session can also be {@link GuardedOutcome.Superseded}. The other errors are
+   * those of {@link #appendGuarded}.
+   */
+  default CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+      long timeoutMs) {
+    return CompletableFuture.completedFuture(GuardedOutcome.failed(ErrorCode.INVALID_REQUEST, "lookups are not "
+        + "supported"));
+  }
 
   /**
    * Reads committed batches.

@@ -104,6 +104,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   private void followOffsets(LeaderResponse response) {
     highWatermark.advanceTo(Math.min(response.highWatermark(), log.logEndOffset()));
+    log.onCommitted(highWatermark.value());
     // The leader's log start offset may exceed this replica's high watermark. Later responses then raise the log start
     // further.
     log.raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());

@@ -69,6 +69,15 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return value >= leaderEpochStart ? OptionalLong.of(value) : OptionalLong.empty();
   }
 
+  /**
+   * Returns whether no replica that can be elected cleanly holds records that this leader lacks. A follower truncates
+   * such records before the leader accepts its first fetch.
+   */
+  public boolean hasReconciledFollowers() {
+    return !belowMinIsr()
+        && isr.maximal().stream().allMatch(member -> member == context.brokerId() || followers.containsKey(member));
+  }
+
   /** Returns the committed ISR plus any replicas that a pending proposal may have added. */
   public SortedSet<Integer> maximalIsr() {
     return isr.maximal();
@@ -406,6 +415,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       }
     }
     context.highWatermark().advanceTo(candidate);
+    context.log().onCommitted(context.highWatermark().value());
     if (context.highWatermark().value() > context.log().logEndOffset()) {
       throw new ReplicaInvariantException("high watermark " + context.highWatermark().value() + " beyond log end "
           + context.log().logEndOffset());

@@ -18,6 +18,9 @@ import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DelayedPoll;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.GuardOptions;
+import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.GuardedPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
@@ -44,6 +47,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.RandomSource;
+import io.ottla.common.record.WriteGuard;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.nio.ByteBuffer;
@@ -82,6 +86,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final List<LogCleaner> cleaners;
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
+  private final GuardedPartition.Services guardServices;
 
   /**
    * The dependencies of the replica manager.
@@ -123,6 +128,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         parts.random(), problems, tasks);
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
         tasks);
+    this.guardServices = new GuardedPartition.Services(metadata::image, new LongAdder());
     this.fetchHandler = new FetchHandler(partitions, parts.clock(), parts.loop());
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
         metadata::retryDeferred,
@@ -179,6 +185,24 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return hosted == null
         ? CompletableFuture.completedFuture(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, notHere(partition)))
         : hosted.append(batch, acks, timeoutMs);
+  }
+
+  @Override
+  public CompletableFuture<GuardedOutcome> appendGuarded(TopicIdPartition partition, ByteBuffer batch,
+      GuardOptions options, long timeoutMs) {
+    Partition hosted = partitions.get(partition);
+    return hosted == null
+        ? CompletableFuture.completedFuture(GuardedOutcome.failed(ErrorCode.NOT_LEADER, notHere(partition)))
+        : new GuardedPartition(hosted, guardServices).append(batch, options, timeoutMs);
+  }
+
+  @Override
+  public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+      long timeoutMs) {
+    Partition hosted = partitions.get(partition);
+    return hosted == null
+        ? CompletableFuture.completedFuture(GuardedOutcome.failed(ErrorCode.NOT_LEADER, notHere(partition)))
+        : new GuardedPartition(hosted, guardServices).lookUp(guard, knownPartitions, timeoutMs);
   }
 
   @Override

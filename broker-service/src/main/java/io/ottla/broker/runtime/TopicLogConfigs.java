@@ -3,6 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.Retention;
+import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ConfigValue;
@@ -59,7 +60,8 @@ final class TopicLogConfigs {
         new AppendLimits(settings.maxMessageBytes(), times, settings.compacts()), settings.segmentMs(),
         settings.segmentIndexBytes(), retentionOf(settings),
         Compression.ofTopicSetting(settings.compressionType()).orElse(null), compactionOf(settings),
-        settings.segmentJitterMs(), new LogConfig.FlushPolicy(settings.flushMessages(), settings.flushMs()));
+        settings.segmentJitterMs(), new LogConfig.FlushPolicy(settings.flushMessages(), settings.flushMs()))
+        .withGuardLimits(new GuardLimits(settings.idempotencyWindowMs(), settings.idempotencyMaxKeys()));
   }
 
   private static @Nullable Compaction compactionOf(TopicSettings settings) {

@@ -48,7 +48,9 @@ final class HttpCalls implements AutoCloseable {
     String path = ReplicaCalls.httpPath(kind);
     PeerClient client = clients.computeIfAbsent(host + ":" + port + path,
         key -> new PeerClient("http-calls-" + kind, host, port, CONNECTIONS, loops, NodeFaults.OFF, credentials));
-    return client.post(path, kind == ReplicaCalls.APPEND ? FRAME : MediaType.APPLICATION_JSON, joined(body), timeout,
+    return client.post(path,
+        kind == ReplicaCalls.APPEND || kind == ReplicaCalls.GUARDED_APPEND ? FRAME : MediaType.APPLICATION_JSON,
+        joined(body), timeout,
         memory);
   }
 

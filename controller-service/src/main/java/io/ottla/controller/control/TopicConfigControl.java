@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -53,6 +54,7 @@ final class TopicConfigControl {
       apply(wanted, ListChanges.resolve(change, TopicConfigs.key(change.name()),
           key -> image.topicConfig(found, key.name()).value()));
       if (change.value() != null) {
+        requireSupported(image, change.name());
         given.add(change.name());
       }
     }
@@ -77,6 +79,13 @@ final class TopicConfigControl {
     return records.isEmpty() || request.validateOnly()
         ? Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index())
         : Decision.accept(records, new AlterTopicConfigsResponse(image.index() + 1), image.index());
+  }
+
+  /** Rejects a setting that a node of an older version, which the metadata level still admits, would ignore. */
+  static void requireSupported(MetadataImage image, String name) {
+    if (!TopicConfigs.isSupported(name, image.level())) {
+      FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Values for the topic setting " + name);
+    }
   }
 
   private static void apply(SortedMap<String, String> configs, Change change) {

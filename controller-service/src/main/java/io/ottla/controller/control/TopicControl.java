@@ -283,6 +283,7 @@ final class TopicControl {
       TopicConfigs.problem(name, value).ifPresent(problem -> {
         throw new OttlaException(ErrorCode.INVALID_CONFIG, problem);
       });
+      TopicConfigControl.requireSupported(image, name);
       configs.put(name, TopicConfigs.canonical(name, value));
     });
     TopicConfigs.conflict(image.settings(configs), configs.keySet(), replicationFactor).ifPresent(conflict -> {

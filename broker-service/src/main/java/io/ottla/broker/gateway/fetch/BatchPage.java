@@ -22,7 +22,7 @@ public record BatchPage(ByteBuffer batches, long startOffset, long nextOffset, l
     long records = 0;
     int bytes = 0;
     for (RecordBatch batch : RecordBatches.verified(found.batches())) {
-      records += batch.count();
+      records += batch.isControl() ? 0 : batch.count();
       if (bytes > 0 && records > maxRecords) {
         break;
       }

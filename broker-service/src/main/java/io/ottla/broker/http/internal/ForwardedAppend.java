@@ -123,7 +123,7 @@ final class ForwardedAppend {
     call.serve(() -> call.respond(BinaryHeaders.write(new ForwardAppendResponse(List.of(results)), binary)));
   }
 
-  private static ForwardAppendResponse.Item wire(AppendOutcome outcome) {
+  static ForwardAppendResponse.Item wire(AppendOutcome outcome) {
     return switch (outcome) {
       case AppendOutcome.Ok(long base, int epoch, long _, AssignedTimestamp time) ->
           new ForwardAppendResponse.Item(null, null,

@@ -84,6 +84,7 @@ public final class ReplicaEndpoints {
     new StreamServer(memory, streams)
         .routeInLoop(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
         .routeInLoop(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
+        .routeInLoop(ReplicaCalls.GUARDED_APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::appendGuarded)
         .route(ReplicaCalls.READ, MemoryUse.FORWARDED_READ, MAX_JSON_BYTES, this::read)
         .route(ReplicaCalls.DELETE_RECORDS, MemoryUse.FORWARDED_PRODUCE, MAX_JSON_BYTES, this::deleteRecords)
         .addTo(server);
@@ -130,6 +131,12 @@ public final class ReplicaEndpoints {
 
   private void append(ServedCall call, byte[] body, HeldMemory held) {
     ForwardedAppend append = new ForwardedAppend(call, body, streams.eventLoop());
+    requireCluster(append.clusterId());
+    append.serve(replicas, authorizer, held);
+  }
+
+  private void appendGuarded(ServedCall call, byte[] body, HeldMemory held) {
+    ForwardedGuardedAppend append = new ForwardedGuardedAppend(call, body, streams.eventLoop());
     requireCluster(append.clusterId());
     append.serve(replicas, authorizer, held);
   }

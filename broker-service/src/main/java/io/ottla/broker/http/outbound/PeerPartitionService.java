@@ -2,6 +2,8 @@ package io.ottla.broker.http.outbound;
 
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.partition.GuardOptions;
+import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -12,7 +14,9 @@ import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.GuardFormat;
 import io.ottla.common.record.RecordError;
+import io.ottla.common.record.WriteGuard;
 import io.ottla.common.security.Caller;
 import io.ottla.common.stream.StreamClient;
 import io.ottla.common.wire.ErrorReply;
@@ -26,6 +30,7 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadManyResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
+import io.ottla.common.wire.replica.GuardedMessages;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,6 +80,38 @@ public final class PeerPartitionService implements PartitionService {
     return peer.call(ReplicaCalls.APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
         binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary), batch})
         .handle(PeerPartitionService::appendOutcome);
+  }
+
+  @Override
+  public CompletableFuture<GuardedOutcome> appendGuarded(TopicIdPartition partition, ByteBuffer batch,
+      GuardOptions options, long timeoutMs) {
+    return guarded(partition, false, options, timeoutMs, batch);
+  }
+
+  @Override
+  public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+      long timeoutMs) {
+    ByteBuffer marker = ByteBuffer.allocate(GuardFormat.BYTES);
+    GuardFormat.write(guard, marker);
+    return guarded(partition, true, new GuardOptions(GuardOptions.ANY_OFFSET, false, knownPartitions), timeoutMs,
+        marker.flip());
+  }
+
+  private CompletableFuture<GuardedOutcome> guarded(TopicIdPartition partition, boolean lookup, GuardOptions options,
+      long timeoutMs, ByteBuffer payload) {
+    GuardedMessages.Request request = new GuardedMessages.Request(clusterId, partition.topicId(),
+        partition.partition(), bounded(timeoutMs), lookup, options.expectedOffset(), options.continuation(),
+        options.knownPartitions(), clients);
+    return peer.call(ReplicaCalls.GUARDED_APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
+        _ -> new ByteBuffer[] {GuardedMessages.write(request), payload}).handle((response, failure) -> {
+          if (response != null && response.ok() && GuardedMessages.isGuarded(response.body())) {
+            return GuardedResponses.parse(response.body());
+          }
+          // A lookup has no side effects, so a lost response is the same as an unreachable leader.
+          return lookup && response == null
+              ? GuardedOutcome.failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader cannot be reached.")
+              : new GuardedOutcome.Plain(appendOutcome(response, failure));
+        });
   }
 
   private static AppendOutcome appendOutcome(@Nullable PeerResponse response, @Nullable Throwable failure) {

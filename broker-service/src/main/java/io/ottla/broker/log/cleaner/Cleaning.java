@@ -262,7 +262,7 @@ public final class Cleaning {
     boolean done = false;
     try {
       GroupWriter writer = new GroupWriter(fresh, new RecordFilter(latest, lastBatchOfProducer, compaction,
-          producers, scope.view().logStartOffset(), endOffset, now), config.indexIntervalBytes());
+          producers, log.guards(), scope.view().logStartOffset(), endOffset, now), config.indexIntervalBytes());
       done = copy(old, writer);
     } finally {
       if (!done) {

@@ -1,10 +1,12 @@
 package io.ottla.broker.log.cleaner;
 
 import io.ottla.broker.log.Compaction;
+import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordCursor;
+import io.ottla.common.record.WriteGuard;
 import io.ottla.common.time.TimeInterval;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -18,39 +20,50 @@ final class RecordFilter {
   private final Map<Long, Long> lastBatchOfProducer;
   private final Compaction compaction;
   private final ProducerStates producers;
+  private final GuardState guards;
   private final long logStartOffset;
   private final long endOffset;
   private final TimeInterval now;
 
   /** Creates a filter that retains all records from {@code endOffset} on, which the offset map does not cover. */
   RecordFilter(LatestOffsets latest, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
-      ProducerStates producers, long logStartOffset, long endOffset, TimeInterval now) {
+      ProducerStates producers, GuardState guards, long logStartOffset, long endOffset, TimeInterval now) {
     this.latest = latest;
     this.lastBatchOfProducer = lastBatchOfProducer;
     this.compaction = compaction;
     this.producers = producers;
+    this.guards = guards;
     this.logStartOffset = logStartOffset;
     this.endOffset = endOffset;
     this.now = now;
   }
 
   /**
-   * Returns the part of the batch to retain: the unchanged batch, a rewritten batch, only the header, or null if the
-   * batch can be removed entirely.
+   * Returns the part of the batch to retain: the unchanged batch, a rewritten batch, only the header or marker, or null
+   * if the batch can be removed entirely.
    */
   @Nullable
   ByteBuffer filter(RecordBatch batch) {
-    if (batch.isControl() || batch.nextOffset() > endOffset) {
+    if (batch.nextOffset() > endOffset) {
       return batch.bytes();
+    }
+    WriteGuard stored = batch.guard();
+    WriteGuard guard = stored != null && guards.holds(stored, batch.baseOffset()) ? stored : null;
+    boolean markerObsolete = stored != null && guard == null;
+    if (batch.isControl()) {
+      return markerObsolete ? null : batch.bytes();
     }
     BitSet kept = new BitSet(batch.count());
     boolean tombstones = select(batch, kept);
+    if (kept.isEmpty() && guard != null) {
+      return BatchCleaning.guardOnly(batch, guard);
+    }
     if (kept.isEmpty()) {
       return isNeededForItsProducer(batch) ? BatchCleaning.emptied(batch) : null;
     }
     long horizon = batch.deleteHorizonMs().orElse(tombstones ? compaction.deleteHorizonMs(now.latestMs()) : -1);
     boolean unchanged = kept.cardinality() == batch.count() && horizon == batch.deleteHorizonMs().orElse(-1);
-    return unchanged ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon);
+    return unchanged && !markerObsolete ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon, guard);
   }
 
   /** Sets a bit in {@code kept} for each record to retain, and returns whether any retained record is a tombstone. */

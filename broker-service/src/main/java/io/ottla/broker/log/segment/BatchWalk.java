@@ -109,6 +109,11 @@ public final class BatchWalk {
     return ProducerHeader.of(chunk, header);
   }
 
+  /** Returns whether the current batch stores a deduplication marker. */
+  public boolean isGuarded() {
+    return BatchFormat.isGuarded(chunk, header);
+  }
+
   public int count() {
     return BatchFormat.count(chunk, header);
   }

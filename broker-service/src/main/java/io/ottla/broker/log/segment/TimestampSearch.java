@@ -104,6 +104,9 @@ public final class TimestampSearch {
 
   private static @Nullable OffsetAtTimestamp findIn(RecordBatch batch, long timestamp,
       long from, long limit) {
+    if (batch.isControl()) {
+      return null;
+    }
     RecordCursor cursor = batch.cursor();
     while (cursor.next() && cursor.offset() < limit) {
       if (cursor.timestamp() >= timestamp && cursor.offset() >= from) {

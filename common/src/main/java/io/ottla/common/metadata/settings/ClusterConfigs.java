@@ -55,7 +55,8 @@ public final class ClusterConfigs {
 
   /** Returns whether a cluster with this metadata level may store the setting. */
   public static boolean isSupported(String name, int level) {
-    return level >= MetadataLevel.KAFKA_PROTOCOL || !name.equals(AUTO_CREATE_TOPICS);
+    return level >= MetadataLevel.KAFKA_PROTOCOL
+        || (!name.equals(AUTO_CREATE_TOPICS) && TopicConfigs.isSupported(name, level));
   }
 
   /** Returns a valid value of a dynamic setting in the canonical form in which it is stored. */

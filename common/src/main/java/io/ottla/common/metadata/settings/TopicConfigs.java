@@ -1,5 +1,6 @@
 package io.ottla.common.metadata.settings;
 
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,6 +31,8 @@ public final class TopicConfigs {
   public static final String DELETE_RETENTION_MS = "delete.retention.ms";
   public static final String FLUSH_MESSAGES = "flush.messages";
   public static final String FLUSH_MS = "flush.ms";
+  public static final String IDEMPOTENCY_MAX_KEYS = "idempotency.max.keys";
+  public static final String IDEMPOTENCY_WINDOW_MS = "idempotency.window.ms";
   public static final String INDEX_INTERVAL_BYTES = "index.interval.bytes";
   public static final String SEGMENT_JITTER_MS = "segment.jitter.ms";
   public static final String MAX_COMPACTION_LAG_MS = "max.compaction.lag.ms";
@@ -84,6 +87,12 @@ public final class TopicConfigs {
 
   public static Optional<ConfigKey> key(String name) {
     return Optional.ofNullable(KEYS.get(name));
+  }
+
+  /** Returns whether all nodes of a cluster with this metadata level know the setting. */
+  public static boolean isSupported(String name, int level) {
+    return level >= MetadataLevel.KAFKA_PROTOCOL
+        || !(name.equals(IDEMPOTENCY_MAX_KEYS) || name.equals(IDEMPOTENCY_WINDOW_MS));
   }
 
   /** Finds a topic setting by the name of its cluster-wide default, such as {@code log.retention.ms}. */
@@ -186,6 +195,11 @@ public final class TopicConfigs {
         ConfigKey.number(FLUSH_MS, "log.flush.scheduler.interval.ms", MAX, 0, MAX, MILLIS,
             "With `durability=interval` or `os`, the maximum time before records are flushed (fsync), checked once "
                 + "per second. With `sync`, records are always flushed before they are acknowledged."),
+        ConfigKey.number(IDEMPOTENCY_MAX_KEYS, IDEMPOTENCY_MAX_KEYS, 100_000, 1, MAX_INT, "keys",
+            "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the "
+                + "oldest key of the user with the most keys. Requires metadata level 3."),
+        ConfigKey.number(IDEMPOTENCY_WINDOW_MS, IDEMPOTENCY_WINDOW_MS, DAY_MS, 1, MAX, MILLIS,
+            "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3."),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "The number of log bytes between two entries of the offset index."),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,

@@ -54,6 +54,16 @@ public final class TopicSettings {
     return number(TopicConfigs.FLUSH_MS);
   }
 
+  /** Returns the maximum number of idempotency keys that one partition stores. */
+  public int idempotencyMaxKeys() {
+    return (int) number(TopicConfigs.IDEMPOTENCY_MAX_KEYS);
+  }
+
+  /** Returns how long after a request a retry with the same idempotency key is recognized. */
+  public long idempotencyWindowMs() {
+    return number(TopicConfigs.IDEMPOTENCY_WINDOW_MS);
+  }
+
   public int indexIntervalBytes() {
     return (int) number(TopicConfigs.INDEX_INTERVAL_BYTES);
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The codec for the headers on the produce hot path: replica fetches, forwarded appends, and their responses. A header
@@ -77,7 +78,10 @@ public final class BinaryHeaders {
     for (ForwardAppendRequest.Item one : request.items()) {
       out.uuid(one.topicId()).int32(one.partition()).int32(one.length());
     }
-    List<Caller> clients = request.clients();
+    return clients(out, request.clients()).finish();
+  }
+
+  static FieldWriter clients(FieldWriter out, @Nullable List<Caller> clients) {
     out.flag(clients != null);
     if (clients != null) {
       out.int32(clients.size());
@@ -87,7 +91,7 @@ public final class BinaryHeaders {
         out.string(client.host());
       }
     }
-    return out.finish();
+    return out;
   }
 
   public static ByteBuffer write(ForwardAppendResponse response, boolean binary) {
@@ -161,7 +165,7 @@ public final class BinaryHeaders {
     return items;
   }
 
-  private static List<Caller> clients(FieldReader in) throws IOException {
+  static List<Caller> clients(FieldReader in) throws IOException {
     List<Caller> clients = new ArrayList<>(1);
     for (int left = in.count(); left > 0; left--) {
       String principal = in.string();

@@ -20,6 +20,11 @@ public final class ReplicaCalls {
   public static final int READ = 3;
   /** A {@link DeleteRecordsRequest}. The response is a {@link DeleteRecordsResponse}. */
   public static final int DELETE_RECORDS = 4;
+  /**
+   * A {@link GuardedMessages.Request}. Requires metadata level 3. It is a separate type so that an older broker rejects
+   * it instead of ignoring its conditions.
+   */
+  public static final int GUARDED_APPEND = 5;
 
   private ReplicaCalls() {
   }
@@ -31,6 +36,7 @@ public final class ReplicaCalls {
       case APPEND -> "/replica/v1/append";
       case READ -> "/replica/v1/read";
       case DELETE_RECORDS -> "/replica/v1/delete-records";
+      case GUARDED_APPEND -> "/replica/v1/guarded-append";
       default -> throw new IllegalArgumentException("unknown request type: " + kind);
     };
   }

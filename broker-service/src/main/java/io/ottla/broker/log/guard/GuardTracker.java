@@ -1,0 +1,203 @@
+package io.ottla.broker.log.guard;
+
+import io.ottla.broker.log.LeaderEpochCache;
+import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.Segment;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.BatchValidator;
+import io.ottla.common.record.GuardFormat;
+import io.ottla.common.record.WriteGuard;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains a log's {@link GuardState} and its {@link GuardFile} across appends, truncations, resets and restarts. Only
+ * the log's appending thread may call it. Two invariants keep recovery short:
+ * <ul>
+ * <li>The file is durable before the log's first guarded batch is written, so a log without the file needs no scan.
+ * <li>If the log ends before the file's last mark, the file is rewritten before the next append. The file and the log
+ * therefore always describe the same history, and either may be the longer one.
+ * </ul>
+ */
+public final class GuardTracker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GuardTracker.class);
+  /** The most log bytes between two marks, which limits how many batch headers a startup must read. */
+  private static final long MARK_BYTES = 16L * 1024 * 1024;
+  /** The most guarded batches between two marks, which keeps each write to the file small. */
+  static final int MARK_BATCHES = 4_096;
+
+  private final PartitionDirectory directory;
+  private final LeaderEpochCache epochs;
+  private final GuardState state;
+  private final GuardFile file;
+  private boolean hasFile;
+  /** Whether the file describes batches that the log has lost. */
+  private boolean stale;
+  private long markedOffset;
+  private long bytesSinceMark;
+  private int batchesSinceMark;
+
+  /** Creates the tracker of a log without guarded batches. */
+  public GuardTracker(PartitionDirectory directory, LeaderEpochCache epochs, GuardBudget budget) {
+    this.directory = directory;
+    this.epochs = epochs;
+    this.state = new GuardState(budget, directory.metadata().replicaIncarnation().getLeastSignificantBits());
+    this.file = new GuardFile(directory);
+  }
+
+  public GuardState state() {
+    return state;
+  }
+
+  /** Restores the state of a recovered log from the file and from the guarded batches after the file's last mark. */
+  public void recover(LogView view) throws IOException {
+    hasFile = file.find();
+    if (!hasFile) {
+      return;
+    }
+    try {
+      restore(view);
+    } catch (IOException | RuntimeException e) {
+      state.clear(); // The log does not open, so nothing else would return the memory to the budget.
+      throw e;
+    }
+  }
+
+  private void restore(LogView view) throws IOException {
+    long end = view.logEndOffset();
+    GuardFile.Mark mark = file.load(state);
+    if (mark != null && (mark.offset() > end || mark.offset() <= view.logStartOffset()
+        || epochs.epochOf(mark.offset() - 1) == mark.epochBefore())) {
+      markedOffset = mark.offset();
+      stale = markedOffset > end || !file.isAppendable();
+    } else {
+      LOG.warn("event=request_markers_rebuilt partition={} reason=\"the file {} is corrupt or belongs to another log\"",
+          directory.metadata().id(), GuardFile.NAME);
+      stale = true;
+    }
+    state.truncate(Math.min(markedOffset, end));
+    for (int i = 0; i < view.segments().length; i++) {
+      if (view.endOf(i) > markedOffset) {
+        scan(view.segments()[i], view.sizeOf(i));
+      }
+    }
+    state.startAt(view.logStartOffset());
+    if (stale || markedOffset < end) {
+      trySave(end);
+    }
+  }
+
+  private void scan(Segment segment, int size) throws IOException {
+    BatchWalk walk = segment.walkTo(markedOffset, size);
+    for (boolean more = walk.size() > 0; more; more = walk.next()) {
+      if (walk.isGuarded() && walk.baseOffset() >= markedOffset) {
+        ByteBuffer batch = ByteBuffer.allocate(walk.size());
+        segment.file().read(batch, walk.position());
+        // A later read of an invalid batch detects and handles the corruption.
+        GuardEntry entry = BatchValidator.problem(batch, 0, batch.position()) == null ? entry(batch.flip(), 0) : null;
+        if (entry != null) {
+          state.restore(entry);
+        }
+      }
+    }
+  }
+
+  private static @Nullable GuardEntry entry(ByteBuffer batches, int at) {
+    WriteGuard guard = GuardFormat.of(batches, at);
+    return guard == null ? null
+        : new GuardEntry(guard, BatchFormat.baseOffset(batches, at), BatchFormat.lastOffsetDelta(batches, at) + 1);
+  }
+
+  /** Establishes the invariants before valid batches are written. If this method throws, the append must fail. */
+  public void beforeAppend(ByteBuffer batches, long logEndOffset) throws IOException {
+    if (stale || (!hasFile && anyGuarded(batches))) {
+      save(logEndOffset);
+    }
+  }
+
+  private static boolean anyGuarded(ByteBuffer batches) {
+    int at = batches.position();
+    while (at < batches.limit() && !BatchFormat.isGuarded(batches, at)) {
+      at += BatchFormat.sizeInBytes(batches, at);
+    }
+    return at < batches.limit();
+  }
+
+  /** Adds the markers of appended batches to the state, and writes a mark if one is due. */
+  public void appended(ByteBuffer batches, LogView before, LogView after) throws IOException {
+    if (!hasFile) {
+      return;
+    }
+    for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
+      GuardEntry entry = entry(batches, at);
+      if (entry != null) {
+        state.add(entry);
+        batchesSinceMark++;
+      }
+    }
+    bytesSinceMark += batches.remaining();
+    if (bytesSinceMark >= MARK_BYTES || batchesSinceMark >= MARK_BATCHES
+        || after.segments().length > before.segments().length) {
+      trySave(after.logEndOffset());
+    }
+  }
+
+  /** Removes the truncated batches from the state and from the file. */
+  public void truncated(long logEndOffset) throws IOException {
+    state.truncate(logEndOffset);
+    if (hasFile && (markedOffset > logEndOffset || !file.isAppendable())) {
+      stale = true;
+      trySave(logEndOffset);
+    }
+  }
+
+  /** Clears the state for a log reset. The reset deletes the file together with the segments. */
+  public void reset() {
+    state.clear();
+    hasFile = false;
+    stale = false;
+    markedOffset = 0;
+  }
+
+  /** Writes a mark at the log end offset, unless the file is up to date or the disk is full. */
+  public void checkpoint(long logEndOffset) throws IOException {
+    if (hasFile && (stale || markedOffset != logEndOffset)) {
+      trySave(logEndOffset);
+    }
+  }
+
+  /** Returns the state's memory to the budget when the log closes. */
+  public void release() {
+    state.clear();
+  }
+
+  private void trySave(long logEndOffset) throws IOException {
+    try {
+      save(logEndOffset);
+    } catch (StorageFullException e) {
+      LOG.debug("partition={} has no disk space for its request markers: {}", directory.metadata().id(),
+          e.getMessage());
+    }
+  }
+
+  private void save(long logEndOffset) throws IOException {
+    bytesSinceMark = 0;
+    batchesSinceMark = 0;
+    GuardFile.Mark mark = new GuardFile.Mark(logEndOffset, epochs.epochOf(logEndOffset - 1));
+    if (hasFile && !stale && file.isAppendable() && file.slots() <= 2L * (state.size() + MARK_BATCHES)) {
+      file.append(state, markedOffset, mark);
+    } else {
+      file.rewrite(state, mark);
+    }
+    hasFile = true;
+    stale = false;
+    markedOffset = logEndOffset;
+  }
+}

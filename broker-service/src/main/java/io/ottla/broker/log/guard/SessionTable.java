@@ -1,0 +1,134 @@
+package io.ottla.broker.log.guard;
+
+import io.ottla.common.record.WriteGuard;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * The producer sessions of one log, in least-recently-written order. Each session keeps its last five committed
+ * requests and the uncommitted requests after them, so that a truncation restores its earlier state. Not thread-safe.
+ */
+final class SessionTable {
+
+  static final int MAX_SESSIONS = 10_000;
+  static final long IDLE_MS = 86_400_000L;
+  /** The number of most recent requests for which a retry gets the original offsets. */
+  static final int REPLAYED = 5;
+  /** The most requests of one session, even if they are uncommitted. */
+  private static final int MAX_HISTORY = 1_024;
+  private static final int SESSION_BYTES = 160;
+  private static final int REQUEST_BYTES = 112;
+
+  private final LinkedHashMap<UUID, ArrayList<GuardEntry>> sessions = new LinkedHashMap<>();
+  private int requests;
+
+  int sessions() {
+    return sessions.size();
+  }
+
+  int requests() {
+    return requests;
+  }
+
+  long bytes() {
+    return (long) sessions.size() * SESSION_BYTES + (long) requests * REQUEST_BYTES;
+  }
+
+  GuardMatch match(WriteGuard.Session request) {
+    List<GuardEntry> history = sessions.get(request.digest());
+    if (history == null || request.timeMs() - history.getLast().guard().timeMs() >= IDLE_MS) {
+      return request.sequence() == 0 ? GuardMatch.NEW : new GuardMatch.Gap(0, 0);
+    }
+    WriteGuard.Session last = session(history.getLast());
+    long endOffset = history.getLast().endOffset();
+    if (request.epoch() < last.epoch()) {
+      return new GuardMatch.Fenced(last.epoch(), endOffset);
+    }
+    long expected = request.epoch() == last.epoch() ? last.sequence() + 1 : 0;
+    if (request.sequence() >= expected) {
+      return request.sequence() == expected ? GuardMatch.NEW : new GuardMatch.Gap(expected, endOffset);
+    }
+    long age = last.sequence() - request.sequence();
+    if (age < Math.min(REPLAYED, history.size())) {
+      GuardEntry original = history.get(history.size() - 1 - (int) age);
+      if (session(original).epoch() == request.epoch() && session(original).sequence() == request.sequence()) {
+        return new GuardMatch.Duplicate(List.of(original), original.endOffset());
+      }
+    }
+    return new GuardMatch.Superseded(last.sequence(), endOffset);
+  }
+
+  private static WriteGuard.Session session(GuardEntry entry) {
+    return (WriteGuard.Session) entry.guard();
+  }
+
+  void add(GuardEntry entry, long highWatermark) {
+    UUID digest = entry.guard().digest();
+    ArrayList<GuardEntry> history = sessions.get(digest);
+    if (history == null) {
+      history = new ArrayList<>(1);
+    }
+    sessions.putLast(digest, history);
+    history.add(entry);
+    requests++;
+    prune(history, highWatermark);
+  }
+
+  private void prune(List<GuardEntry> history, long highWatermark) {
+    while (history.size() > MAX_HISTORY
+        || (history.size() > REPLAYED && history.get(REPLAYED).endOffset() <= highWatermark)) {
+      history.removeFirst();
+      requests--;
+    }
+  }
+
+  /** Removes the requests that no truncation can make relevant again. */
+  void prune(long highWatermark) {
+    for (ArrayList<GuardEntry> history : sessions.values()) {
+      prune(history, highWatermark);
+      history.trimToSize();
+    }
+  }
+
+  boolean holds(UUID digest, long baseOffset) {
+    List<GuardEntry> history = sessions.get(digest);
+    return history != null && history.stream().anyMatch(entry -> entry.baseOffset() == baseOffset);
+  }
+
+  /** Removes the session that has been idle longest. The table must not be empty. */
+  void evict() {
+    requests -= sessions.pollFirstEntry().getValue().size();
+  }
+
+  void expire(long nowMs) {
+    while (!sessions.isEmpty() && sessions.firstEntry().getValue().getLast().guard().timeMs() < nowMs - IDLE_MS) {
+      evict();
+    }
+  }
+
+  /** Removes the requests at or after the offset. */
+  void truncate(long offset) {
+    List<ArrayList<GuardEntry>> left = new ArrayList<>(sessions.values());
+    left.forEach(history -> history.removeIf(entry -> entry.baseOffset() >= offset));
+    left.removeIf(List::isEmpty);
+    left.sort(Comparator.comparingLong(history -> history.getLast().baseOffset()));
+    sessions.clear();
+    left.forEach(history -> sessions.put(history.getLast().guard().digest(), history));
+    requests = left.stream().mapToInt(List::size).sum();
+  }
+
+  /** Passes the requests at or after the offset to the action, in an order in which {@link #add} restores them. */
+  void forEach(long fromOffset, Consumer<GuardEntry> action) {
+    for (List<GuardEntry> history : sessions.values()) {
+      for (GuardEntry entry : history) {
+        if (entry.baseOffset() >= fromOffset) {
+          action.accept(entry);
+        }
+      }
+    }
+  }
+}
