@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v2;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.io.IOException;
 
 /**
@@ -23,7 +24,7 @@ final class BodySplitter {
   /**
    * Passes each record of the body to the sink. A body that is split as JSON must be valid UTF-8.
    *
-   * @throws io.ottla.common.error.OttlaException INVALID_REQUEST with {@code line} if the JSON is malformed
+   * @throws OttlaException INVALID_REQUEST with {@code line} if the JSON is malformed
    */
   static void split(byte[] body, BodyFormat.Split split, Sink sink) {
     switch (split) {
@@ -65,10 +66,19 @@ final class BodySplitter {
         to--;
       }
       if (to > from) {
-        new JsonSlice(body, start, end, line).readValue(JsonParser::skipChildren);
+        requireValue(new JsonSlice(body, start, end, line));
         sink.accept(from, to, line);
       }
     });
+  }
+
+  private static void requireValue(JsonSlice line) {
+    try {
+      line.readValue(JsonParser::skipChildren);
+    } catch (OttlaException e) {
+      throw new OttlaException(e.code(), e.getMessage() + " In NDJSON, each line must be one complete value; send "
+          + "other JSON with Content-Type: application/json.", e.details());
+    }
   }
 
   /** Returns the index of the first byte in the range that is not JSON white space, or {@code to}. */
