@@ -49,7 +49,8 @@ import java.lang.annotation.RetentionPolicy;
         + "element."), examples = {
             @ExampleObject(name = "one", summary = "One record", value = "{'amount':12}"),
             @ExampleObject(name = "array", summary = "Two records", value = "[{'amount':12},{'amount':3}]")}),
-    @Content(mediaType = BodyFormat.NDJSON, schema = @Schema(implementation = String.class, description = "Each line is one record."),
+    @Content(mediaType = BodyFormat.NDJSON,
+        schema = @Schema(implementation = String.class, description = "Each line is one record."),
         examples = @ExampleObject("'one JSON value on each line'")),
     @Content(mediaType = "text/plain", schema = @Schema(implementation = String.class),
         examples = @ExampleObject("'hello'")),

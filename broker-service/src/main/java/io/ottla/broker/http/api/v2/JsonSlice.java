@@ -57,7 +57,8 @@ record JsonSlice(byte[] body, int from, int to, int line) {
       reading.read(json);
       if (json.nextToken() != null) {
         int failed = line - 1 + json.currentTokenLocation().getLineNr();
-        throw error(ErrorCode.INVALID_REQUEST, "Malformed JSON at line " + failed + ": a second value follows.", failed);
+        throw error(ErrorCode.INVALID_REQUEST, "Malformed JSON at line " + failed + ": a second value "
+            + "follows.", failed);
       }
     });
   }
