@@ -264,10 +264,15 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
 
   /** Returns a live view of this broker's registration and of the cluster metadata. */
   public BrokerView view() {
-    return new LiveBrokerView(session, catalog, maxWaitMs -> {
+    return new LiveBrokerView(session, catalog, this::recordTimeMs, maxWaitMs -> {
       HeartbeatLoop beat = heartbeats;
       return beat == null ? HeartbeatLoop.NO_RESPONSE : beat.fetchCommitIndex(maxWaitMs);
     });
+  }
+
+  private long recordTimeMs() {
+    BrokerClock time = brokerClock;
+    return time == null ? wallClock.getAsLong() : time.forRecords();
   }
 
   /** Returns the ACL enforcer for client requests that are forwarded between nodes. */

@@ -123,7 +123,7 @@ public final class ControllerAdminGateway implements AdminGateway {
   /** Adds partitions. An unknown outcome counts as success if the topic now has the requested partition count. */
   private CreatePartitionsResponse createPartitions(CreatePartitionsRequest request) {
     try {
-      return controllers.administer(request, clients);
+      return controllers.administer(request.at(view.recordTimeMs()), clients);
     } catch (OttlaException e) {
       MetadataImage image = view.image();
       TopicImage topic = e.code().outcome() == Outcome.UNKNOWN ? image.topic(request.topic()).orElse(null) : null;

@@ -25,6 +25,11 @@ public interface BrokerView {
     return false;
   }
 
+  /** Returns the time for stored data, in milliseconds since the epoch. A running broker ignores a wrong clock. */
+  default long recordTimeMs() {
+    return System.currentTimeMillis();
+  }
+
   /** Returns whether a controller has responded to this broker within the last {@code ms} milliseconds. */
   default boolean heardWithin(int ms) {
     return true;

@@ -1,6 +1,7 @@
 package io.ottla.broker.runtime;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.lifecycle.BrokerSession;
@@ -10,6 +11,7 @@ import io.ottla.common.metadata.MetadataImage;
 public final class LiveBrokerView implements BrokerView {
   private final BrokerSession session;
   private final MetadataCatalog catalog;
+  private final LongSupplier recordClock;
   private final Progress progress;
 
   /** Queries the controller for the metadata commit index as of some time after the call has started. */
@@ -19,7 +21,8 @@ public final class LiveBrokerView implements BrokerView {
     long fetchCommitIndex(long maxWaitMs) throws InterruptedException;
   }
 
-  public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, Progress progress) {
+  public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, LongSupplier recordClock, Progress progress) {
+    this.recordClock = recordClock;
     this.progress = progress;
     this.session = session;
     this.catalog = catalog;
@@ -48,6 +51,11 @@ public final class LiveBrokerView implements BrokerView {
   @Override
   public boolean outdated() {
     return session.outdated();
+  }
+
+  @Override
+  public long recordTimeMs() {
+    return recordClock.getAsLong();
   }
 
   @Override

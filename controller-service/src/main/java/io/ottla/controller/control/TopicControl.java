@@ -5,11 +5,13 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
+import io.ottla.common.metadata.PartitionCountHistory;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -155,6 +158,10 @@ final class TopicControl {
     List<MetadataRecord> records = new ArrayList<>();
     for (List<Integer> replicas : assignments) {
       records.add(new PartitionRecord(found.id(), present + records.size(), created(image, replicas)));
+    }
+    if (image.level() >= MetadataLevel.KAFKA_PROTOCOL) {
+      records.add(PartitionCountHistory.recordOfGrowth(image, found,
+          Objects.requireNonNullElse(request.timeMs(), PartitionCountHistory.UNKNOWN_TIME)));
     }
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {

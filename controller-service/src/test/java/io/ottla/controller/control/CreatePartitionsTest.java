@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.PartitionCountHistory;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
@@ -23,6 +25,24 @@ class CreatePartitionsTest {
 
   private Decision<CreatePartitionsResponse> grow(String topic, int partitions) {
     return cluster.run(cluster.control.administer(new CreatePartitionsRequest(topic, partitions, false)));
+  }
+
+  @Test
+  void fromLevelThreeATopicKeepsItsLatestPartitionCountsWithTheirTimes() {
+    UUID topic = cluster.topic("t", List.of(List.of(1)));
+    grow("t", 2);
+    assertThat(cluster.image().configs(ConfigResource.topic("t"))).isEmpty();
+    cluster.run(Decision.accept(
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)), true, 0));
+    for (int partitions = 3; partitions <= 40; partitions++) {
+      cluster.run(cluster.control.administer(new CreatePartitionsRequest("t", partitions, false).at(partitions * 10L)));
+    }
+    grow("t", 50);
+    PartitionCountHistory history =
+        PartitionCountHistory.of(cluster.image(), cluster.image().topic(topic).orElseThrow());
+    assertThat(history.countsSince(0)).hasSize(PartitionCountHistory.MAX_ENTRIES).startsWith(9);
+    assertThat(history.countsSince(390)).containsExactly(38, 39, 40);
+    assertThat(history.countsSince(1_000)).as("a change without a time").containsExactly(40);
   }
 
   @Test

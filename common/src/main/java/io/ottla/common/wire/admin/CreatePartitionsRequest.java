@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the new total number of partitions
  * @param assignments the replicas of each new partition, or null to let the controller place them; requires metadata
  *     level 3
+ * @param timeMs the sender's time in milliseconds since the epoch, for the topic's history of partition counts, or null
  */
 public record CreatePartitionsRequest(String topic, int partitions,
-    boolean validateOnly, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<List<Integer>> assignments)
+    boolean validateOnly, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<List<Integer>> assignments,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeMs)
     implements
       AdminRequest<CreatePartitionsResponse> {
   public CreatePartitionsRequest {
@@ -22,6 +24,15 @@ public record CreatePartitionsRequest(String topic, int partitions,
 
   public CreatePartitionsRequest(String topic, int partitions, boolean validateOnly) {
     this(topic, partitions, validateOnly, null);
+  }
+
+  public CreatePartitionsRequest(String topic, int partitions, boolean validateOnly,
+      @Nullable List<List<Integer>> assignments) {
+    this(topic, partitions, validateOnly, assignments, null);
+  }
+
+  public CreatePartitionsRequest at(long nowMs) {
+    return new CreatePartitionsRequest(topic, partitions, validateOnly, assignments, nowMs);
   }
 
   /** Returns the entry for the audit log, which omits absent assignments. */
