@@ -23,7 +23,8 @@ public final class RoundTrip {
     ConsumersApi consumers = new ConsumersApi(client);
     new MetadataApi(client).createTopicShort(new CreateTopicRequest().topicName("java"));
     ProduceRecord sent = new ProduceRecord().key("user-7").value(Map.of("amount", 12));
-    new RecordsApi(client).produce("java", new ProduceRequest().records(List.of(sent)), null, null, null, null);
+    new RecordsApi(client).produce("java", new ProduceRequest().records(List.of(sent)), null, null, null, null,
+        "round-trip");
     consumers.createConsumer("java",
         new CreateConsumerRequest().name("reader").format(FormatEnum.JSON).autoOffsetReset("earliest"));
     consumers.subscribe("java", "reader", new SubscriptionRequest().topics(List.of("java")));

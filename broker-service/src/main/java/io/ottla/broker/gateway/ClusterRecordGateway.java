@@ -11,6 +11,7 @@ import io.ottla.broker.gateway.fetch.TopicRead;
 import io.ottla.broker.gateway.fetch.TopicReadCommand;
 import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.gateway.produce.BatchSender;
+import io.ottla.broker.gateway.produce.GuardedRequest;
 import io.ottla.broker.gateway.produce.InFlightBatch;
 import io.ottla.broker.gateway.produce.PartitionBatcher;
 import io.ottla.broker.gateway.produce.ProduceCommand;
@@ -33,6 +34,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.MalformedBatchException;
@@ -137,10 +139,23 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     MetadataImage image = view.image();
+    if (command.guard() != null && image.level() < MetadataLevel.KAFKA_PROTOCOL) {
+      throw unsupportedLevel(image);
+    }
     TopicImage topic = topic(image, command.topic());
     requireNotInternal(image, topic);
+    if (command.guard() != null) {
+      return new GuardedRequest(command, topic.id(), rules(image, topic), router, sender, view.recordTimeMs())
+          .run(() -> SchemaCheck.run(schemas, topic, command, memory), memory);
+    }
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
         .run(SchemaCheck.run(schemas, topic, command, memory), memory);
+  }
+
+  private static OttlaException unsupportedLevel(MetadataImage image) {
+    return ErrorCode.UNSUPPORTED_LEVEL.exception("Idempotency keys, producer sessions and conditional writes require "
+        + "metadata level " + MetadataLevel.KAFKA_PROTOCOL + ", but the cluster has level " + image.level()
+        + ". Upgrade all nodes, then run: ottla features upgrade");
   }
 
   private ProduceRules rules(MetadataImage image, TopicImage topic) {

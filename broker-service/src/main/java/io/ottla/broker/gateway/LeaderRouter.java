@@ -54,7 +54,7 @@ public final class LeaderRouter {
     return new LeaderRouter(view, local, peers, clock, polls, others);
   }
 
-  List<Caller> callers() {
+  public List<Caller> callers() {
     return callers;
   }
 

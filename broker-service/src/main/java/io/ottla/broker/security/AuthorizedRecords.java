@@ -15,6 +15,7 @@ import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.gateway.fetch.TopicReadCommand;
 import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.ProduceGuard;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
@@ -83,7 +84,9 @@ final class AuthorizedRecords implements RecordGateway {
     try {
       return records.produce(command, memory);
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.UNKNOWN_TOPIC || !autoCreate.test(command.topic())) {
+      ProduceGuard guard = command.guard();
+      if (e.code() != ErrorCode.UNKNOWN_TOPIC || (guard != null && !guard.allowsNewTopic())
+          || !autoCreate.test(command.topic())) {
         throw e;
       }
       return records.produce(command, memory);

@@ -2,18 +2,21 @@ package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.gateway.LeaderRouter;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.PartitionService;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * One attempt to send a batch to the partition's current leader. No thread blocks for the response; {@link #check}
  * times out an attempt that receives none. Thread-safe.
+ *
+ * @param <O> the type of the outcome
  */
-final class AppendAttempt {
+final class AppendAttempt<O> {
   /** An idempotent batch is retried after this time without a response, as the connection may have failed silently. */
   private static final long RETRY_AFTER_MS = 5_000;
 
@@ -29,12 +32,21 @@ final class AppendAttempt {
   private final boolean idempotent;
   private final long sentMs;
   private final long untilMs;
-  private final CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+  private final Function<AppendOutcome.Failed, O> failure;
+  private final CompletableFuture<O> outcome = new CompletableFuture<>();
+
+  /** The request that an attempt sends to the leader. */
+  interface Call<O> {
+    CompletableFuture<O> send(PartitionService leader, long timeoutMs);
+  }
 
   /**
    * @param idempotent whether the batch is idempotent, so that any leader can detect a retry as a duplicate
+   * @param failure converts a failure that this broker detects to an outcome
    */
-  AppendAttempt(LeaderRouter router, TopicIdPartition partition, boolean idempotent, long deadlineMs) {
+  AppendAttempt(LeaderRouter router, TopicIdPartition partition, boolean idempotent, long deadlineMs,
+      Function<AppendOutcome.Failed, O> failure) {
+    this.failure = failure;
     this.router = router;
     this.partition = partition;
     this.sentUnder = router.image();
@@ -43,12 +55,11 @@ final class AppendAttempt {
     this.untilMs = Math.max(sentMs, idempotent ? Math.min(deadlineMs, sentMs + RETRY_AFTER_MS) : deadlineMs);
   }
 
-  void send(ByteBuffer batch, Acks acks) {
+  void send(Call<O> call) {
     switch (router.target(sentUnder, partition)) {
       case LeaderRouter.Target.None none -> fail(none.code(), none.message());
-      case LeaderRouter.Target.At at -> at.access()
-          .append(partition, batch.duplicate(), acks.wireValue(), Math.max(0, untilMs - router.nowMs()))
-          .thenAccept(outcome::complete);
+      case LeaderRouter.Target.At at ->
+          call.send(at.access(), Math.max(0, untilMs - router.nowMs())).thenAccept(outcome::complete);
     }
   }
 
@@ -57,7 +68,7 @@ final class AppendAttempt {
   }
 
   /** Returns the future outcome. One of the broker's internal threads completes it, never exceptionally. */
-  CompletableFuture<AppendOutcome> outcome() {
+  CompletableFuture<O> outcome() {
     return outcome;
   }
 
@@ -78,6 +89,6 @@ final class AppendAttempt {
   }
 
   private void fail(ErrorCode code, String message) {
-    outcome.complete(new AppendOutcome.Failed(code, message));
+    outcome.complete(failure.apply(new AppendOutcome.Failed(code, message)));
   }
 }

@@ -1,10 +1,13 @@
 package io.ottla.broker.gateway.produce;
 
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,8 +24,10 @@ public final class BatchSender {
   private final EventLoop loop;
   private final Runnable startDrain = this::startDrain;
   private final AtomicInteger inFlight = new AtomicInteger();
-  private List<PartitionBatcher> ready = new ArrayList<>();
+  private List<Runnable> ready = new ArrayList<>();
   private List<PartitionBatcher> watched = new ArrayList<>();
+  /** The scheduled group of guarded batches of each partition, while the group can take more batches. */
+  private final Map<TopicIdPartition, Group> groups = new HashMap<>();
   private boolean drainStarted;
   private boolean watching;
 
@@ -30,9 +35,28 @@ public final class BatchSender {
     this.loop = loop;
   }
 
-  /** Records that the batcher has a batch to send. The caller must then call {@link #wakeUp}. */
-  synchronized void schedule(PartitionBatcher batcher) {
-    ready.add(batcher);
+  /** Small batches for one partition that cannot be merged, and that one task sends one after the other. */
+  private static final class Group {
+    private final List<Runnable> sends = new ArrayList<>();
+    private long bytes;
+  }
+
+  /** Schedules a task that sends a batch. The caller must then call {@link #wakeUp}. */
+  synchronized void schedule(Runnable send) {
+    ready.add(send);
+  }
+
+  /** Like {@link #schedule}, for a batch of at most {@link EventLoop#MAX_BYTES} that may share a task with others. */
+  synchronized void scheduleInGroup(TopicIdPartition partition, int bytes, Runnable send) {
+    Group group = groups.get(partition);
+    if (group == null || group.bytes + bytes > EventLoop.MAX_BYTES) {
+      group = new Group();
+      groups.put(partition, group);
+      List<Runnable> sends = group.sends;
+      ready.add(() -> sends.forEach(Runnable::run));
+    }
+    group.sends.add(send);
+    group.bytes += bytes;
   }
 
   /** Starts sending the scheduled batches, and returns immediately. */
@@ -81,15 +105,16 @@ public final class BatchSender {
 
   /** Sends each ready batch in a separate task, so that a slow disk delays neither other batches nor the next drain. */
   private void drain() {
-    List<PartitionBatcher> batchers;
+    List<Runnable> sends;
     synchronized (this) {
-      batchers = ready;
+      sends = ready;
       ready = new ArrayList<>();
+      groups.clear();
       drainStarted = false;
     }
-    for (PartitionBatcher batcher : batchers) {
-      if (!loop.defer(Phase.TASK, batcher::sendNext)) {
-        NodeThreads.startVirtual("ottla-produce", batcher::sendNext);
+    for (Runnable send : sends) {
+      if (!loop.defer(Phase.TASK, send)) {
+        NodeThreads.startVirtual("ottla-produce", send);
       }
     }
   }

@@ -39,10 +39,10 @@ public final class InFlightBatch {
   private final IdempotentProducer producer;
   private final Consumer<InFlightBatch> ended;
   private final long sinceMs;
-  private volatile @Nullable AppendAttempt attempt;
+  private volatile @Nullable AppendAttempt<AppendOutcome> attempt;
 
   /** A batch encoded with one producer id, epoch and sequence, and the first attempt to send it. */
-  private record Sent(SharedBatch batch, ByteBuffer bytes, boolean idempotent, AppendAttempt first) {}
+  private record Sent(SharedBatch batch, ByteBuffer bytes, boolean idempotent, AppendAttempt<AppendOutcome> first) {}
 
   /**
    * @param ended called once, when the producer is free for another batch
@@ -107,9 +107,12 @@ public final class InFlightBatch {
     return new Sent(records, bytes, identity != null, attempt(records, bytes, identity != null, records.clients()));
   }
 
-  private AppendAttempt attempt(SharedBatch records, ByteBuffer bytes, boolean idempotent, List<Caller> clients) {
-    AppendAttempt next = new AppendAttempt(router.forCallers(clients), partition, idempotent, records.deadlineMs());
-    next.send(bytes, records.acks());
+  private AppendAttempt<AppendOutcome> attempt(SharedBatch records, ByteBuffer bytes, boolean idempotent,
+      List<Caller> clients) {
+    AppendAttempt<AppendOutcome> next =
+        new AppendAttempt<>(router.forCallers(clients), partition, idempotent, records.deadlineMs(), failed -> failed);
+    next.send(
+        (leader, timeoutMs) -> leader.append(partition, bytes.duplicate(), records.acks().wireValue(), timeoutMs));
     attempt = next;
     return next;
   }
@@ -165,7 +168,7 @@ public final class InFlightBatch {
   private AppendOutcome retry(Sent sent) {
     List<Caller> clients = sent.batch().clients();
     AppendOutcome.Failed unknown = null;
-    AppendAttempt last = sent.first();
+    AppendAttempt<AppendOutcome> last = sent.first();
     RetryBackoff backoff = router.backoff();
     while (true) {
       AppendOutcome outcome = last.outcome().join();
@@ -189,7 +192,7 @@ public final class InFlightBatch {
 
   /** Times out the current attempt and any requests whose deadline has passed. May be called from any thread. */
   void check(long nowMs) {
-    AppendAttempt current = attempt;
+    AppendAttempt<AppendOutcome> current = attempt;
     if (current != null) {
       current.check(nowMs);
     }

@@ -83,7 +83,7 @@ public final class PartitionBatcher {
       return false;
     }
     scheduled = true;
-    sender.schedule(this);
+    sender.schedule(this::sendNext);
     return true;
   }
 

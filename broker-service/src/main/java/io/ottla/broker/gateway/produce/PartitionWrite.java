@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * requires. Not thread-safe.
  */
 final class PartitionWrite {
-  /** The maximum size of a batch, excluding its records. */
+  /** The maximum size of a batch, excluding its records but including a deduplication marker. */
   static final int BATCH_OVERHEAD = 128;
 
   private final int partition;
@@ -113,7 +113,7 @@ final class PartitionWrite {
     }
   }
 
-  private static long storedTime(long own, @Nullable AssignedTimestamp given) {
+  static long storedTime(long own, @Nullable AssignedTimestamp given) {
     return own != ProducerRecords.NONE && (given == null || !given.toAll()) ? own
         : given == null ? TimestampRules.NONE : given.ms();
   }

@@ -2,6 +2,7 @@ package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
@@ -17,7 +18,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one produce request: it assigns the records to partitions, writes to all partitions concurrently, and
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProduceRequest {
   /** The copies of a batch in memory on its way to the leader: as built, as stored, as sent, and in network buffers. */
-  private static final int COPIES = 4;
+  static final int COPIES = 4;
 
   private final ProduceCommand command;
   private final List<Caller> callers;
@@ -118,16 +118,13 @@ public final class ProduceRequest {
     Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, records, command.acks(), rules,
         deadlineMs, results);
     for (int i = 0; i < records.size(); i++) {
-      long size = PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
-      sizeInBytes += size;
+      sizeInBytes += PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
       int partition = chooser.choose(records, i);
-      RecordResult.Failed rejection = rejection(partition, i, size);
-      rejection = rejection == null ? schema.rejection(i, partition) : rejection;
+      RecordResult.Failed rejection = rules.rejection(records, i, partition, schema);
       if (rejection == null) {
         byPartition.computeIfAbsent(partition, begin).add(i);
       } else if (command.validation() == Validation.ALL_FIRST) {
-        throw rejection.code()
-            .exception("Record " + i + " is invalid, so no record was written. " + rejection.message());
+        throw invalid(i, rejection);
       } else {
         results.failed(i, rejection);
       }
@@ -135,22 +132,9 @@ public final class ProduceRequest {
     return byPartition.values();
   }
 
-  private RecordResult.@Nullable Failed rejection(int partition, int index, long size) {
-    if (partition == PartitionChooser.UNKNOWN) {
-      return new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION,
-          "Partition " + records.partition(index) + " not found.");
-    }
-    if (size > rules.maxBatchBytes()) {
-      return new RecordResult.Failed(partition, ErrorCode.RECORD_TOO_LARGE,
-          "The record takes up to " + size + " bytes in a batch; max.message.bytes is " + rules.maxBatchBytes() + ".");
-    }
-    if (rules.compacted() && !records.hasKey(index)) {
-      return new RecordResult.Failed(partition, ErrorCode.INVALID_REQUEST,
-          "The topic is compacted, so every record needs a key.");
-    }
-    long timestamp = records.timestamp(index);
-    // The leader performs the other timestamp checks against its own clock.
-    return timestamp == ProducerRecords.NONE || timestamp >= 0 ? null
-        : new RecordResult.Failed(partition, ErrorCode.INVALID_TIMESTAMP, "Timestamp " + timestamp + " is negative.");
+  /** Returns the error of a request that fails as a whole because of one record. */
+  static OttlaException invalid(int index, RecordResult.Failed rejection) {
+    return rejection.code()
+        .exception("Record " + index + " is invalid, so no record was written. " + rejection.message());
   }
 }

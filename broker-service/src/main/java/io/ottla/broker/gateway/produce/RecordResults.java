@@ -16,6 +16,7 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
   private final long[] timestamps;
   private final RecordResult.@Nullable Failed[] failures;
   private final BitSet known;
+  private @Nullable GuardReceipt receipt;
 
   /** Creates a list for {@code count} records, none of which has a result yet. */
   RecordResults(int count) {
@@ -46,6 +47,7 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
     partitions[index] = partition;
     offsets[index] = offset;
     timestamps[index] = timestamp;
+    failures[index] = null;
     known.set(index);
   }
 
@@ -56,6 +58,20 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
 
   boolean isKnown(int index) {
     return known.get(index);
+  }
+
+  boolean isWritten(int index) {
+    return known.get(index) && failures[index] == null;
+  }
+
+  RecordResults with(GuardReceipt guarded) {
+    receipt = guarded;
+    return this;
+  }
+
+  /** Returns the additional result of a request with a {@link ProduceGuard}, or null for any other request. */
+  public @Nullable GuardReceipt receipt() {
+    return receipt;
   }
 
   /** Returns the record's failure, or null if the record was written. */

@@ -79,7 +79,13 @@ class ApiDescriptionTest {
     List<String> names = new ArrayList<>();
     for (Operation operation : document.operations()) {
       StringBuilder line = new StringBuilder(operation + " " + operation.node().path("operationId").asText());
-      operation.node().path("parameters").forEach(one -> line.append(' ').append(one.path("name").asText()));
+      // Optional headers may follow the released parameters, which keep their positions.
+      for (JsonNode parameter : operation.node().path("parameters")) {
+        if (parameter.path("in").asText().equals("header")) {
+          names.add(line.toString());
+        }
+        line.append(' ').append(parameter.path("name").asText());
+      }
       names.add(line.toString());
     }
     document.json().at("/components/schemas").fieldNames().forEachRemaining(name -> names.add("schema " + name));

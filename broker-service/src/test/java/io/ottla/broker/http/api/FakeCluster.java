@@ -107,6 +107,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   final List<AdminRequest<?>> changes = new CopyOnWriteArrayList<>();
   final List<GroupCall.CommitForGroup> commits = new CopyOnWriteArrayList<>();
   final List<Record> log = new CopyOnWriteArrayList<>();
+  /** Receives the produce requests instead of this fake, if it is set. */
+  volatile @Nullable RecordGateway producer;
   volatile long logStart;
   volatile boolean stopping;
   /** Whether a read with a timeout waits while the log is empty. */
@@ -142,6 +144,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     changes.clear();
     commits.clear();
     refusal = null;
+    producer = null;
     log.clear();
     logStart = 0;
     stopping = false;
@@ -212,6 +215,10 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     produced.add(command);
     failIfAsked();
+    RecordGateway real = producer;
+    if (real != null) {
+      return real.produce(command, memory);
+    }
     if (image.topic(command.topic()).isEmpty()) {
       throw new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + command.topic() + " not found.");
     }

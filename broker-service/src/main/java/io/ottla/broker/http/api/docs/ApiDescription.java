@@ -22,6 +22,7 @@ import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import io.swagger.v3.oas.models.parameters.RequestBody;
 import io.swagger.v3.oas.models.responses.ApiResponse;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -113,7 +114,9 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       describeRequest(path, operation, doc, components);
       operation.getResponses().forEach((status, response) -> describeSuccess(status, response, doc));
       local.addTo(operation, components);
-      ErrorResponse.addAll(path, method, operation, List.of(doc.errors()), components);
+      List<ErrorResponse> errors = new ArrayList<>(GuardDocs.addTo(operation));
+      errors.addAll(List.of(doc.errors()));
+      ErrorResponse.addAll(path, method, operation, errors, components);
     }));
     components.getSchemas().values().forEach(Examples::removeFrom);
     api.setPaths(ordered);

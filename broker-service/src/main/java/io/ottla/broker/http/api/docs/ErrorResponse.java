@@ -52,6 +52,20 @@ public enum ErrorResponse {
       + "progress, the group still has other consumers, the position is outside the log and the reset policy is "
       + "`none`, or the committed offset is not the expected one.", ErrorCode.PARTITION_NOT_ASSIGNED,
       "No current assignment for partition orders-7."),
+  RETRY_CONFLICT("An earlier request with this idempotency key is still in progress (40910), the request does not "
+      + "have the next sequence number of its producer session (40911), or the cluster's metadata level is below 3 "
+      + "(40901).", ErrorCode.IDEMPOTENCY_KEY_IN_USE,
+      "An earlier request with this key is still in progress. Retry the request.", RETRY_AFTER,
+      ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ),
+  FENCED("No ACL allows the request (40301), or the producer session has a higher epoch (40310).",
+      ErrorCode.SESSION_FENCED, "The producer has epoch 0, but its id has since been used with epoch 1.",
+      ResponseHeader.PRODUCER_EPOCH),
+  CONDITION_FAILED("The partition does not end at the expected offset (41201), but at `end_offset`.",
+      ErrorCode.OFFSET_MISMATCH, "The partition ends at offset 58, but the request expects offset 57.",
+      ResponseHeader.ETAG),
+  KEY_REUSED("A value is missing or invalid (422), the body is empty (42206), the idempotency key was used for a "
+      + "different request (42210), or a value does not match the topic's schema (42211).",
+      ErrorCode.IDEMPOTENCY_KEY_REUSED, "The idempotency key was used for a different request. Use a new key."),
   TRIMMED("The offset is before the log start (41001). Continue at `Log-Start-Offset`.", ErrorCode.OFFSET_TRIMMED,
       "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK),
   TRIMMED_IN_TOPIC("The position in a partition is before its log start (41001). `Next-Cursor` and `Link` continue "

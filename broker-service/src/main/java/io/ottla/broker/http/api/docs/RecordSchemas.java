@@ -47,6 +47,7 @@ public final class RecordSchemas {
   record ProduceError(@Schema(description = CODE) int errorCode, @Schema(description = MESSAGE) String message,
       Outcome outcome, @Schema(description = REQUEST_ID) String requestId, List<ProduceResult> offsets,
       @Schema(description = "For a body without an envelope: the invalid line, counted from 1.") int line,
+      @Schema(description = "With status 412: the offset that the partition's next record gets.") long endOffset,
       @Nullable Integer keySchemaId, @Nullable Integer valueSchemaId) {}
 
   public record ProduceRequest(@ArraySchema(minItems = 1) List<ProduceRecord> records) {}

@@ -23,6 +23,12 @@ public enum ResponseHeader {
       + "broker of an earlier release coordinates the group."),
   GROUP_GENERATION("int64", true, "The version of the consumer's assignment. It increases with every change."),
   WARNING("", false, "One for each given setting that is stored but has no effect, with the reason."),
+  IDEMPOTENCY_REPLAYED("", false, "`true` if an earlier request wrote the records and this request wrote nothing."),
+  PRODUCER_EPOCH("int64", false, "In a producer session: the current epoch."),
+  PRODUCER_SEQ("int64", false, "In a producer session: the request's sequence number, or the last one with 204."),
+  PRODUCER_EXPECTED_SEQ("int64", false, "The sequence number that the partition expects from the session."),
+  PRODUCER_RECEIVED_SEQ("int64", false, "The sequence number of the rejected request."),
+  ETAG("", false, "The topic ID, partition and end offset, for `If-Match` in a conditional write."),
   LINK("", true, "The URL for the next request, with `rel=\"next\"`."),
   NEXT_CURSOR("", true, "The next position in each partition, for the parameter `cursor`."),
   UNAVAILABLE_PARTITIONS("", false, "The partitions that could not be read, usually because they have no leader. "
@@ -52,7 +58,8 @@ public enum ResponseHeader {
   }
 
   void addTo(ApiResponse response) {
-    response.addHeaderObject(ApiDescription.capitalized(this == CONSUMER_WARNING ? WARNING : this, "-"),
+    response.addHeaderObject(
+        this == ETAG ? "ETag" : ApiDescription.capitalized(this == CONSUMER_WARNING ? WARNING : this, "-"),
         new Header().$ref(ApiDescription.capitalized(this, "")));
   }
 }

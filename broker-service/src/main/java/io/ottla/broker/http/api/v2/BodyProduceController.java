@@ -11,7 +11,9 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -77,10 +79,12 @@ public final class BodyProduceController {
       HttpServletResponse response) throws IOException {
     ProduceParameters query = ProduceParameters.of(request, limits);
     BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits);
+    GuardHeaders headers = GuardHeaders.of(request, partition);
     byte[] body = bodies.readInflated(request);
+    GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);
     List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST);
-    RecordResults results = RecordResults.of(records.produce(command, ApiFilter.memory(request)));
+    RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
     respond(topic, results, query.async(), request, response);
   }
 
@@ -88,7 +92,7 @@ public final class BodyProduceController {
       HttpServletResponse response) throws IOException {
     ProduceJson.countErrors(results, request);
     ProduceJson json = ProduceJson.requiringAll(results, ClientListener.of(request));
-    if (json.failure() == null && async) {
+    if ((json.failure() == null && async) || GuardHeaders.isSuperseded(results)) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }

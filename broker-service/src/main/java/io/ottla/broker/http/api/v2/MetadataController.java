@@ -9,6 +9,7 @@ import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.fetch.OffsetLookup;
 import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.EntityTag;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.QueryParameters;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -104,10 +106,21 @@ public final class MetadataController {
   @Parameter(name = "timestamp", description = "Milliseconds since 1970, or an ISO-8601 time. The response then "
       + "also has the `offset` and `timestamp` of the first record at or after that time.")
   @ApiResponse(responseCode = "200", description = "From the log start to the offset of the next record.")
+  @ApiDoc(headers = ResponseHeader.ETAG)
   @GetMapping("/topics/{topic}/partitions/{partition}/offsets")
   OffsetsView offsets(TopicAdmin topics, RecordGateway records, @PathVariable String topic,
-      @PathVariable String partition, @RequestParam(required = false) @Nullable String timestamp) {
+      @PathVariable String partition, @RequestParam(required = false) @Nullable String timestamp,
+      HttpServletResponse response) {
     int number = partition(topics, topic, partition).partition();
+    // The id is read first, so that the tag never combines a re-created topic with an offset of its predecessor.
+    UUID topicId = topics.describe(topic).id();
+    OffsetsView offsets = offsets(records, topic, number, timestamp);
+    // Spring would return 304 for a ResponseEntity with this tag, which does not cover the beginning offset.
+    response.setHeader(EntityTag.HEADER, EntityTag.of(topicId, number, offsets.endOffset()));
+    return offsets;
+  }
+
+  private static OffsetsView offsets(RecordGateway records, String topic, int number, @Nullable String timestamp) {
     if (timestamp == null) {
       PartitionOffsets range = records.offsets(topic, number);
       return new OffsetsView(range.beginning(), range.end(), null, null);

@@ -10,7 +10,9 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -72,40 +74,32 @@ public final class ProduceController {
     EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
     ProduceParameters query = ProduceParameters.of(request, limits);
     HeldMemory memory = ApiFilter.memory(request);
-    List<ProducerRecord> parsed = parse(request, format, query.textKeys(), partition, memory);
+    GuardHeaders headers = GuardHeaders.of(request, partition);
+    byte[] body = bodies.readBytes(request);
+    GuardHeaders guard = headers.withBody(request, ProduceRoute.ENVELOPE, body);
     ClientListener listener = ClientListener.of(request);
-    RecordResults results = RecordResults
-        .of(produce(records,
-            new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST), memory,
-            listener));
-    ProduceJson.countErrors(results, request);
-    ProduceJson json = ProduceJson.of(results, listener);
-    if (query.async() && json.failure() == null) {
-      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
-      return;
-    }
-    json.writeTo(response, MediaTypes.V2);
-  }
-
-  private static List<RecordResult> produce(RecordGateway records, ProduceCommand command, HeldMemory memory,
-      ClientListener listener) {
+    // The records point into the body, and both count against the memory budget.
+    List<ProducerRecord> parsed = ProduceParser.parse(body, format, query.textKeys(), partition,
+        listener.allowsRepeatedPartition(), limits.maxRecords(), memory);
+    memory.reserve(0);
+    ProduceCommand command =
+        new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST);
+    RecordResults results;
     try {
-      return records.produce(command, memory);
+      results = RecordResults.of(guard.produce(records, command, memory, response));
     } catch (OttlaException e) {
       if (e.code() != ErrorCode.UNKNOWN_TOPIC || !listener.failsRecordsOfUnknownTopics()) {
         throw e;
       }
-      return Collections.nCopies(command.records().size(), new RecordResult.Failed(null, e.code(), e.getMessage()));
+      results =
+          RecordResults.of(Collections.nCopies(parsed.size(), new RecordResult.Failed(null, e.code(), e.getMessage())));
     }
-  }
-
-  /** Reads and parses the body. The records point into the body, and both count against the memory budget. */
-  private List<ProducerRecord> parse(HttpServletRequest request, EmbeddedFormat format, boolean textKeys,
-      @Nullable Integer partition, HeldMemory memory) throws IOException {
-    byte[] body = bodies.readBytes(request);
-    List<ProducerRecord> parsed = ProduceParser.parse(body, format, textKeys, partition,
-        ClientListener.of(request).allowsRepeatedPartition(), limits.maxRecords(), memory);
-    memory.reserve(0);
-    return parsed;
+    ProduceJson.countErrors(results, request);
+    ProduceJson json = ProduceJson.of(results, listener);
+    if ((query.async() && json.failure() == null) || GuardHeaders.isSuperseded(results)) {
+      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+      return;
+    }
+    json.writeTo(response, MediaTypes.V2);
   }
 }

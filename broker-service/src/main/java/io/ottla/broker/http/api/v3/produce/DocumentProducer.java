@@ -5,11 +5,13 @@ import io.ottla.broker.gateway.produce.Acks;
 import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
+import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,10 +19,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Produces records to one topic and reports the result of each record. Calls block. This class is thread-safe. */
 final class DocumentProducer {
+  private static final Set<ErrorCode> KEY_ERRORS =
+      Set.of(ErrorCode.IDEMPOTENCY_KEY_REUSED, ErrorCode.IDEMPOTENCY_KEY_IN_USE, ErrorCode.UNSUPPORTED_LEVEL);
+
   private final RecordGateway records;
   private final String clusterId;
   private final String topic;
@@ -35,8 +42,23 @@ final class DocumentProducer {
 
   /** Produces the valid records. The failure of one record does not affect the others. */
   List<RecordReport> write(List<RecordDocument> documents, HeldMemory memory) {
+    return write(documents, command -> records.produce(command, memory));
+  }
+
+  /**
+   * Produces the valid records under the request's idempotency key, if it has one.
+   *
+   * @throws OttlaException if the key cannot be used, which is an error of the request and not of its records
+   */
+  List<RecordReport> write(List<RecordDocument> documents, HeldMemory memory, GuardHeaders guard,
+      HttpServletResponse response) {
+    return write(documents, command -> guard.produce(records, command, memory, response));
+  }
+
+  private List<RecordReport> write(List<RecordDocument> documents,
+      Function<ProduceCommand, List<RecordResult>> gateway) {
     List<ProducerRecord> valid = documents.stream().map(RecordDocument::record).filter(Objects::nonNull).toList();
-    Iterator<RecordResult> results = produce(valid, memory).iterator();
+    Iterator<RecordResult> results = produce(valid, gateway).iterator();
     List<RecordReport> reports = new ArrayList<>();
     for (RecordDocument document : documents) {
       OttlaException rejection = document.rejection();
@@ -51,13 +73,16 @@ final class DocumentProducer {
     return records.pollsEnded();
   }
 
-  private List<RecordResult> produce(List<ProducerRecord> valid, HeldMemory memory) {
+  private List<RecordResult> produce(List<ProducerRecord> valid, Function<ProduceCommand, List<RecordResult>> gateway) {
     if (valid.isEmpty()) {
       return List.of();
     }
     try {
-      return records.produce(new ProduceCommand(topic, valid, Acks.ALL, timeoutMs), memory);
+      return gateway.apply(new ProduceCommand(topic, valid, Acks.ALL, timeoutMs));
     } catch (OttlaException e) {
+      if (KEY_ERRORS.contains(e.code())) {
+        throw e;
+      }
       return Collections.nCopies(valid.size(), new RecordResult.Failed(null, e.code(), e.getMessage()));
     }
   }

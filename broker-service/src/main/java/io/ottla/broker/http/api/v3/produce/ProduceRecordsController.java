@@ -7,9 +7,11 @@ import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
+import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v2.CompactJson;
 import io.ottla.broker.runtime.BrokerView;
@@ -93,6 +95,15 @@ public final class ProduceRecordsController {
     if (!chunked && request.getContentLengthLong() <= 0) {
       throw ErrorCode.EMPTY_BODY.exception("The request body is empty.");
     }
+    GuardHeaders guard = GuardHeaders.of(request, null);
+    if (guard.isPresent()) {
+      if (chunked) {
+        throw ErrorCode.INVALID_REQUEST.exception("Idempotency-Key cannot protect a stream without Content-Length. "
+            + "Send the records with a Content-Length, or remove the key.");
+      }
+      produceWithKey(producer(records, topic), guard, memory, request, response);
+      return;
+    }
     AccessCheck check = chunked ? records.openStream(topic) : AccessCheck.NONE;
     InputStream body = chunked ? BodyReader.open(request) : whole(request);
     response.setContentType(MediaTypes.JSON);
@@ -101,6 +112,30 @@ public final class ProduceRecordsController {
     }
     new RecordStream(request, response.getOutputStream(), producer(records, topic), check, services, memory)
         .run(new DocumentReader(body, limits.maxBodyBytes(), memory));
+  }
+
+  /** Produces all records of the body as one request, because the key identifies them together. */
+  private void produceWithKey(DocumentProducer producer, GuardHeaders headers, HeldMemory memory,
+      HttpServletRequest request, HttpServletResponse response) throws IOException {
+    byte[] body = bodies.read(request);
+    GuardHeaders guard = headers.withBody(request, ProduceRoute.V3_RECORDS, body);
+    DocumentReader reader = new DocumentReader(new ByteArrayInputStream(body), limits.maxBodyBytes(), memory);
+    List<RecordDocument> documents = new ArrayList<>();
+    try {
+      for (byte[] json = reader.next(); json != null && documents.size() <= limits.maxRecords(); json = reader.next()) {
+        documents.add(RecordDocument.read(json, false));
+      }
+    } catch (OttlaException e) {
+      documents.add(RecordDocument.rejected(null, e));
+    }
+    if (documents.size() > limits.maxRecords()) {
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A request with an Idempotency-Key may contain at most "
+          + limits.maxRecords() + " records. Split it into requests with different keys.");
+    }
+    memory.add((long) RecordStream.OBJECTS_BYTES * documents.size());
+    List<RecordReport> reports = producer.write(documents, memory, guard, response);
+    response.setContentType(MediaTypes.JSON);
+    RecordStream.write(reports, services.json(), request, response.getOutputStream());
   }
 
   /**
@@ -121,11 +156,13 @@ public final class ProduceRecordsController {
       {'id':'2','value':{'type':'BINARY','data':'!'}}]}""")
   @PostMapping("/records:batch")
   @ResponseStatus(HttpStatus.MULTI_STATUS)
-  BatchReport batch(RecordGateway records, HeldMemory memory, @PathVariable String topic, HttpServletRequest request)
-      throws IOException {
+  BatchReport batch(RecordGateway records, HeldMemory memory, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
     records.admitProduce();
     JsonBodyResolver.requireJson(request);
+    GuardHeaders headers = GuardHeaders.of(request, null);
     byte[] body = bodies.read(request);
+    GuardHeaders guard = headers.withBody(request, ProduceRoute.V3_BATCH, body);
     List<RecordDocument> documents = JsonInput.read(body, json -> entries(json, body));
     Set<String> ids = new HashSet<>();
     for (RecordDocument document : documents) {
@@ -136,7 +173,7 @@ public final class ProduceRecordsController {
     }
     List<RecordReport.Written> successes = new ArrayList<>();
     List<RecordReport.Failed> failures = new ArrayList<>();
-    for (RecordReport report : producer(records, topic).write(documents, memory)) {
+    for (RecordReport report : producer(records, topic).write(documents, memory, guard, response)) {
       switch (report) {
         case RecordReport.Written written -> successes.add(written);
         case RecordReport.Failed failed -> {

@@ -39,7 +39,7 @@ final class RecordStream {
   /** A queued record's memory as a multiple of its JSON length. It is held as text, as parsed fields and as objects. */
   private static final int COPIES = 4;
   /** The heap overhead in bytes of a queued record, in addition to its JSON text. */
-  private static final int OBJECTS_BYTES = 256;
+  static final int OBJECTS_BYTES = 256;
 
   private final HttpServletRequest request;
   private final OutputStream out;
@@ -165,11 +165,17 @@ final class RecordStream {
   }
 
   private void write(List<? extends RecordReport> reports) throws IOException {
+    write(reports, services.json(), request, out);
+  }
+
+  /** Writes one line for each report, and counts the failures in the error metrics. */
+  static void write(List<? extends RecordReport> reports, ObjectMapper json, HttpServletRequest request,
+      OutputStream out) throws IOException {
     for (RecordReport report : reports) {
       if (report instanceof RecordReport.Failed failed) {
         ApiFilter.countError(request, failed.errorCode());
       }
-      out.write(services.json().writeValueAsBytes(report));
+      out.write(json.writeValueAsBytes(report));
       out.write('\n');
     }
     out.flush();

@@ -1,0 +1,296 @@
+package io.ottla.broker.http.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.gateway.produce.Acks;
+import io.ottla.broker.runtime.SingleBroker;
+import io.ottla.common.config.Dialect;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Idempotency keys, producer sessions and conditional writes over HTTP, against a real leader. */
+class SafeRetriesApiTest {
+  private static final String TOPIC = "/topics/orders";
+  private static final String PARTITION = TOPIC + "/partitions/0";
+  private static final String V3 = "/v3/clusters/c1/topics/orders/records";
+  private static final String ONE = "{\"records\":[{\"value\":1}]}";
+  private static final String TWO = "{\"records\":[{\"value\":2},{\"value\":3}]}";
+  private static final String KEY = "Idempotency-Key: k";
+  private static final String REPLAYED = "Idempotency-Replayed";
+
+  @TempDir
+  private Path root;
+  private SingleBroker broker;
+  private FakeCluster cluster;
+  private UUID topicId;
+
+  @BeforeEach
+  void start() throws Exception {
+    broker = new SingleBroker(root);
+    topicId = broker.recreate(2);
+    cluster = ApiServer.freshCluster();
+    cluster.producer = broker.gateway();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.reset();
+    broker.close();
+  }
+
+  private static HttpResponse<String> post(String path, String body, String... headers) throws Exception {
+    return post(ApiServer.uri(path), BodyPublishers.ofString(body), headers);
+  }
+
+  private static HttpResponse<String> post(URI uri, BodyPublisher body, String... headers) throws Exception {
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri).POST(body);
+    for (String header : headers) {
+      request.header(header.substring(0, header.indexOf(':')), header.substring(header.indexOf(':') + 1).strip());
+    }
+    if (!String.join(" ", headers).contains("Content-Type")) {
+      request.header("Content-Type", "application/json");
+    }
+    return ApiServer.send(request.build());
+  }
+
+  private static HttpResponse<String> session(long epoch, long sequence, String body) throws Exception {
+    return post(PARTITION, body, "Producer-Id: p", "Producer-Epoch: " + epoch, "Producer-Seq: " + sequence);
+  }
+
+  private static String header(HttpResponse<String> response, String name) {
+    return response.headers().firstValue(name).orElse("absent");
+  }
+
+  private static void assertError(HttpResponse<String> response, int status, int code) {
+    assertThat(response.body()).startsWith("{\"error_code\":" + code + ",");
+    assertThat(response.statusCode()).isEqualTo(status);
+  }
+
+  private static void assertReplay(HttpResponse<String> again, HttpResponse<String> first) {
+    assertThat(again.body().replaceAll("\"timestamp\":[^,]*", ""))
+        .isEqualTo(first.body().replaceAll("\"timestamp\":[^,]*", ""));
+    assertThat(again.statusCode()).isEqualTo(first.statusCode()).isBetween(200, 207);
+    assertThat(header(first, REPLAYED)).isEqualTo("absent");
+    assertThat(header(again, REPLAYED)).isEqualTo("true");
+  }
+
+  private String tag(long end) {
+    return "\"" + topicId + "-0-" + end + "\"";
+  }
+
+  @Test
+  void everyRouteReplaysAnEqualRequestAndRejectsADifferentOne() throws Exception {
+    List<List<String>> routes = List.of(List.of(TOPIC, ONE), List.of(PARTITION, ONE), List.of(TOPIC + "/records", "1"),
+        List.of(PARTITION + "/records", "1"), List.of(V3, "{\"value\":{\"data\":1}} {\"nope\":1}"),
+        List.of(V3 + ":batch", "{\"entries\":[{\"id\":\"a\",\"value\":{\"data\":1}}]}"));
+    for (List<String> route : routes) {
+      String key = KEY + routes.indexOf(route);
+      HttpResponse<String> first = post(route.getFirst(), route.getLast(), key);
+      assertReplay(post(route.getFirst(), route.getLast(), key), first);
+      assertError(post(route.getFirst(), route.getLast().replace('1', '7'), key), 422, 42210);
+    }
+    assertThat(broker.values()).hasSize(routes.size()).containsOnly("1");
+  }
+
+  @Test
+  void quotesCompressionAndDeliveryOptionsDoNotChangeARequest() throws Exception {
+    HttpResponse<String> first = post(TOPIC + "?acks=0", ONE, KEY);
+    assertThat(first.body()).contains("\"offset\":0");
+    assertThat(cluster.produced.getLast().acks()).isEqualTo(Acks.ALL);
+    assertReplay(post(TOPIC + "/?timeout=20000&acks=1&text_keys=false", ONE, "Idempotency-Key: \"k\"", "Accept: */*"),
+        first);
+    ByteArrayOutputStream gzip = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(gzip)) {
+      out.write(ONE.getBytes(UTF_8));
+    }
+    assertReplay(post(ApiServer.uri(TOPIC), BodyPublishers.ofByteArray(gzip.toByteArray()), KEY,
+        "Content-Encoding: gzip"), first);
+  }
+
+  @Test
+  void everythingThatDeterminesTheRecordsIsPartOfTheFingerprint() throws Exception {
+    String path = PARTITION + "/records";
+    HttpResponse<String> first = post(path, ONE, KEY, "Record-Header-A: 1", "Record-Header-B: 2");
+    assertReplay(post(path, ONE, KEY, "record-header-b: 2", "Record-Header-A: 1", "X-Attempt: 2"), first);
+    post(path, ONE, KEY + "2");
+    for (String other : List.of(PARTITION, path + "?split=none", path + "?text_keys=true")) {
+      assertError(post(other, ONE, KEY + "2"), 422, 42210);
+    }
+    for (String header : List.of("Record-Key: a", "ce-subject: a", "Content-Type: text/plain")) {
+      assertError(post(path, ONE, KEY + "2", header), 422, 42210);
+    }
+    assertThat(broker.values()).hasSize(2);
+  }
+
+  @Test
+  void asyncReturns204AfterTheRecordsAreWritten() throws Exception {
+    HttpResponse<String> first = post(TOPIC + "?async=true", ONE, KEY);
+    assertThat(first.statusCode()).isEqualTo(204);
+    assertThat(cluster.produced.getLast().acks()).isEqualTo(Acks.ALL);
+    assertThat(broker.values()).containsExactly("1");
+    assertReplay(post(TOPIC + "?async=true", ONE, KEY), first);
+  }
+
+  @Test
+  void aReplayIsDetectedBeforeTheSchemaIsApplied() throws Exception {
+    String entry = "{\"entries\":[{\"id\":\"a\",\"value\":{\"data\":1}}]}";
+    List<HttpResponse<String>> first = List.of(post(TOPIC, ONE, KEY), post(TOPIC + "/records", "1", KEY + "2"),
+        post(V3 + ":batch", entry, KEY + "3"), session(0, 0, ONE));
+    broker.change(List.of(new MetadataRecord.SchemaRecord(topicId, 1, "{\"type\":\"string\"}")));
+    assertReplay(post(TOPIC, ONE, KEY), first.get(0));
+    assertReplay(post(TOPIC + "/records", "1", KEY + "2"), first.get(1));
+    assertReplay(post(V3 + ":batch", entry, KEY + "3"), first.get(2));
+    assertReplay(session(0, 0, ONE), first.get(3));
+    assertError(post(TOPIC, TWO, KEY), 422, 42210);
+    assertError(post(TOPIC, ONE, KEY + "4"), 422, 42211);
+    assertError(session(0, 1, ONE), 422, 42211);
+    assertThat(post(V3 + ":batch", entry, KEY + "4").body()).contains("\"error_code\":42211");
+    assertThat(broker.values()).hasSize(4);
+  }
+
+  @Test
+  void aRejectedRequestDoesNotUseUpItsKey() throws Exception {
+    assertError(post(PARTITION, "{\"records\":[]}", KEY), 422, 422);
+    assertError(post(PARTITION, ONE, KEY, "Expected-Offset: 9"), 412, 41201);
+    assertThat(post(PARTITION, TWO, KEY).statusCode()).isEqualTo(200);
+    assertThat(broker.values()).containsExactly("2", "3");
+  }
+
+  @Test
+  void aKeyThatIsStillInUseAtTheTimeoutGives409() throws Exception {
+    broker.failing.put(0, ErrorCode.IDEMPOTENCY_KEY_IN_USE);
+    HttpResponse<String> response = post(PARTITION + "?timeout=30", ONE, KEY);
+    assertError(response, 409, 40910);
+    assertThat(response.body()).contains("\"outcome\":\"unknown\"");
+    assertThat(header(response, "Retry-After")).isEqualTo("1");
+  }
+
+  @Test
+  void malformedOrMisplacedHeadersAreRejectedBeforeAnythingIsWritten() throws Exception {
+    String id = "Producer-Id: p|Producer-Epoch: 0|";
+    for (String headers : List.of("Idempotency-Key:", "Idempotency-Key: \"\"", "Idempotency-Key: a b", KEY + "|" + KEY,
+        KEY + "x".repeat(255), "Producer-Id: p", id + "Producer-Seq: -1", id + "Producer-Seq: 9007199254740992",
+        id + "Producer-Seq: 0|" + KEY, "Expected-Offset: -1", "Expected-Offset: +1", "Expected-Offset: 1e3",
+        "Expected-Offset: 99999999999999999999", "If-Match: *", "If-Match: " + topicId + "-0-0",
+        "If-Match: W/" + tag(0), "If-None-Match: " + tag(0), "Expected-Offset: 0|If-None-Match: *")) {
+      assertError(post(PARTITION, ONE, headers.split("\\|", -1)), 400, 400);
+    }
+    for (String path : List.of(TOPIC, TOPIC + "/records", V3, V3 + ":batch")) {
+      for (String headers : List.of(id + "Producer-Seq: 0", "Expected-Offset: 0", "If-None-Match: *")) {
+        assertThat(post(path, ONE, headers.split("\\|", -1)).body()).contains("needs the partition in the path");
+      }
+    }
+    assertError(post(ApiServer.uri(V3),
+        BodyPublishers.ofInputStream(() -> new ByteArrayInputStream("{}".getBytes(UTF_8))), KEY), 400, 400);
+    assertError(post(V3, "{}".repeat(ApiServer.MAX_RECORDS + 1), KEY), 413, 413);
+    assertThat(cluster.produced).isEmpty();
+    assertThat(post(PARTITION, ONE, KEY + "x".repeat(254)).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void belowMetadataLevelThreeEveryRouteReturns409() throws Exception {
+    cluster.producer = broker.gateway(MetadataImage.EMPTY);
+    assertError(post(TOPIC, ONE, KEY), 409, 40901);
+    assertError(post(V3, "{}", KEY), 409, 40901);
+    assertError(post(PARTITION + "/records", "1", "Expected-Offset: 0"), 409, 40901);
+    assertError(session(0, 0, ONE), 409, 40901);
+  }
+
+  @Test
+  void aSessionReplaysItsLastFiveRequestsWithoutComparingTheBody() throws Exception {
+    HttpResponse<String> first = session(3, 0, TWO);
+    assertThat(header(first, "Producer-Epoch") + " " + header(first, "Producer-Seq")).isEqualTo("3 0");
+    for (int sequence = 1; sequence < 5; sequence++) {
+      assertThat(header(session(3, sequence, ONE), "Producer-Seq")).isEqualTo("" + sequence);
+    }
+    assertReplay(session(3, 0, ONE), first);
+    session(3, 5, ONE);
+    HttpResponse<String> old = session(3, 0, TWO);
+    assertThat(old.statusCode()).isEqualTo(204);
+    assertThat(header(old, REPLAYED) + " " + header(old, "Producer-Seq")).isEqualTo("true 5");
+    assertThat(broker.values()).hasSize(7);
+  }
+
+  @Test
+  void aSessionRejectsGapsAndLowerEpochs() throws Exception {
+    assertThat(header(session(1, 4, ONE), "Producer-Expected-Seq")).isEqualTo("0");
+    session(1, 0, ONE);
+    HttpResponse<String> gap = session(1, 2, ONE);
+    assertError(gap, 409, 40911);
+    assertThat(header(gap, "Producer-Expected-Seq") + " " + header(gap, "Producer-Received-Seq")).isEqualTo("1 2");
+    assertError(session(2, 1, ONE), 409, 40911);
+    assertThat(session((1L << 53) - 1, 0, ONE).statusCode()).isEqualTo(200);
+    HttpResponse<String> fenced = session(1, 1, ONE);
+    assertError(fenced, 403, 40310);
+    assertThat(header(fenced, "Producer-Epoch")).isEqualTo("9007199254740991");
+    assertThat(broker.values()).hasSize(2);
+  }
+
+  @Test
+  void aSessionsRequestMustFitOneBatchUnlessItIsAReplay() throws Exception {
+    String large = TWO.replaceAll("[23]", "\"" + "x".repeat(1_200) + "\"");
+    HttpResponse<String> first = session(0, 0, large);
+    broker.set("max.message.bytes", "2000");
+    assertReplay(session(0, 0, large), first);
+    assertError(session(0, 1, large), 413, 413);
+    assertThat(session(0, 1, ONE).body()).contains("\"offset\":2");
+  }
+
+  @Test
+  void aConditionalWriteSucceedsOnlyAtTheExpectedEnd() throws Exception {
+    assertThat(header(post(PARTITION, TWO, "If-None-Match: *"), "ETag")).isEqualTo(tag(2));
+    for (String unmet : List.of("If-None-Match: *", "Expected-Offset: 1", "Expected-Offset: 3", "If-Match: " + tag(1),
+        "If-Match: \"" + topicId + "-1-2\"", "If-Match: \"" + new UUID(9, 9) + "-0-2\"")) {
+      HttpResponse<String> response = post(PARTITION + "/records", "1", unmet);
+      assertError(response, 412, 41201);
+      assertThat(response.body()).contains("\"outcome\":\"refused\",\"end_offset\":2");
+      assertThat(header(response, "ETag")).isEqualTo(tag(2));
+    }
+    assertThat(header(post(PARTITION + "/records", "1", "If-Match: " + tag(2)), "ETag")).isEqualTo(tag(3));
+    assertThat(header(post(PARTITION + "?acks=0", ONE, "Expected-Offset: 3"), "ETag")).isEqualTo(tag(4));
+    assertThat(broker.values()).containsExactly("2", "3", "1", "1");
+  }
+
+  @Test
+  void aConditionalWriteWithAKeyIsReplayedAfterThePartitionHasGrown() throws Exception {
+    HttpResponse<String> first = post(PARTITION, TWO, KEY, "Expected-Offset: 0");
+    post(PARTITION, ONE);
+    HttpResponse<String> again = post(PARTITION, TWO, KEY, "Expected-Offset: 0");
+    assertReplay(again, first);
+    assertThat(header(again, "ETag")).isEqualTo(tag(2));
+  }
+
+  @Test
+  void theOffsetsOfAPartitionHaveAnETagButAreNever304() throws Exception {
+    String tag = "\"" + new UUID(7, 7) + "-0-0\"";
+    HttpResponse<String> response = ApiServer
+        .send(HttpRequest.newBuilder(ApiServer.uri(PARTITION + "/offsets")).header("If-None-Match", tag).build());
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(header(response, "ETag")).isEqualTo(tag);
+  }
+
+  @Test
+  void theStrimziDialectReportsTheStatusAsTheErrorCode() throws Exception {
+    HttpResponse<String> response = post(URI.create(ApiServer.url(Dialect.STRIMZI) + PARTITION),
+        BodyPublishers.ofString(ONE), "Expected-Offset: 1");
+    assertError(response, 412, 412);
+    assertThat(response.body()).contains("\"end_offset\":0");
+  }
+}

@@ -1,0 +1,203 @@
+package io.ottla.broker.runtime;
+
+import io.ottla.broker.catalog.FixedView;
+import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.gateway.ClusterRecordGateway;
+import io.ottla.broker.gateway.GatewayLimits;
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.GuardOptions;
+import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.PartitionService;
+import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.PartitionCountHistory;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.WriteGuard;
+import io.ottla.common.time.MonotonicClock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** One broker with real logs at metadata level 3, and gateways whose guarded calls to it can fail. */
+public final class SingleBroker implements AutoCloseable {
+  public static final String TOPIC = "orders";
+
+  /** The error with which a partition rejects guarded appends and lookups. */
+  public final Map<Integer, ErrorCode> failing = new ConcurrentHashMap<>();
+  /** How many of the next guarded appends are executed but report an unknown outcome. */
+  public final AtomicInteger responsesToLose = new AtomicInteger();
+  public final AtomicInteger lookups = new AtomicInteger();
+
+  private final MetadataLog log = MetadataLog.withBrokers(1);
+  private final TestHost host;
+  private final AtomicLong producerIds = new AtomicLong();
+  private volatile MetadataImage image = MetadataImage.EMPTY;
+
+  public SingleBroker(Path root) throws IOException, InterruptedException {
+    host = new TestHost(root, 1);
+    change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
+  }
+
+  /** Replaces the topic with a new and empty one, and ends all faults. */
+  public UUID recreate(int partitions) {
+    failing.clear();
+    responsesToLose.set(0);
+    lookups.set(0);
+    if (image.topic(TOPIC).isPresent()) {
+      log.delete(TOPIC);
+      apply();
+    }
+    UUID id = log.create(TOPIC, partitions, 1);
+    apply();
+    return id;
+  }
+
+  /** Adds partitions as the controller does. */
+  public void grow(int partitions, long timeMs) {
+    TopicImage topic = topic();
+    List<MetadataRecord> records = new ArrayList<>();
+    for (int number = topic.partitions().size(); number < partitions; number++) {
+      records.add(new MetadataRecord.PartitionRecord(topic.id(), number,
+          PartitionState.created(List.of(1), List.of(1), List.of(new UUID(2, 1)))));
+    }
+    records.add(PartitionCountHistory.recordOfGrowth(image, topic, timeMs));
+    change(records);
+  }
+
+  public void set(String setting, String value) {
+    change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic(TOPIC), setting, value)));
+  }
+
+  public void change(List<MetadataRecord> records) {
+    log.add(records.toArray(MetadataRecord[]::new));
+    apply();
+  }
+
+  private void apply() {
+    host.manager.metadata().onDelta(MetadataDelta.between(image, log.image()));
+    image = log.image();
+  }
+
+  public MetadataImage image() {
+    return image;
+  }
+
+  public TopicImage topic() {
+    return image.topic(TOPIC).orElseThrow();
+  }
+
+  /** Returns a new gateway, which shares no state with other gateways. */
+  public ClusterRecordGateway gateway() {
+    return gateway(image);
+  }
+
+  /** Returns a gateway that has this metadata until it waits for newer metadata. */
+  public ClusterRecordGateway gateway(MetadataImage first) {
+    FixedView view = new FixedView(1, 1, first) {
+      private volatile boolean current = first.index() == image.index();
+
+      @Override
+      public MetadataImage image() {
+        return current ? image : first;
+      }
+
+      @Override
+      public boolean awaitIndex(long index, Duration timeout) {
+        current = true;
+        return super.awaitIndex(index, timeout);
+      }
+    };
+    PartitionService leader = new Faulty();
+    return new ClusterRecordGateway(view, () -> leader, (_, _) -> leader, MonotonicClock.system(),
+        new GatewayLimits(2, 100_000, 5_000), () -> OptionalLong.of(producerIds.getAndIncrement()), _ -> {},
+        EventLoop.NONE);
+  }
+
+  public List<String> values(int partition) {
+    PartitionLog stored = host.store.log(new TopicIdPartition(topic().id(), partition)).orElseThrow();
+    return RecordBatches.records(stored.read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully(), 0, Long.MAX_VALUE)
+        .stream().map(record -> new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8)).toList();
+  }
+
+  /** Returns the values of all partitions. */
+  public List<String> values() {
+    List<String> all = new ArrayList<>();
+    for (int partition = 0; partition < topic().partitions().size(); partition++) {
+      all.addAll(values(partition));
+    }
+    return all;
+  }
+
+  @Override
+  public void close() {
+    host.close();
+  }
+
+  private final class Faulty implements PartitionService {
+    @Override
+    public CompletableFuture<GuardedOutcome> appendGuarded(TopicIdPartition partition, ByteBuffer batch,
+        GuardOptions options, long timeoutMs) {
+      return unlessFailing(partition, () -> host.manager.appendGuarded(partition, batch, options, timeoutMs)
+          .thenApply(outcome -> responsesToLose.getAndDecrement() > 0 ? failure(ErrorCode.INDETERMINATE) : outcome));
+    }
+
+    @Override
+    public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+        long timeoutMs) {
+      lookups.incrementAndGet();
+      return unlessFailing(partition, () -> host.manager.lookUp(partition, guard, knownPartitions, timeoutMs));
+    }
+
+    private CompletableFuture<GuardedOutcome> unlessFailing(TopicIdPartition partition,
+        Supplier<CompletableFuture<GuardedOutcome>> call) {
+      ErrorCode code = failing.get(partition.partition());
+      return code == null ? call.get() : CompletableFuture.completedFuture(failure(code));
+    }
+
+    private static GuardedOutcome failure(ErrorCode code) {
+      return new GuardedOutcome.Plain(new AppendOutcome.Failed(code, "An injected failure."));
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks,
+        long timeoutMs) {
+      return host.manager.append(partition, batch, acks, timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
+        long maxWaitMs, HeldMemory memory) {
+      return host.manager.read(partition, from, maxBytes, minBytes, maxWaitMs, memory);
+    }
+
+    @Override
+    public long deleteRecords(TopicIdPartition partition, long offset) {
+      return host.manager.deleteRecords(partition, offset);
+    }
+  }
+}
