@@ -80,7 +80,11 @@ public final class GuardedPartition {
 
   /** Returns the reason not to append the batch, or null if there is none. */
   private @Nullable Verdict decide(WriteGuard guard, ByteBuffer sent, GuardOptions options) {
-    Verdict known = verdict(replica.log().guards().match(guard, BatchFormat.count(sent, sent.position())), guard, sent);
+    GuardMatch match = replica.log().guards().match(guard, BatchFormat.count(sent, sent.position()));
+    if (match instanceof GuardMatch.Gap) {
+      requireLease();
+    }
+    Verdict known = verdict(match, guard, sent);
     if (known != null) {
       return known;
     }
@@ -91,8 +95,19 @@ public final class GuardedPartition {
           + " partitions, but the topic now has " + partitions);
     }
     long end = replica.log().logEndOffset();
+    if (options.expectedOffset() > end) {
+      requireLease();
+    }
     return options.expectedOffset() == GuardOptions.ANY_OFFSET || options.expectedOffset() == end ? null
         : new Verdict(new GuardedOutcome.OffsetMismatch(end), end);
+  }
+
+  /** Called before a request is rejected for being ahead of the log, which is also how a deposed leader sees it. */
+  private void requireLease() {
+    if (!context.session().leaseValid()) {
+      throw new OttlaException(ErrorCode.NOT_LEADER,
+          "this broker has no valid lease from the controllers and may no longer be the leader");
+    }
   }
 
   /** See {@link PartitionService#lookUp}. */
