@@ -54,7 +54,7 @@ public final class ConfigAdmin {
         .filter(topic -> selected.test(topic.name()) && cluster.allows(AclOperation.DESCRIBE_CONFIGS, topic.name()))
         .toList();
     MetadataImage image = cluster.image();
-    List<String> names = List.copyOf(TopicConfigs.all().keySet());
+    List<String> names = TopicConfigs.supported(image.level()).stream().map(ConfigKey::name).toList();
     return new AbstractList<>() {
       @Override
       public Map.Entry<String, ConfigEntry> get(int index) {

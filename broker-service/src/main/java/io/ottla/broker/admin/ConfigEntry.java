@@ -56,7 +56,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
   }
 
   static List<Synonym> ofNewTopic(MetadataImage image, Map<String, String> own) {
-    return TopicConfigs.all().values().stream().map(key -> {
+    return TopicConfigs.supported(image.level()).stream().map(key -> {
       String value = own.get(key.name());
       Synonym inherited = clusterWide(image, key.clusterName()).getFirst();
       return value == null
@@ -91,7 +91,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
 
   private static SortedMap<String, List<Synonym>> clusterWide(MetadataImage image) {
     SortedMap<String, List<Synonym>> configs = new TreeMap<>();
-    Stream.concat(TopicConfigs.all().values().stream().map(ConfigKey::clusterName),
+    Stream.concat(TopicConfigs.supported(image.level()).stream().map(ConfigKey::clusterName),
         image.configs(ConfigResource.CLUSTER).keySet().stream())
         .forEach(name -> configs.put(name, clusterWide(image, name)));
     String autoCreate = ClusterConfigs.AUTO_CREATE_TOPICS;

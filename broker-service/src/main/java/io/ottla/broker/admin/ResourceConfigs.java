@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
@@ -95,7 +96,7 @@ public final class ResourceConfigs {
 
   private Set<String> dynamicNames(ConfigResource resource) {
     return switch (resource.type()) {
-      case TOPIC -> TopicConfigs.all().keySet();
+      case TOPIC -> Set.copyOf(TopicConfigs.supported(cluster.image().level()).stream().map(ConfigKey::name).toList());
       case BROKER -> Set.of();
       case CLUSTER -> ClusterConfigs.dynamicNames(cluster.image().level());
     };

@@ -196,9 +196,9 @@ public final class MetadataImage {
     return unusable;
   }
 
-  /** Returns all effective settings of a topic, sorted by name. */
+  /** Returns the effective values of all settings that the metadata level supports, sorted by name. */
   public List<ConfigValue> topicConfigs(TopicImage topic) {
-    return TopicConfigs.all().values().stream()
+    return TopicConfigs.supported(level()).stream()
         .map(key -> effectiveValue(configs(ConfigResource.topic(topic.name())), key)).toList();
   }
 

@@ -10,6 +10,8 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
@@ -120,5 +122,21 @@ class FeatureControlTest {
     assertThat(refused.error()).as("for which every version stops").contains(ErrorCode.INVALID_CONFIG);
     assertThat(reason(refused))
         .isEqualTo("Broker 7 supports metadata.level 1 to 1, and the cluster has 2: start another version.");
+  }
+
+  @Test
+  void aTopicGetsIdempotencySettingsOnlyAtLevelThree() {
+    register(1, MetadataLevel.FEATURES);
+    CreateTopicRequest create = new CreateTopicRequest("orders", 1, 1, null, Map.of("idempotency.max.keys", "5"), true);
+    append(List.of(MetadataRecord.BrokerChange.unfence(1, index)));
+    append(control.administer(new CreateTopicRequest("old", 1, 1, null, Map.of(), false)).records());
+    AlterTopicConfigsRequest alter = new AlterTopicConfigsRequest("old",
+        List.of(new AlterTopicConfigsRequest.Change("idempotency.window.ms", "5")), true);
+    assertThat(reason(control.administer(create))).contains("idempotency.max.keys", "ottla features upgrade");
+    assertThat(reason(control.administer(alter))).contains("idempotency.window.ms", "ottla features upgrade");
+
+    assertThat(update(3, false, CONTROLLER).error()).isEmpty();
+    assertThat(control.administer(create).error()).isEmpty();
+    assertThat(control.administer(alter).error()).isEmpty();
   }
 }

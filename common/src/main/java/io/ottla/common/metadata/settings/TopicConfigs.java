@@ -89,6 +89,11 @@ public final class TopicConfigs {
     return Optional.ofNullable(KEYS.get(name));
   }
 
+  /** Returns the definitions of the settings that a cluster with this metadata level supports, sorted by name. */
+  public static List<ConfigKey> supported(int level) {
+    return KEYS.values().stream().filter(key -> isSupported(key.name(), level)).toList();
+  }
+
   /** Returns whether all nodes of a cluster with this metadata level know the setting. */
   public static boolean isSupported(String name, int level) {
     return level >= MetadataLevel.KAFKA_PROTOCOL

@@ -74,4 +74,11 @@ class TopicConfigsTest {
     assertThat(TopicConfigs.problem(Map.of("retention.ms", "x", "cleanup.policy", "y", "segment.bytes", "1")))
         .hasValueSatisfying(problem -> assertThat(problem).contains("cleanup.policy"));
   }
+
+  @Test
+  void theIdempotencySettingsExistOnlyFromMetadataLevelThree() {
+    assertThat(TopicConfigs.supported(2)).noneMatch(key -> key.name().startsWith("idempotency."));
+    assertThat(ClusterConfigs.dynamicNames(2)).noneMatch(name -> name.startsWith("idempotency."));
+    assertThat(TopicConfigs.supported(3)).containsExactlyElementsOf(TopicConfigs.all().values());
+  }
 }
