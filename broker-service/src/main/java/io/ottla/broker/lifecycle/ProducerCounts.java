@@ -7,7 +7,17 @@ package io.ottla.broker.lifecycle;
  * @param duplicateBatches the number of duplicate batches since the process started; each was acknowledged with the
  *     offsets of its original
  */
-public record ProducerCounts(long remembered, long duplicateBatches) {
+public record ProducerCounts(long remembered, long duplicateBatches, Idempotency idempotency) {
+
+  /**
+   * Statistics about the idempotency keys and producer sessions of this broker's replicas.
+   *
+   * @param oldestKeyAgeMs the age of the oldest key, or 0 if there is none
+   * @param replays the batches and lookups for which this broker, as the leader, found an earlier attempt
+   * @param evictions the keys and sessions that a size limit removed before they expired
+   */
+  public record Idempotency(long keys, long sessions, long oldestKeyAgeMs, long replays, long evictions) {}
+
   /** The value before the broker has started its replicas. */
-  public static final ProducerCounts NONE = new ProducerCounts(0, 0);
+  public static final ProducerCounts NONE = new ProducerCounts(0, 0, new Idempotency(0, 0, 0, 0, 0));
 }

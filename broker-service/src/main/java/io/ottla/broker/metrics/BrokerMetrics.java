@@ -67,12 +67,27 @@ public final class BrokerMetrics {
         from -> from.producers().remembered());
     FunctionCounter.builder("ottla.produce.duplicates", source, from -> from.producers().duplicateBatches())
         .description("Duplicate batches that were acknowledged with the offsets of the originals").register(registry);
+    idempotency();
     for (BrokerState state : BrokerState.values()) {
       Gauge.builder("ottla.broker.state", source, from -> from.status().state() == state ? 1 : 0)
           .description("1 for this broker's current state")
           .tag("state", state.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
+  }
+
+  private void idempotency() {
+    gauge("ottla.idempotency.keys", "Idempotency keys stored by this broker's replicas",
+        from -> from.producers().idempotency().keys());
+    gauge("ottla.idempotency.sessions", "Producer sessions stored by this broker's replicas",
+        from -> from.producers().idempotency().sessions());
+    gauge("ottla.idempotency.oldest.key.age.seconds", "Age of the oldest idempotency key on this broker; 0 if there "
+        + "is none", from -> from.producers().idempotency().oldestKeyAgeMs() / 1_000.0);
+    FunctionCounter.builder("ottla.idempotency.replays", source, from -> from.producers().idempotency().replays())
+        .description("Retried batches and lookups for which this leader found the original").register(registry);
+    FunctionCounter.builder("ottla.idempotency.evictions", source, from -> from.producers().idempotency().evictions())
+        .description("Idempotency keys and producer sessions that a size limit evicted before they expired")
+        .register(registry);
   }
 
   private void replicas(String state, ToDoubleFunction<BrokerStatus> value) {

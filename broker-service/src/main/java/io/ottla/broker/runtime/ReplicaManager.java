@@ -9,6 +9,8 @@ import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.guard.GuardBudget;
+import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.maintenance.CheckpointWriter;
 import io.ottla.broker.maintenance.LogCleaner;
 import io.ottla.broker.maintenance.LogRetention;
@@ -87,6 +89,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
   private final GuardedPartition.Services guardServices;
+  private final GuardBudget guardBudget;
+  private final BrokerClock clock;
 
   /**
    * The dependencies of the replica manager.
@@ -128,6 +132,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         parts.random(), problems, tasks);
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
         tasks);
+    this.guardBudget = parts.logDefaults().budget().guards();
+    this.clock = parts.clock();
     this.guardServices = new GuardedPartition.Services(metadata::image, new LongAdder());
     this.fetchHandler = new FetchHandler(partitions, parts.clock(), parts.loop());
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
@@ -380,10 +386,19 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   public ProducerCounts producers() {
     long remembered = 0;
+    long keys = 0;
+    long sessions = 0;
+    long nowMs = clock.now().latestMs();
+    long oldestMs = nowMs;
     for (LocalReplica hosted : partitions.replicas()) {
       remembered += hosted.log().producers().size();
+      GuardState.Stats guards = hosted.log().guards().stats();
+      keys += guards.keys();
+      sessions += guards.sessions();
+      oldestMs = Math.min(oldestMs, guards.oldestKeyMs());
     }
-    return new ProducerCounts(remembered, duplicates.sum());
+    return new ProducerCounts(remembered, duplicates.sum(), new ProducerCounts.Idempotency(keys, sessions,
+        nowMs - oldestMs, guardServices.replays().sum(), guardBudget.evictions()));
   }
 
   /** Returns the number of delayed appends and reads. */

@@ -104,6 +104,7 @@ class HealthTest {
         .contains("uri=\"/topics/{topic}/partitions/{partition}/records\"")
         .contains("ottla_replicas{state=\"leader\"} 1.0").contains("ottla_replicas{state=\"follower\"} 2.0")
         .contains("ottla_producers 0.0").contains("ottla_produce_duplicates_total 0.0")
+        .contains("ottla_idempotency_keys 0.0").contains("ottla_idempotency_oldest_key_age_seconds 0.0")
         .contains("ottla_metadata_lag_entries 2.0").contains("ottla_log_dir_online 1.0")
         .contains("ottla_broker_state{state=\"running\"} 1.0").contains("jvm_memory_used_bytes")
         .doesNotContain("uri=\"/topics/orders").doesNotContain("NaN");
