@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.partition.GuardOptions;
+import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -24,6 +27,7 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadManyResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
+import io.ottla.common.wire.replica.GuardedMessages;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -223,5 +227,29 @@ class PeerPartitionServiceTest {
     assertThat(readMany()).hasSize(2).allSatisfy(outcome -> assertThat(outcome)
         .isInstanceOfSatisfying(ReadOutcome.Failed.class,
             failed -> assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE)));
+  }
+
+  @Test
+  void aGuardedAppendCarriesItsOptionsAndClientsAndReturnsTheEarlierRuns() {
+    peer.serve(ReplicaCalls.GUARDED_APPEND, (call, body, memory) -> {
+      var request = GuardedMessages.request(body);
+      assertThat(request.header()).isEqualTo(
+          new GuardedMessages.Request("cluster-1", PARTITION.topicId(), 3, 20_000, false, 57, true, 6, ALICE));
+      assertThat(request.batches()).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
+      call.respond(GuardedMessages.write(new GuardedMessages.Response(GuardedMessages.Response.KNOWN, 0,
+          List.of(new GuardedMessages.Run(1, 2, 57, 4, 9L, true)))));
+    });
+    assertThat(service
+        .appendGuarded(PARTITION, ByteBuffer.wrap(new byte[] {1, 2, 3}), new GuardOptions(57, true, 6), 20_000).join())
+        .isEqualTo(
+            new GuardedOutcome.Known(List.of(new GuardedOutcome.Run(1, 2, 57, 4, new AssignedTimestamp(9, true)))));
+  }
+
+  @Test
+  void aPeerThatDoesNotKnowGuardedAppendsNeverServesThemAsOrdinaryAppends() {
+    peer.serve(ReplicaCalls.APPEND, answering(new ForwardAppendResponse.Item(null, null, 42, 7, null, false, null)));
+    GuardedOutcome outcome =
+        service.appendGuarded(PARTITION, ByteBuffer.allocate(3), new GuardOptions(57, false, 6), 20_000).join();
+    assertThat(((GuardedOutcome.Plain) outcome).outcome()).isInstanceOf(AppendOutcome.Failed.class);
   }
 }

@@ -1,0 +1,177 @@
+package io.ottla.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.log.guard.GuardEntry;
+import io.ottla.broker.log.guard.GuardLimits;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.RecordBatch;
+import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.WriteGuard;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** The deduplication state across restarts, power failures, corruption and a full disk. */
+class GuardRecoveryTest {
+  private static final String FILE = "request-markers";
+  private static final LogConfig SMALL = new LogConfig(900, 200, AppendLimits.DEFAULT);
+
+  private final MemoryDisk disk = new MemoryDisk();
+  private int keys;
+
+  private PartitionLog open(LogConfig config) {
+    LogStore store = new LogStore(disk, config);
+    store.start();
+    PartitionLog log = store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));
+    log.startEpoch(log.latestEpoch() + 1);
+    return log;
+  }
+
+  private static void append(PartitionLog log, WriteGuard guard) {
+    BatchBuilder batch = new BatchBuilder(0);
+    batch.guard(guard);
+    batch.add(Batches.NOW, null, new byte[1], List.of());
+    log.appendAsLeader(batch.build(), log.latestEpoch(), Batches.NOW);
+  }
+
+  private void appendKeys(PartitionLog log, int count) {
+    for (int i = 0; i < count; i++) {
+      append(log, new WriteGuard.Key(new UUID(0, keys++), Batches.NOW, 0, 0, 0, 1, false));
+    }
+  }
+
+  private static List<GuardEntry> inState(PartitionLog log) {
+    List<GuardEntry> entries = new ArrayList<>();
+    log.guards().forEach(0, entries::add);
+    return entries;
+  }
+
+  private static List<GuardEntry> inLog(PartitionLog log) {
+    List<GuardEntry> entries = new ArrayList<>();
+    for (long offset = log.logStartOffset(); offset < log.logEndOffset();) {
+      for (RecordBatch batch : RecordBatches.verified(log.verified(log.read(offset, 1 << 20, Long.MAX_VALUE)))) {
+        WriteGuard guard = batch.guard();
+        if (guard != null) {
+          entries.add(new GuardEntry(guard, batch.baseOffset(), batch.count()));
+        }
+        offset = batch.nextOffset();
+      }
+    }
+    return entries;
+  }
+
+  @Test
+  void theStateMatchesTheLogAfterAPowerFailureAtAnyStep() {
+    Random random = new Random(1);
+    for (int life = 0; life < 300; life++) {
+      disk.planPowerCut(random.nextInt(life % 3 == 0 ? 60 : 600));
+      try {
+        PartitionLog log = open(SMALL);
+        for (int i = 0; i < 60; i++) {
+          assertThat(inState(log).equals(inLog(log))).as("life %d, step %d", life, i).isTrue();
+          change(log, random);
+        }
+      } catch (MemoryDisk.PowerCut e) {
+        disk.losePower(random);
+      }
+    }
+  }
+
+  private void change(PartitionLog log, Random random) {
+    int kind = random.nextInt(100);
+    int some = random.nextInt((int) Math.min(12, log.logEndOffset() - log.logStartOffset()) + 1);
+    if (kind < 70) {
+      appendKeys(log, 1);
+    } else if (kind < 80) {
+      log.appendAsLeader(Batches.of("plain"), log.latestEpoch(), Batches.NOW);
+    } else if (kind < 87) {
+      log.raiseLogStart(log.logStartOffset() + some, log.logEndOffset());
+    } else if (kind < 94) {
+      log.flush();
+    } else {
+      int epoch = log.latestEpoch();
+      if (kind < 99) {
+        log.truncateTo(log.logEndOffset() - some);
+      } else {
+        log.resetTo(log.logEndOffset() + some);
+      }
+      log.startEpoch(epoch + 1);
+    }
+  }
+
+  @Test
+  void aLogWithoutGuardedBatchesHasNoFile() throws IOException {
+    PartitionLog log = open(SMALL);
+    log.appendAsLeader(Batches.of("plain"), log.latestEpoch(), Batches.NOW);
+    log.close();
+    assertThat(log.segments().directory().list()).doesNotContain(FILE);
+  }
+
+  @Test
+  void aCorruptFileIsRebuiltFromTheLog() {
+    for (int position : new int[] {3, 64 * 9 + 20}) {
+      PartitionLog log = open(SMALL);
+      appendKeys(log, 30);
+      log.close();
+      disk.rot(Batches.ID, FILE, position);
+      PartitionLog recovered = open(SMALL);
+      assertThat(inState(recovered)).hasSize(keys).isEqualTo(inLog(recovered));
+      recovered.close();
+    }
+  }
+
+  @Test
+  void theFileStaysProportionalToTheKeysAndARestartKeepsTheirLimit() {
+    PartitionLog log = open(LogConfig.DEFAULT);
+    log.updateConfig(LogConfig.DEFAULT.withGuardLimits(new GuardLimits(Long.MAX_VALUE, 3_000)));
+    appendKeys(log, 40_000);
+    log.flush();
+    List<GuardEntry> before = inState(log);
+    assertThat(disk.size(Batches.ID, FILE)).isLessThan(20_000 * 64);
+    disk.losePower(new Random(1));
+    assertThat(inState(open(LogConfig.DEFAULT))).hasSize(3_000).isEqualTo(before);
+  }
+
+  @Test
+  void aSessionOutlivesItsRecordsAndARestart() {
+    PartitionLog log = open(SMALL);
+    WriteGuard session = new WriteGuard.Session(new UUID(0, 1), Batches.NOW, 0, 0);
+    append(log, session);
+    log.raiseLogStart(1, 1);
+    log.dropDeletedRecords();
+    assertThat(inState(open(SMALL))).containsExactly(new GuardEntry(session, 0, 1));
+  }
+
+  @Test
+  void aFullDiskRejectsTheFirstGuardedBatchAndLeavesTheLogUsable() {
+    PartitionLog log = open(SMALL);
+    disk.setRoom(10);
+    assertThatThrownBy(() -> appendKeys(log, 1)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FULL));
+    disk.setRoom(Long.MAX_VALUE);
+    appendKeys(log, 1);
+    assertThat(inState(open(SMALL))).hasSize(1);
+  }
+
+  @Test
+  void aFileThatCouldNotFollowATruncationIsRewrittenBeforeTheNextAppend() {
+    PartitionLog log = open(SMALL);
+    appendKeys(log, 20);
+    disk.refuseToOpen(FILE + ".new");
+    log.truncateTo(5);
+    log.startEpoch(9);
+    assertThatThrownBy(() -> appendKeys(log, 1)).isInstanceOf(OttlaException.class);
+    disk.refuseToOpen("");
+    appendKeys(log, 20);
+    PartitionLog recovered = open(SMALL);
+    assertThat(inState(recovered)).hasSize(25).isEqualTo(inLog(recovered));
+  }
+}
