@@ -5,6 +5,7 @@ import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.gateway.tail.Tails;
 import io.ottla.broker.http.api.v2.TailRequests;
+import io.ottla.broker.http.api.v2.TailsController;
 import io.ottla.broker.metrics.TailMetrics;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
@@ -16,7 +17,7 @@ import org.springframework.context.annotation.Import;
 
 /** Spring configuration of live tails. */
 @Configuration(proxyBeanMethods = false)
-@Import({TailRequests.class})
+@Import({TailRequests.class, TailsController.class})
 class TailWiring {
   @Bean
   TailLimits tailLimits(NodeConfig config, ClientCapacity capacity) {

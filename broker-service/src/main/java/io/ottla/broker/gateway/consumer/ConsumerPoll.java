@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,21 @@ public final class ConsumerPoll implements AutoCloseable {
       memory.hold(before); // releases the records, but not the server's buffers for the request
       awaitRecordsOrRebalance(leftMs);
     }
+  }
+
+  /** Limits the heap size of the records that {@link #read} returns, which includes their headers. */
+  public void limitHeap(long bytes) {
+    cursor.limitHeap(bytes);
+  }
+
+  /** Drops the records that {@link #read} has found at or after the given end offset of their partition. */
+  public void endAt(ToLongFunction<TopicIdPartition> ends) {
+    cursor.endAt(ends);
+  }
+
+  /** Returns the consumer's partitions, with their positions before this poll's records. */
+  public Assignment assignment() {
+    return cursor.assignment();
   }
 
   /** Starts the poll at the coordinator. Doing so acknowledges the records of the consumer's previous poll. */

@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.consumer;
 
 import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.consumer.ConsumerPoll.TopicRecords;
 import io.ottla.broker.gateway.fetch.PartitionRecords;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,6 +42,7 @@ final class PollCursor {
   private Assignment assignment = new Assignment(0, false, List.of());
   private List<TopicRecords> found = List.of();
   private boolean incomplete;
+  private long maxHeapBytes = Long.MAX_VALUE;
 
   /** The state of one partition: the last read started at offset {@code next} and stopped before {@code reached}. */
   private static final class PartitionCursor {
@@ -77,6 +80,24 @@ final class PollCursor {
         cursors.put(part.id(), new PartitionCursor(part, position));
       }
     }
+  }
+
+  void limitHeap(long bytes) {
+    maxHeapBytes = bytes;
+  }
+
+  void endAt(ToLongFunction<TopicIdPartition> ends) {
+    retain((id, all) -> {
+      int kept = all.size();
+      while (kept > 0 && all.offset(kept - 1) >= ends.applyAsLong(id)) {
+        kept--;
+      }
+      return kept;
+    });
+    cursors.forEach((id, cursor) -> {
+      Position from = Objects.requireNonNull(cursor.part.position());
+      cursor.reached = Math.min(cursor.reached, Math.max(from.offset(), ends.applyAsLong(id)));
+    });
   }
 
   Assignment assignment() {
@@ -119,14 +140,17 @@ final class PollCursor {
     found = new ArrayList<>();
     cursors.values().forEach(cursor -> cursor.reached = cursor.next);
     incomplete = lacksPositions();
+    long heldBefore = memory.bytes();
     for (List<PartitionCursor> topic : topics()) {
       long bytesLeft = maxBytes - bytes();
-      if (bytesLeft <= 0 || count() >= maxRecords) {
+      long heapLeft = maxHeapBytes - Math.max(0, memory.bytes() - heldBefore);
+      if (bytesLeft <= 0 || heapLeft <= 0 || count() >= maxRecords) {
         break;
       }
       try {
         TopicReadResult result = records
-            .readNow(command(rotated(topic), (int) bytesLeft, maxRecords - count(), cursor -> cursor.next), memory);
+            .readNow(command(rotated(topic), (int) bytesLeft, maxRecords - count(), heapLeft, cursor -> cursor.next),
+                memory);
         if (result.lost() == null) {
           add(topic, result);
         } else if (found.isEmpty()) {
@@ -185,12 +209,12 @@ final class PollCursor {
     return rotated;
   }
 
-  private static TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count,
+  private static TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count, long heapBytes,
       ToLongFunction<PartitionCursor> from) {
     Part first = topic.getFirst().part;
     return new TopicReadCommand(first.topic(),
         topic.stream().map(cursor -> cursor.at(from.applyAsLong(cursor))).toList(),
-        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId());
+        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId(), AccessCheck.NONE, heapBytes);
   }
 
   /** Returns a future for each topic that completes when it may have new records. The caller must complete them. */
@@ -198,7 +222,8 @@ final class PollCursor {
     List<CompletableFuture<Object>> waits = new ArrayList<>();
     for (List<PartitionCursor> topic : topics()) {
       try {
-        waits.add(records.awaitRecords(command(topic, 1, Integer.MAX_VALUE, cursor -> cursor.reached), maxWaitMs));
+        waits.add(records.awaitRecords(command(topic, 1, Integer.MAX_VALUE, maxHeapBytes, cursor -> cursor.reached),
+            maxWaitMs));
       } catch (OttlaException e) {
         incomplete = true; // the topic was deleted
       }

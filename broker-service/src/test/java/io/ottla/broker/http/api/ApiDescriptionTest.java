@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,14 @@ class ApiDescriptionTest {
   @Test
   void everyExampleWorksAsItIs() throws Exception {
     for (Operation operation : ApiServer.document().operations()) {
+      if (operation.node().at("/responses/200/content").has(TailType.SSE)) {
+        try (OpenTail tail = OpenTail.sse(operation.example(),
+            "Last-Event-ID", operation.path().equals("/topics/{topic}/records/") ? "0:0@" + new UUID(7, 7) : "")) {
+          assertThat(tail.event()).as(operation.toString()).isEqualTo("retry: 1000");
+          assertThat(tail.event()).as(operation.toString()).matches("(?s)event: (position|member)\n.*");
+        }
+        continue;
+      }
       List<Map.Entry<String, String>> bodies = operation.bodies();
       for (Map.Entry<String, String> body : bodies.isEmpty() ? List.of(Map.entry("", "")) : bodies) {
         HttpResponse<String> answer = call(operation, operation.example(), body.getKey(), body.getValue());

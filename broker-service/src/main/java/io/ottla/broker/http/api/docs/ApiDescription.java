@@ -68,10 +68,12 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
    */
   private static final List<String> ORDER = List.of("""
       createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition readRecord produceRecords
+      tailPartition tailTopic
       produceBatch createConsumer subscribe assignPartitions poll commitOffsets seek seekToBeginning seekToEnd
       listConsumerGroups listGroupConsumers describeGroupConsumer listConsumerAssignments
       describeConsumerAssignment listLags describeLag describeLagSummary deleteConsumer
       describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup
+      tailGroup
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader
       electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs

@@ -10,6 +10,7 @@ import static io.ottla.broker.http.api.docs.ResponseHeader.TOPIC_ID;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.TailType;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.http.HttpError;
 import io.swagger.v3.oas.models.Components;
@@ -145,6 +146,7 @@ public enum ErrorResponse {
     if (success != null && success.getContent() != null) {
       success.getContent().keySet().forEach(type -> types.add(type.equals("*/*") ? MediaTypes.JSON : type));
     }
+    types.removeAll(Set.of(TailType.SSE, TailType.LINES));
     String produce =
         operation.getResponses().containsKey("204") && method == HttpMethod.POST && path.startsWith("/topics")
             ? "Produce" : "";

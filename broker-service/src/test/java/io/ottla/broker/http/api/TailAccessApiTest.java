@@ -1,0 +1,124 @@
+package io.ottla.broker.http.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.record.Record;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.User;
+import java.net.InetAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Live tails with TLS, authentication, ACLs, quotas and limits. */
+@Tag("extended")
+@Tag("tomcat")
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class TailAccessApiTest {
+  private static final String TOPIC = "/topics/a-1/records";
+  private static final String GROUP = "/consumers/ga/records?topics=a-1";
+
+  private static ClosedServer server;
+  private static HttpClient client;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = new ClosedServer(Map.of("http.tail.max.connections", "2", "http.tail.max.age.ms", "8000"));
+    client = server.client(InetAddress.getLoopbackAddress());
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @BeforeEach
+  void reset() {
+    server.reset();
+  }
+
+  @AfterEach
+  void everyTailEnds() {
+    await().atMost(Duration.ofSeconds(60)).until(() -> metrics().lines().filter(line -> line.startsWith("ottla_tails{"))
+        .filter(line -> line.endsWith(" 0.0")).count() == 3);
+  }
+
+  private static String metrics() throws Exception {
+    return client.send(HttpRequest.newBuilder(server.managementUri("/actuator/prometheus")).build(),
+        HttpResponse.BodyHandlers.ofString()).body();
+  }
+
+  private static OpenTail open(String user, String path, String type) throws Exception {
+    return new OpenTail(client, server.as(user, path), type);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', /topics/a-1/records, 401", "bob, /topics/a-1/records, 403",
+      "bob, /topics/a-1/partitions/0/records, 403", "bob, /consumers/ga/records?topics=b1, 403",
+      "alice, '/consumers/ga/records?topics=a-1,b1', 403"})
+  void aTailNeedsReadOnItsTopicsAndGroup(String user, String path, int status) throws Exception {
+    try (OpenTail response = open(user, path, TailType.SSE)) {
+      assertThat(response.status()).isEqualTo(status);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({TOPIC + ", topic, 40301", TOPIC + ", user, 40101", GROUP + ", topic, 40301", GROUP + ", group, 40301"})
+  void revokedAccessEndsAnIdleTail(String path, String revoked, int code) throws Exception {
+    OpenTail tail = open("alice", path, TailType.SSE);
+    tail.until("event: ");
+    server.cluster.change(List.of(switch (revoked) {
+      case "topic" -> ClosedServer.deny("alice", AclOperation.READ, ResourceType.TOPIC, "a-1");
+      case "group" -> ClosedServer.deny("alice", AclOperation.READ, ResourceType.GROUP, "ga");
+      default -> new MetadataRecord.UserRecord(new User("alice", ClosedServer.VERIFIER, false));
+    }));
+    assertThat(tail.until("event: failure")).contains("\"error_code\":" + code);
+    assertThat(tail.rest()).isEmpty();
+    assertThat(server.get("admin", "/v3/clusters/c1/consumer-groups/ga/consumers").body()).doesNotContain("tail-");
+  }
+
+  @Test
+  void oneUserGetsHalfOfTheTailsAndAllOfThemEndAtTheMaximumAge() throws Exception {
+    OpenTail first = open("alice", TOPIC, TailType.LINES);
+    try (OpenTail second = open("alice", TOPIC, TailType.LINES)) {
+      assertThat(second.status()).isEqualTo(429);
+    }
+    OpenTail other = open("bob", "/topics/b1/records", TailType.LINES);
+    OpenTail beyond = open("admin", TOPIC, TailType.SSE);
+    assertThat(beyond.status()).isEqualTo(200);
+    assertThat(String.join("\n", beyond.rest())).startsWith("retry: 1000\n\nevent: failure").contains("42901");
+    assertThat(first.rest()).isEmpty();
+    assertThat(other.rest()).isEmpty();
+    assertThat(metrics()).contains("ottla_tails_rejected_total 2.0")
+        .containsPattern("ottla_tails_ended_total\\{reason=\"max_age\"} [23]");
+  }
+
+  @Test
+  void aTailIsPacedByTheConsumerQuota() throws Exception {
+    server.cluster
+        .change(List.of(new MetadataRecord.QuotaRecord(new QuotaEntity("bob", null, null), "consumer_byte_rate", 1e3)));
+    for (int offset = 0; offset < 100; offset++) {
+      server.cluster.log.add(new Record(offset, 1, null, "1".repeat(500).getBytes(UTF_8), List.of()));
+    }
+    List<String> lines = open("bob", "/topics/b1/records?offset=earliest&follow=false", TailType.LINES).rest();
+    assertThat(lines).as("the quota allows about 9,000 bytes until the maximum age").hasSizeBetween(2, 25);
+    assertThat(lines.getLast()).contains("http.tail.max.age.ms");
+  }
+}
