@@ -13,6 +13,7 @@ import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.security.Caller;
@@ -33,7 +34,7 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
         clock, GatewayLimits.standard(1 << 20), ids, _ -> {},
         peers.eventLoop());
     return new BrokerFront(new NodeGateways(node, peers, records,
-        new DirectGateway(view, node::partition, ids, clock, peers.eventLoop()),
+        new DirectGateway(view, node::partition, ids, clock, peers.eventLoop(), SchemaValidator.withoutMetrics()),
         new AppliedEverywhere(view, (at, index, maxWaitMs) -> CompletableFuture.completedFuture(true), clock),
         MemoryBudget.unlimited(), clock, new SecureRandomSource()), List.of());
   }

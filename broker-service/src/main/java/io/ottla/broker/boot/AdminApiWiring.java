@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.GroupAdmin;
+import io.ottla.broker.admin.SchemaAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
@@ -84,6 +85,7 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
         request -> gateways.admin(AuthenticationFilter.context(request));
     arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
     arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
+    arguments.put(SchemaAdmin.class, admin.andThen(SchemaAdmin::new));
     arguments.put(BrokerAdmin.class, admin.andThen(BrokerAdmin::new));
     arguments.put(SecurityView.class, admin.andThen(SecurityView::new));
     arguments.put(SecurityAdmin.class, admin.andThen(SecurityAdmin::new));

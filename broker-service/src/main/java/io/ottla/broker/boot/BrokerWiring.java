@@ -16,7 +16,9 @@ import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
+import io.ottla.broker.metrics.SchemaMetrics;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.fault.NodeFaults;
@@ -109,22 +111,28 @@ public class BrokerWiring {
   }
 
   @Bean
+  SchemaValidator schemaValidator(MeterRegistry registry) {
+    return new SchemaValidator(new SchemaMetrics(registry));
+  }
+
+  @Bean
   ClusterRecordGateway recordGateway(BrokerNode node, BrokerView view, StreamLoop peers,
       MonotonicClock clock,
-      NodeConfig config, PartitionMetrics metrics, ProducerIdManager producerIds) {
+      NodeConfig config, PartitionMetrics metrics, SchemaValidator schemas, ProducerIdManager producerIds) {
     return new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
             node.aclEnforcer().toForward(callers)),
         clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
-        producerIds, metrics::queued, peers.eventLoop());
+        producerIds, metrics::queued, peers.eventLoop(), schemas);
   }
 
   @Bean
   GatewayFactory gatewayFactory(BrokerNode node, StreamLoop peers, ClusterRecordGateway records,
-      HttpAppliedCalls applied, ProducerIdManager producerIds,
+      HttpAppliedCalls applied, ProducerIdManager producerIds, SchemaValidator schemas,
       MemoryBudget memory, MonotonicClock clock, RandomSource random) {
-    DirectGateway direct = new DirectGateway(node.view(), node::partition, producerIds, clock, peers.eventLoop());
+    DirectGateway direct =
+        new DirectGateway(node.view(), node::partition, producerIds, clock, peers.eventLoop(), schemas);
     return new NodeGateways(node, peers, records, direct, new AppliedEverywhere(node.view(), applied, clock), memory,
         clock,
         random);

@@ -58,7 +58,7 @@ class ClientApiMvc implements WebMvcConfigurer {
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)
         .excludePathPatterns("/topics/*/partitions/*/records", "/topics/*/records", "/topics/*/partitions/*/records/*",
-            "/consumers/*/records", "/consumers/*/instances/*/records");
+            "/topics/*/schema", "/consumers/*/records", "/consumers/*/instances/*/records");
     registry.addInterceptor(new ClusterInterceptor(view)).addPathPatterns("/v3/**");
   }
 

@@ -23,6 +23,7 @@ import io.ottla.broker.http.api.v2.MetadataController;
 import io.ottla.broker.http.api.v2.ProduceController;
 import io.ottla.broker.http.api.v2.RawRecordController;
 import io.ottla.broker.http.api.v2.RecordsController;
+import io.ottla.broker.http.api.v2.SchemaController;
 import io.ottla.broker.http.api.v2.TopicRecordsController;
 import io.ottla.broker.http.api.v3.produce.ProduceRecordsController;
 import io.ottla.broker.metrics.ErrorCounters;
@@ -56,6 +57,7 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
+    SchemaController.class,
     AdminApiWiring.class, TailWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class,
     ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,

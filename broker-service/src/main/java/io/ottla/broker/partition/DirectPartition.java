@@ -22,7 +22,9 @@ import io.ottla.common.record.TimestampRules;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations on a partition for a client that connects to the leader itself, builds its own batches and tracks
@@ -59,9 +61,11 @@ public final class DirectPartition {
    * future completes once the batch is acknowledged or its outcome is unknown.
    *
    * @param oldest see {@link io.ottla.broker.log.producer.ProducerStates#checkPipelined}
+   * @param valueCheck throws {@link OttlaException} to reject a well-formed batch, unless the batch is already in the
+   *     log; null if the topic accepts any value
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
-      DecompressionLimit decompression) {
+      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck) {
     long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     // The log detects the retry of a batch only if the batch survives a leader change.
@@ -71,7 +75,9 @@ public final class DirectPartition {
       ByteBuffer batch = BatchFormat.compression(sent) == Compression.NONE
           ? inStoredForm(sent, nowMs, options.memory())
           : decompression.run(() -> inStoredForm(sent, nowMs, options.memory()));
-      append = () -> partition.appendLocked(batch, batch, nowMs, acks, leader -> append(leader, batch, acks, oldest));
+      OttlaException invalid = valueCheck == null ? null : failureOf(valueCheck, sent);
+      append = () -> partition.appendLocked(batch, batch, nowMs, acks,
+          leader -> append(leader, batch, acks, oldest, invalid));
     } catch (OttlaException e) {
       // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old. The
       // exception is a batch without timestamps, whose response would require decoding the rejected records.
@@ -85,10 +91,26 @@ public final class DirectPartition {
     return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, append);
   }
 
-  private AppendDecision append(LeaderReplica leader, ByteBuffer batch, int acks, boolean oldest) {
+  private static @Nullable OttlaException failureOf(Consumer<ByteBuffer> check, ByteBuffer batch) {
+    try {
+      check.accept(batch);
+      return null;
+    } catch (OttlaException e) {
+      return e;
+    }
+  }
+
+  /** @param invalid the error for a batch that turns out not to be a retry, or null to append such a batch */
+  private AppendDecision append(LeaderReplica leader, ByteBuffer batch, int acks, boolean oldest,
+      @Nullable OttlaException invalid) {
     ProducerHeader original = log.forgottenDuplicateOf(batch, oldest);
     return original == null
-        ? leader.append(batch, acks, epoch -> log.appendValidated(batch, epoch, context.clock().forRecords(), oldest))
+        ? leader.append(batch, acks, epoch -> {
+          if (invalid != null) {
+            throw invalid;
+          }
+          return log.appendValidated(batch, epoch, context.clock().forRecords(), oldest);
+        })
         : new AppendDecision.Duplicate(original.firstOffset(), original.lastOffset() + 1, leader.leaderEpoch());
   }
 

@@ -37,7 +37,7 @@ public final class CompiledSchema {
     this.sizeInBytes = sizeInBytes;
   }
 
-  /** @throws OttlaException INVALID_SCHEMA with the reason, if brokers cannot enforce the document */
+  /** @throws OttlaException MALFORMED_BODY if the document is not JSON; INVALID_SCHEMA if it cannot be enforced */
   public static CompiledSchema of(String document) {
     return exclusively(() -> compile(document));
   }
@@ -75,6 +75,9 @@ public final class CompiledSchema {
       }
       return new CompiledSchema(compilation.compile(tree),
           compilation.sizeInBytes() + (long) TREE_BYTES_PER_CHARACTER * document.length());
+    } catch (UnusableInputException e) {
+      throw e.isSyntaxError() ? ErrorCode.MALFORMED_BODY.exception("The schema is not usable: " + e.getMessage() + ".")
+          : invalid(String.valueOf(e.getMessage()));
     } catch (SchemaException | IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException e) {
       throw invalid(Violation.shorten(String.valueOf(e.getMessage()), 500));
     } catch (StackOverflowError e) {

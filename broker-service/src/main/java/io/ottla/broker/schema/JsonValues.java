@@ -41,22 +41,22 @@ final class JsonValues {
       CharBuffer text = UTF_8.newDecoder().decode(bytes);
       try (JsonParser parser = READER.createParser(text.array(), 0, text.limit())) {
         if (parser.nextToken() == null) {
-          throw new UnusableInputException("it is empty, which is not JSON");
+          throw UnusableInputException.notJson("it is empty");
         }
         JsonNode value = READER.readValue(parser);
         if (parser.nextToken() != null) {
-          throw new UnusableInputException("it is not JSON: more text follows the first value");
+          throw UnusableInputException.notJson("more text follows the first value");
         }
         return value;
       }
     } catch (CharacterCodingException e) {
-      throw new UnusableInputException("it is not JSON: the bytes are not UTF-8");
+      throw UnusableInputException.notJson("the bytes are not UTF-8");
     } catch (StreamConstraintsException | NumberFormatException e) {
       throw new UnusableInputException("it is nested too deeply, or has a number or name that is too long");
     } catch (MismatchedInputException e) {
       throw new UnusableInputException("an object has the same name twice" + position(e));
     } catch (IOException e) {
-      throw new UnusableInputException("it is not JSON: syntax error" + position(e));
+      throw UnusableInputException.notJson("syntax error" + position(e));
     }
   }
 

@@ -9,12 +9,23 @@ import com.networknt.schema.SchemaException;
 final class UnusableInputException extends SchemaException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean syntaxError;
+
   UnusableInputException(String reason) {
-    super(reason);
+    this(reason, false);
   }
 
-  String reason() {
-    return String.valueOf(getMessage());
+  private UnusableInputException(String reason, boolean syntaxError) {
+    super(reason);
+    this.syntaxError = syntaxError;
+  }
+
+  static UnusableInputException notJson(String reason) {
+    return new UnusableInputException("it is not JSON (" + reason + ")", true);
+  }
+
+  boolean isSyntaxError() {
+    return syntaxError;
   }
 
   @Override

@@ -176,9 +176,9 @@ final class EntryApplication {
   private void apply(SchemaRecord schema) {
     require(level >= MetadataLevel.KAFKA_PROTOCOL, "schemas are not supported at metadata level " + level, schema);
     TopicImage topic = topic(schema.topicId(), schema);
-    require(schema.version() == topic.schema().version() + (schema.document() == null ? 0 : 1),
+    require(schema.schemaVersion() == topic.schema().version() + (schema.document() == null ? 0 : 1),
         "schema version does not follow " + topic.schema().version(), schema);
-    touchedTopics.put(topic.id(), topic.withSchema(new TopicSchema(schema.version(), schema.document())));
+    touchedTopics.put(topic.id(), topic.withSchema(new TopicSchema(schema.schemaVersion(), schema.document())));
     changedConfigs.add(ConfigResource.topic(topic.name()));
   }
 

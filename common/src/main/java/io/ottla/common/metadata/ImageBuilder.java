@@ -83,10 +83,11 @@ public final class ImageBuilder {
   private void addSchema(SchemaRecord schema) {
     closeTopic();
     TopicImage topic = topicsById.get(schema.topicId());
-    if (topic == null || topic.schema().version() > 0 || schema.version() <= 0) {
+    if (topic == null || topic.schema().version() > 0 || schema.schemaVersion() <= 0) {
       throw new IllegalArgumentException("invalid or repeated schema of topic " + schema.topicId());
     }
-    topicsById = topicsById.plus(topic.id(), topic.withSchema(new TopicSchema(schema.version(), schema.document())));
+    topicsById =
+        topicsById.plus(topic.id(), topic.withSchema(new TopicSchema(schema.schemaVersion(), schema.document())));
   }
 
   public void producerIds(long next) {

@@ -138,7 +138,7 @@ public sealed interface MetadataRecord {
    * Sets a topic's JSON Schema, or deletes the schema if {@code document} is null. A new document has the next version,
    * and a deletion keeps the version. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher.
    */
-  record SchemaRecord(UUID topicId, int version, @Nullable String document) implements MetadataRecord {}
+  record SchemaRecord(UUID topicId, int schemaVersion, @Nullable String document) implements MetadataRecord {}
 
   /**
    * Allocates a block of producer ids to a broker, from the first unallocated id (inclusive) to {@code nextProducerId}

@@ -137,6 +137,11 @@ public final class RecordCursor {
     return headerCount;
   }
 
+  /** Returns the uncompressed size of the records that follow the current one. */
+  public int remainingBytes() {
+    return records.remaining();
+  }
+
   /** Returns a copy of the key. */
   public byte @Nullable [] key() {
     return copy(keyAt, keySize);

@@ -91,6 +91,8 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
     records.addAll(oneOfEachOfSecurity());
     records.addAll(oneOfEachOfScram());
+    records.add(new MetadataRecord.SchemaRecord(new UUID(7, 1), 3, "{\"title\": \"ä\"}"));
+    records.add(new MetadataRecord.SchemaRecord(new UUID(7, 1), 3, null));
     return records;
   }
 

@@ -12,6 +12,7 @@ import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.FetchWait;
 import io.ottla.broker.partition.OffsetQuery;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -47,6 +48,7 @@ public final class DirectGateway {
   private final ProducerIdSource producerIds;
   private final MonotonicClock clock;
   private final EventLoop loop;
+  private final SchemaValidator schemas;
   private final Executor workers = new AppendWorkers(2 * Runtime.getRuntime().availableProcessors());
   private final DecompressionLimit appends = DecompressionLimit.rejecting();
   /** A lookup holds its permit during file I/O, so it must not share the permits of the appends. */
@@ -54,7 +56,8 @@ public final class DirectGateway {
 
   /** @param hosted returns a partition of which this broker has a replica, or null */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
-      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop) {
+      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, SchemaValidator schemas) {
+    this.schemas = schemas;
     this.view = view;
     this.hosted = hosted;
     this.producerIds = ProducerKind.CLIENT.idsFrom(producerIds);
@@ -88,11 +91,11 @@ public final class DirectGateway {
   public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
       DirectPartition.AppendOptions options, Consumer<PartitionBatch> check) {
     MetadataImage image = view.image();
-    QueuedProduce request = new QueuedProduce(batches, options, batch -> {
+    QueuedProduce request = new QueuedProduce(batches, options, schemas, batch -> {
       check.accept(batch);
       TopicImage topic = writableTopic(image, batch.topic());
       requireClientProducerId(image, batch.batch());
-      return partition(topic, batch.partition());
+      return new QueuedProduce.Target(topic, partition(topic, batch.partition()));
     });
     queue.add(request);
     return request.result();

@@ -4,8 +4,10 @@ import io.ottla.broker.log.producer.UnknownProducerException;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
@@ -15,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,19 +34,26 @@ final class QueuedProduce {
   private final List<PartitionBatch> batches;
   private final DirectPartition.AppendOptions options;
   /** The partition of each batch, or null if the batch has been rejected. */
-  private final @Nullable DirectPartition[] targets;
+  private final @Nullable Target[] targets;
+  private final SchemaValidator schemas;
   private final AppendOutcome[] outcomes;
   private final AtomicInteger pending = new AtomicInteger(1);
   private final CompletableFuture<List<AppendOutcome>> result = new CompletableFuture<>();
   private long cost;
   private int recordErrors;
+  /** Created for the first batch whose topic has a schema. */
+  private @Nullable BatchSchemaCheck schemaCheck;
+
+  /** The destination of a batch. */
+  record Target(TopicImage topic, DirectPartition partition) {}
 
   /** @param resolve returns a batch's partition, or throws {@link OttlaException} to reject the batch */
   QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options,
-      Function<PartitionBatch, DirectPartition> resolve) {
+      SchemaValidator schemas, Function<PartitionBatch, Target> resolve) {
+    this.schemas = schemas;
     this.batches = batches;
     this.options = options;
-    this.targets = new DirectPartition[batches.size()];
+    this.targets = new Target[batches.size()];
     this.outcomes = new AppendOutcome[batches.size()];
     for (int i = 0; i < targets.length; i++) {
       ByteBuffer batch = batches.get(i).batch();
@@ -51,7 +61,9 @@ final class QueuedProduce {
       cost +=
           BATCH_COST + (BatchFormat.compression(batch) == Compression.NONE ? batch.remaining() : EventLoop.MAX_BYTES);
       try {
-        targets[i] = resolve.apply(batches.get(i));
+        Target target = resolve.apply(batches.get(i));
+        targets[i] = target;
+        cost += target.topic().hasSchema() ? EventLoop.MAX_BYTES : 0; // validation never runs on the event loop
       } catch (OttlaException e) {
         outcomes[i] = AppendOutcome.Failed.of(e);
       }
@@ -72,10 +84,11 @@ final class QueuedProduce {
     for (int i = 0; i < targets.length; i++) {
       PartitionBatch batch = batches.get(i);
       boolean oldest = retries.onArrival(batch);
-      DirectPartition target = targets[i];
+      Target target = targets[i];
       try {
         if (target != null) {
-          await(i, target.append(batch.batch(), oldest, options, decompression));
+          await(i, target.partition().append(batch.batch(), oldest, options, decompression,
+              valueCheck(target.topic(), decompression)));
         }
       } catch (UnknownProducerException e) {
         retries.onUnknownProducer(batch, clock.millis());
@@ -88,12 +101,21 @@ final class QueuedProduce {
             "Internal broker error; the records may have been written.");
       }
     }
-    for (DirectPartition target : targets) {
+    for (Target target : targets) {
       if (target != null) {
-        target.flush();
+        target.partition().flush();
       }
     }
     countDown();
+  }
+
+  private @Nullable Consumer<ByteBuffer> valueCheck(TopicImage topic, DecompressionLimit decompression) {
+    if (!topic.hasSchema()) {
+      return null;
+    }
+    BatchSchemaCheck check = schemaCheck == null ? new BatchSchemaCheck(schemas, options.memory()) : schemaCheck;
+    schemaCheck = check;
+    return batch -> check.check(topic, batch, decompression);
   }
 
   private void await(int index, CompletableFuture<AppendOutcome> acknowledged) {
@@ -105,6 +127,10 @@ final class QueuedProduce {
   }
 
   private void reject(int index, OttlaException e) {
+    if (e.code() == ErrorCode.SCHEMA_VIOLATION) {
+      ByteBuffer batch = batches.get(index).batch();
+      schemas.recordRejected(batches.get(index).topic(), BatchFormat.count(batch, batch.position()));
+    }
     AppendOutcome.Failed failed = AppendOutcome.Failed.of(e);
     recordErrors += failed.records().size();
     outcomes[index] = recordErrors > MAX_RECORD_ERRORS ? new AppendOutcome.Failed(e.code(), e.getMessage()) : failed;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiDocument.Operation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -104,6 +106,13 @@ class ApiDescriptionTest {
           assertThat(tail.event()).as(operation.toString()).matches("(?s)event: (position|member)\n.*");
         }
         continue;
+      }
+      if (operation.node().path("operationId").asText().equals("describeSchema")) {
+        if (cluster.image().level() < MetadataLevel.KAFKA_PROTOCOL) {
+          cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
+        }
+        cluster.change(
+            List.of(new MetadataRecord.SchemaRecord(cluster.image().topic("orders").orElseThrow().id(), 1, "{}")));
       }
       List<Map.Entry<String, String>> bodies = operation.bodies();
       for (Map.Entry<String, String> body : bodies.isEmpty() ? List.of(Map.entry("", "")) : bodies) {

@@ -36,6 +36,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.BatchFormat;
@@ -80,6 +81,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -457,7 +459,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
           () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + delete.name() + " not found.")).id(), 5);
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,AlterSecurityRequest _ ->
           new AlterTopicConfigsResponse(5);
-      case AlterTopicSchemaRequest _ -> new AlterTopicSchemaResponse(1, true, 5);
+      case AlterTopicSchemaRequest alter -> alterSchema(alter);
       case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(2, 2, List.of(), 0);
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);
       case ElectLeadersRequest elect -> elect(elect);
@@ -468,6 +470,16 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
       case DecommissionBrokerRequest _ -> new DecommissionBrokerResponse(0, 5);
       case UnregisterBrokerRequest _ -> new UnregisterBrokerResponse(5);
     };
+  }
+
+  private AlterTopicSchemaResponse alterSchema(AlterTopicSchemaRequest request) {
+    TopicImage topic = image.topic(request.topic()).orElseThrow();
+    boolean changed = !Objects.equals(topic.schema().document(), request.document());
+    int version = topic.schema().version() + (changed && request.document() != null ? 1 : 0);
+    if (changed) {
+      change(List.of(new MetadataRecord.SchemaRecord(topic.id(), version, request.document())));
+    }
+    return new AlterTopicSchemaResponse(version, !topic.hasSchema(), 5);
   }
 
   private static CreateTopicResponse create(CreateTopicRequest request) {

@@ -77,7 +77,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader
       electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs
-      listClusterConfigs setClusterConfig alterClusterConfigs listBrokerConfigs describeBrokerConfig
+      setSchema listClusterConfigs setClusterConfig alterClusterConfigs listBrokerConfigs describeBrokerConfig
       listAllBrokerConfigs growTopic listClusters describeCluster listBrokerResources listBrokerStates
       describeBrokerState checkBrokerRestart listBrokerReplicas describeDecommission unregisterBroker
       listFeatures upgradeFeatures listUsers describeUser setPassword listAcls createAcls listApiKeys

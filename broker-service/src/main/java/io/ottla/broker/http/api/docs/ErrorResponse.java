@@ -83,8 +83,17 @@ public enum ErrorResponse {
       + "and `Link` continue at the end.", ErrorCode.OFFSET_OUT_OF_RANGE,
       "Offset 99 of partition 0 is beyond the end; the cursor in this response continues at 43.", NEXT_CURSOR, TOPIC_ID,
       LINK),
-  INCOMPLETE("A value is missing or invalid (422), or the body is empty or a topic name is illegal (42206).",
+  INCOMPLETE("A value is missing or invalid (422), or the body is empty or a topic name is illegal (42206). A "
+      + "produce request also fails if a value does not match the topic's schema (42211).",
       ErrorCode.INCOMPLETE_REQUEST, "'records' is missing or empty."),
+  NO_SCHEMA("The topic does not exist (40401), or has no schema (40413).", ErrorCode.SCHEMA_NOT_FOUND,
+      "Topic orders has no schema."),
+  SCHEMAS_UNSUPPORTED("The cluster's metadata level is below 3 (40901).", ErrorCode.UNSUPPORTED_LEVEL,
+      "A topic schema requires metadata level 3, but the cluster has level 2. Upgrade all nodes, then run: ottla "
+          + "features upgrade"),
+  UNUSABLE_SCHEMA("The schema does not match its meta-schema, refers to another document, has a reference cycle, or "
+      + "exceeds a limit (42213).", ErrorCode.INVALID_SCHEMA,
+      "The schema is not usable: it does not match its meta-schema at /minimum: string found, number expected."),
   UNDECODABLE(undecodable("`Next-Offset` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("read from offset 8"), ResponseHeader.NEXT_OFFSET, HIGH_WATERMARK, LOG_START_OFFSET, TOPIC_ID,
       LINK),
@@ -147,9 +156,11 @@ public enum ErrorResponse {
       success.getContent().keySet().forEach(type -> types.add(type.equals("*/*") ? MediaTypes.JSON : type));
     }
     types.removeAll(Set.of(TailType.SSE, TailType.LINES));
+    types.addAll(path.endsWith("/schema") ? List.of(MediaTypes.JSON) : List.of());
     String produce =
-        operation.getResponses().containsKey("204") && method == HttpMethod.POST && path.startsWith("/topics")
-            ? "Produce" : "";
+        operation.getResponses().containsKey("204") && method == HttpMethod.POST
+            && path.startsWith("/topics")
+                ? "Produce" : "";
     for (ErrorResponse error : errors) {
       String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource"
           : types.contains(MediaTypes.JSON) ? produce + "Json" : types.size() > 1 ? "Records" : produce);

@@ -48,7 +48,11 @@ public final class RecordSchemas {
       Outcome outcome, @Schema(description = REQUEST_ID) String requestId, List<ProduceResult> offsets,
       @Schema(description = "For a body without an envelope: the invalid line, counted from 1.") int line,
       @Schema(description = "With status 412: the offset that the partition's next record gets.") long endOffset,
+      @Schema(description = "With 42211: the first ten violations of the topic's schema.") List<SchemaViolation> errors,
       @Nullable Integer keySchemaId, @Nullable Integer valueSchemaId) {}
+
+  record SchemaViolation(@Schema(description = "The record's index in the request, counted from 0.") int record,
+      @Schema(description = "A JSON Pointer into the value.") String path, String message) {}
 
   public record ProduceRequest(@ArraySchema(minItems = 1) List<ProduceRecord> records) {}
 

@@ -37,6 +37,7 @@ import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.config.NodeSettings;
@@ -91,6 +92,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   final MetadataLog metadata = MetadataLog.withBrokers(2);
   final Purgatory purgatory = new Purgatory();
   final AtomicInteger flushes = new AtomicInteger();
+  final AtomicInteger rejectedBySchema = new AtomicInteger();
   final Queue<OptionalLong> producerIds = new ArrayDeque<>();
   final List<KafkaApi> apis = new ArrayList<>();
   /** Whether the broker has lost contact with the controllers, so that it cannot authorize requests. */
@@ -146,7 +148,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
       // Without an id, the gateway's deadline passes after two attempts.
       ticks.addAndGet(3_000);
       return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
-    }, ticks::incrementAndGet, loop));
+    }, ticks::incrementAndGet, loop, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records))));
     Access access = new Access(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,"
             + "INTERNAL://127.0.0.1:2",

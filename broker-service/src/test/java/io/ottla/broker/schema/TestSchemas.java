@@ -1,0 +1,49 @@
+package io.ottla.broker.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.record.Header;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Schemas and values for tests, written with single quotes. */
+public final class TestSchemas {
+  public static final String ORDER =
+      json("{'type':'object','required':['amount'],'properties':{'amount':{'type':'number','minimum':0}}}");
+
+  private TestSchemas() {
+  }
+
+  public static String json(String singleQuoted) {
+    return singleQuoted.replace('\'', '"');
+  }
+
+  /** Returns the topic t with this schema. */
+  public static TopicImage topic(String schema) {
+    MetadataLog log = MetadataLog.withBrokers(1);
+    UUID id = log.create("t", 1, 1);
+    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+        new SchemaRecord(id, 1, json(schema)));
+    return log.image().topic(id).orElseThrow();
+  }
+
+  static List<Violation> violations(String schema, String value, Header... headers) {
+    return CompiledSchema.of(json(schema)).violations(UTF_8.encode(json(value)), List.of(headers),
+        new Budget(HeldMemory.unlimited()));
+  }
+
+  /** Returns a schema in which each of the levels refers to the next level twice. */
+  static String doubling(String keyword, int levels, String last) {
+    return IntStream.range(0, levels)
+        .mapToObj(i -> "'d%d':{'%s':[{'$ref':'#/$defs/d%d'},{'$ref':'#/$defs/d%3$d'}]}".formatted(i, keyword, i + 1))
+        .collect(Collectors.joining(",", "{'$ref':'#/$defs/d0','$defs':{", ",'d" + levels + "':" + last + "}}"));
+  }
+}

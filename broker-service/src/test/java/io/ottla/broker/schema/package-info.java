@@ -1,0 +1,4 @@
+@NullMarked
+package io.ottla.broker.schema;
+
+import org.jspecify.annotations.NullMarked;
