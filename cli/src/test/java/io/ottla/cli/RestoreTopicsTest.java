@@ -105,6 +105,23 @@ class RestoreTopicsTest {
   }
 
   @Test
+  void aSchemaIsRestoredAfterTheRecordsAndOnlyIntoAClusterThatSupportsIt() throws IOException {
+    Path file = backup.resolve("cluster.json");
+    Files.writeString(file, Files.readString(file).replace("\"name\":\"t\",", "\"name\":\"t\",\"schema\":\"false\","));
+    SERVER.answer(C + "/features", "{\"data\":[{\"level\":2}]}");
+    assertThat(restore().err()).contains("nothing was restored", "features upgrade");
+    assertThat(SERVER.getAllServeEvents()).allMatch(event -> event.getRequest().getMethod().getName().equals("GET"));
+
+    SERVER.answer(C + "/features", "{\"data\":[{\"level\":3}]}");
+    SERVER.stubFor(put("/topics/t/schema").withRequestBody(containing("false")).willReturn(okJson("{}")));
+    assertThat(restore().exitCode()).isZero();
+    List<String> requests = SERVER.getAllServeEvents().reversed().stream()
+        .map(event -> event.getRequest().getMethod() + " " + event.getRequest().getUrl().replaceAll("[?].*", ""))
+        .toList();
+    assertThat(requests.indexOf("PUT /topics/t/schema")).isGreaterThan(requests.lastIndexOf("POST /topics/t"));
+  }
+
+  @Test
   void applyRetentionRestoresTheOriginalLimit() {
     assertThat(SERVER.run(new Cli(backup), "restore", backup.toString(), "--apply-retention").exitCode()).isZero();
     SERVER.verify(postRequestedFor(urlPathEqualTo(C + "/topics/t/configs:alter"))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.client.Schemas;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.consume.ConsumeRun;
@@ -35,6 +36,8 @@ public final class Backup {
    * backups do not have this field.
    */
   static final String READ_ONLY_CONFIGS = "read_only_configs";
+  /** The field of a topic in {@code cluster.json} that holds the text of its JSON Schema, if it has one. */
+  static final String SCHEMA = "schema";
   private final Console console;
   private final ClusterClient client;
   private final @Nullable Credentials credentials;
@@ -71,6 +74,7 @@ public final class Backup {
         ObjectNode one = Json.object().put("name", topic.name()).put("partitions", topic.partitions())
             .put("replication_factor", topic.replicationFactor());
         one.set("configs", changed(maintenance.configs(topic.name()), "DYNAMIC_TOPIC_CONFIG"));
+        new Schemas(client).get(topic.name()).ifPresent(schema -> one.put(SCHEMA, schema.document()));
         writeRecords(directory, topic);
         described.add(one);
       } catch (CommandFailure failure) {

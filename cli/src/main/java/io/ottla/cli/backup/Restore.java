@@ -6,6 +6,7 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Changes;
+import io.ottla.cli.client.Schemas;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
@@ -67,6 +68,10 @@ public final class Restore {
     JsonNode cluster = directory.cluster();
     List<Summary> existing = topics.list();
     List<JsonNode> wanted = wanted(cluster.path("topics"), options.only(), existing);
+    Schemas schemas = new Schemas(client);
+    if (wanted.stream().anyMatch(topic -> topic.has(Backup.SCHEMA))) {
+      schemas.requireSupport("the backup contains schemas, so nothing was restored");
+    }
     StoredGroups groups = new StoredGroups(cluster.path("groups"));
     Map<String, TopicContents> contents = new HashMap<>();
     for (JsonNode topic : wanted) {
@@ -83,6 +88,10 @@ public final class Restore {
     TopicRestore topicRestore = new TopicRestore(console, client, directory, defaults, options);
     for (JsonNode topic : wanted) {
       topicRestore.restore(topic, Objects.requireNonNull(contents.get(name(topic))));
+      if (topic.has(Backup.SCHEMA)) {
+        // The schema comes after the records, because older records need not match it.
+        restoreSchema(schemas, topic);
+      }
     }
     groups.restore(client, contents);
     console.print("restored " + wanted.size() + " topics");
@@ -90,6 +99,16 @@ public final class Restore {
       // Restore users and quotas last, so that no restored user can produce to an incomplete topic and no quota
       // throttles the restore.
       restoreUsers(missing);
+    }
+  }
+
+  private static void restoreSchema(Schemas schemas, JsonNode topic) {
+    try {
+      schemas.set(name(topic), topic.path(Backup.SCHEMA).asText());
+    } catch (CommandFailure failure) {
+      throw new CommandFailure(failure.exitCode(),
+          "the records of topic " + name(topic) + " were restored, but its schema was not: " + failure.text(),
+          "delete the topic, and restore it and the remaining topics with --topic");
     }
   }
 

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "topics", description = "Create, list, describe, change and delete topics.",
     subcommands = {TopicsCommand.Create.class, TopicsCommand.ListTopics.class, TopicsCommand.Describe.class,
         TopicsCommand.Alter.class, TopicsCommand.Config.class, TopicsCommand.Delete.class,
-        TopicsDeleteRecordsCommand.class},
+        TopicsDeleteRecordsCommand.class, TopicsSchemaCommand.class},
     footer = {"", "Examples:", "  ottla topics create orders --partitions 6", "  ottla topics describe orders"})
 public final class TopicsCommand extends CommandGroup {
   @Command(name = "create", description = "Create a topic.",

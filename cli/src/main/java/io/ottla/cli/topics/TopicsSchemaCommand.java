@@ -1,0 +1,83 @@
+package io.ottla.cli.topics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.ottla.cli.client.Schemas;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.UnreadableText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "schema", description = "Print, set or delete the JSON Schema that a topic's values must match.",
+    footer = {"", "Examples:", "  ottla topics schema orders --set order.schema.json", "  ottla topics schema orders",
+        "  ottla topics schema orders --delete"})
+final class TopicsSchemaCommand extends ClientCommand {
+  /** More than the broker's limit of 64 KiB takes in any encoding. */
+  private static final int MAX_FILE_BYTES = 1024 * 1024;
+
+  @Parameters(paramLabel = "TOPIC")
+  private String topic = "";
+  @Option(names = "--set", paramLabel = "FILE", description = "Set the schema from a file, or - for standard input.")
+  private @Nullable Path file;
+  @Option(names = "--delete", description = "Delete the schema, so that the topic accepts any value.")
+  private boolean delete;
+  @Option(names = "--json", description = "Print the result as JSON, with the topic and the schema's version.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    if (file != null && delete) {
+      throw new CommandFailure(ExitCode.USAGE, "--set cannot be combined with --delete");
+    }
+    ObjectNode result = Json.object().put("topic", topic);
+    if (file != null) {
+      String document = read(file);
+      int version = new Schemas(client()).set(topic, document);
+      print(result.put("version", version), "the schema of " + topic + " is at version " + version);
+    } else if (delete) {
+      new Schemas(client()).delete(topic);
+      print(result.put("deleted", true), "deleted the schema of " + topic);
+    } else {
+      Schemas.Schema schema = new Schemas(client()).get(topic)
+          .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "topic " + topic + " has no schema",
+              "set one with `ottla topics schema " + topic + " --set FILE`"));
+      // JSON has line breaks only between its tokens.
+      String oneLine = String.join("", schema.document().lines().map(String::strip).toList());
+      print(result.put("version", schema.version()).putRawValue("schema", new RawValue(oneLine)), schema.document());
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(ObjectNode result, String text) {
+    console().print(json ? Json.compact(result) : text);
+  }
+
+  private String read(Path source) {
+    try (InputStream in = source.toString().equals("-") ? console().in() : Files.newInputStream(source)) {
+      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      if (bytes.length > MAX_FILE_BYTES) {
+        throw new CommandFailure(ExitCode.USAGE, source + " is too large; a schema may have 64 KiB");
+      }
+      return new String(TextEncoding.utf8(bytes, null), UTF_8).replace("\r\n", "\n");
+    } catch (UnreadableText e) {
+      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": " + e.text(), "save the file as UTF-8");
+    } catch (NoSuchFileException e) {
+      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": the file does not exist");
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": " + e.getMessage());
+    }
+  }
+}
