@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ class TopicsSchemaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  void aFileWithAByteOrderMarkAndWindowsLineEndsIsSentAsPlainUtf8(String charset) throws IOException {
+  void aFileWithAByteOrderMarkAndWindowsLineEndsIsSentAsPlainUtf8(Charset charset) throws IOException {
     SERVER.stubFor(put(PATH).willReturn(okJson("{\"topic\":\"t\",\"version\":4}")));
     Path file = Files.write(home.resolve("s.json"), ((char) 0xfeff + SCHEMA.replace("\n", "\r\n")).getBytes(charset));
     assertThat(schema("--set", file.toString(), "--json").out()).isEqualTo("{\"topic\":\"t\",\"version\":4}\n");

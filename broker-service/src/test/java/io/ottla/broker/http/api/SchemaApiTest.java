@@ -11,6 +11,7 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +77,7 @@ class SchemaApiTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  void aByteOrderMarkIsNotPartOfTheSchema(String charset) throws Exception {
+  void aByteOrderMarkIsNotPartOfTheSchema(Charset charset) throws Exception {
     ApiServer.send(HttpRequest.newBuilder(ApiServer.uri(PATH)).header("Content-Type", "application/json")
         .PUT(HttpRequest.BodyPublishers.ofByteArray(((char) 0xfeff + "{\"title\":\"ä\"}\r\n").getBytes(charset)))
         .build());
