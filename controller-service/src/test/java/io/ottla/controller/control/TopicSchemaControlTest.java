@@ -7,8 +7,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.metadata.json.ImageSnapshot;
@@ -32,10 +30,6 @@ class TopicSchemaControlTest {
     return cluster.image().brokers().firstKey();
   }
 
-  private void upgrade() {
-    cluster.append(List.of(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
-  }
-
   private Decision<AlterTopicSchemaResponse> alter(String topic, @Nullable String document) {
     return cluster.run(cluster.control.administer(new AlterTopicSchemaRequest(topic, document)));
   }
@@ -53,13 +47,15 @@ class TopicSchemaControlTest {
 
   @Test
   void schemasNeedLevelThree() {
-    assertThat(alter("t", "{}").error()).contains(ErrorCode.UNSUPPORTED_LEVEL);
-    assertThatThrownBy(() -> cluster.append(List.of(new SchemaRecord(id, 1, "{}")))).hasMessageContaining("level");
+    MetadataImage first = MetadataImage.EMPTY;
+    assertThatThrownBy(() -> TopicSchemaControl.alter(first, new AlterTopicSchemaRequest("t", "{}")))
+        .hasMessageContaining("features upgrade");
+    assertThatThrownBy(() -> MetadataDelta.apply(first, 1, 1, List.of(new SchemaRecord(id, 1, "{}"))))
+        .hasMessageContaining("not supported at metadata level");
   }
 
   @Test
   void theVersionRisesWithEachNewDocumentEvenAfterADeletion() {
-    upgrade();
     assertThat(List.of(set(null), set("{}"), set("{}"), set("true"), set(null), set(null), set("true")))
         .containsExactly("0", "1 created", "1", "2", "2", "2", "3 created");
     assertThat(cluster.image().configs(ConfigResource.topic("t"))).isEmpty();
@@ -68,7 +64,6 @@ class TopicSchemaControlTest {
 
   @Test
   void aSchemaAndTheVersionOfADeletedSchemaSurviveASnapshot() throws IOException {
-    upgrade();
     for (String document : new String[] {"{\n\"title\":\"ä😀\"}", null}) {
       MetadataImage before = cluster.image();
       set(document);
@@ -81,7 +76,6 @@ class TopicSchemaControlTest {
 
   @Test
   void aSchemaSurvivesPartitionChangesAndIsDeletedWithItsTopic() {
-    upgrade();
     set("{}");
     cluster.kill(broker());
     assertThat(cluster.image().topic(id).orElseThrow().hasSchema()).isTrue();
@@ -93,7 +87,6 @@ class TopicSchemaControlTest {
 
   @Test
   void theSizeOfOneSchemaAndOfAllSchemasIsLimited() {
-    upgrade();
     String largest = "x".repeat(TopicSchema.MAX_BYTES);
     assertThat(alter("t", largest + "x").error()).contains(ErrorCode.REQUEST_TOO_LARGE);
     for (int i = 0; i < TopicSchemaControl.MAX_TOTAL_CHARACTERS / largest.length(); i++) {
