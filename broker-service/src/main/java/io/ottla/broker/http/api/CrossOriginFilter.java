@@ -30,6 +30,8 @@ public final class CrossOriginFilter extends CorsFilter {
 
   /** Request attribute that is set if a web page of an origin that is not allowed tries to change something. */
   private static final String FOREIGN = "io.ottla.origin.foreign";
+  /** Request attribute that is set if a web page of an origin that is not allowed sends a GET or HEAD request. */
+  private static final String FOREIGN_READ = "io.ottla.origin.foreign.read";
 
   private final IntFunction<List<String>> origins;
   private final IntFunction<ClientListener> listeners;
@@ -54,6 +56,19 @@ public final class CrossOriginFilter extends CorsFilter {
   public static void rejectForeignPage(HttpServletRequest request) {
     if (request.getAttribute(FOREIGN) != null) {
       throw foreignPage(request);
+    }
+  }
+
+  /**
+   * Like {@link #rejectForeignPage}, for a GET endpoint that changes state. A page can omit the {@code Origin} of a GET
+   * request with the fetch mode {@code no-cors}, in which it cannot read the response.
+   */
+  public static void rejectForeignRead(HttpServletRequest request) {
+    if (request.getAttribute(FOREIGN_READ) != null) {
+      throw foreignPage(request);
+    }
+    if ("no-cors".equals(request.getHeader("Sec-Fetch-Mode"))) {
+      throw ErrorCode.NOT_AUTHORIZED.exception("Web pages may not send this request in the fetch mode no-cors.");
     }
   }
 
@@ -113,6 +128,8 @@ public final class CrossOriginFilter extends CorsFilter {
             return;
           }
           request.setAttribute(FOREIGN, true);
+        } else {
+          request.setAttribute(FOREIGN_READ, true);
         }
       }
     }

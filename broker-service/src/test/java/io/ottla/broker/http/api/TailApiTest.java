@@ -251,6 +251,14 @@ class TailApiTest {
     assertThat(ApiServer.get(GROUP, "*/*").statusCode()).isEqualTo(406);
   }
 
+  @ParameterizedTest
+  @CsvSource({"Origin, https://other.example", "Sec-Fetch-Mode, no-cors"})
+  void aForeignPageCannotConsumeTheRecordsOfAGroup(String header, String value) throws Exception {
+    try (OpenTail response = OpenTail.sse(GROUP, header, value)) {
+      assertThat(response.status()).isEqualTo(403);
+    }
+  }
+
   @Test
   void aGroupTailCommitsWhatItSentAndTheNextOneContinuesThere() throws Exception {
     store("1", "2", "3");

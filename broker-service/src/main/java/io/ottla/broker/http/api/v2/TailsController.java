@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v2;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.tail.GroupTail;
 import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -102,6 +103,7 @@ public final class TailsController {
       throw ErrorCode.METHOD_NOT_ALLOWED.exception("Method HEAD is not allowed on this path, because a request joins "
           + "the group.");
     }
+    CrossOriginFilter.rejectForeignRead(request);
     TailType type = Accept.namedTail(request);
     if (type == null) {
       throw ErrorCode.NOT_ACCEPTABLE.exception("This endpoint returns " + TailType.SSE + " or " + TailType.LINES
