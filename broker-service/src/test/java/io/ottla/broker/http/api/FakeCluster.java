@@ -343,7 +343,9 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
         next.add(new ReadPosition(0, new OffsetSpec.At(e.code() == ErrorCode.OFFSET_TRIMMED ? logStart : log.size())));
       }
     }
-    return new TopicReadResult(image().topic(command.topic()).orElseThrow().id(), lost == null ? found : List.of(),
+    UUID topicId = image().topic(command.topic())
+        .orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC.exception("Topic " + command.topic() + " not found.")).id();
+    return new TopicReadResult(topicId, lost == null ? found : List.of(),
         next,
         unavailable, lost);
   }
