@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Waiting;
 import java.io.IOException;
 import java.net.Socket;
@@ -135,11 +136,15 @@ final class RetryingClient implements AutoCloseable {
   }
 
   void growTopic(int partitions) {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(brokers.getFirst() + "/v3/clusters/-/topics/" + topic))
+    String clusters = brokers.getFirst() + "/v3/clusters";
+    String id = Waiting.until("the cluster id is known", patience,
+        () -> new Http().getJson(clusters, ATTEMPT).at("/data/0/cluster_id").asText(), () -> "");
+    HttpRequest request = HttpRequest.newBuilder(URI.create(clusters + "/" + id + "/topics/" + topic))
         .header("Content-Type", "application/json").timeout(patience)
         .method("PATCH", HttpRequest.BodyPublishers.ofString("{\"partitions_count\":" + partitions + "}")).build();
     Waiting.until("the topic has grown", patience, () -> {
       HttpResponse<String> response = http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+      assertThat(response.statusCode()).as(response.body()).isIn(200, 400, 503);
       return response.statusCode() == 200 || response.body().contains("has " + partitions + " partitions");
     });
   }
