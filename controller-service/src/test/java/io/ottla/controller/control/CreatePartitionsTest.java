@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionCountHistory;
@@ -28,12 +27,9 @@ class CreatePartitionsTest {
   }
 
   @Test
-  void fromLevelThreeATopicKeepsItsLatestPartitionCountsWithTheirTimes() {
+  void aTopicKeepsItsLatestPartitionCountsWithTheirTimes() {
     UUID topic = cluster.topic("t", List.of(List.of(1)));
     grow("t", 2);
-    assertThat(cluster.image().configs(ConfigResource.topic("t"))).isEmpty();
-    cluster.run(Decision.accept(
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)), true, 0));
     for (int partitions = 3; partitions <= 40; partitions++) {
       cluster.run(cluster.control.administer(new CreatePartitionsRequest("t", partitions, false).at(partitions * 10L)));
     }
