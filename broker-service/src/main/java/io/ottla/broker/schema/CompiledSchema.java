@@ -24,6 +24,7 @@ public final class CompiledSchema {
   static final int MAX_NESTING = 100;
   private static final int TREE_BYTES_PER_CHARACTER = 24;
   private static final String STRUCTURED_EVENT = "application/cloudevents+json";
+  private static final List<String> EVENT_ATTRIBUTES = List.of("specversion", "id", "source", "type");
   /** One schema is compiled at a time, which bounds the memory of compilations. */
   private static final Lock COMPILING = new ReentrantLock(true);
   /** The meta-schemas by URI, loaded on first use. Guarded by {@link #COMPILING}. */
@@ -129,8 +130,15 @@ public final class CompiledSchema {
   }
 
   private static JsonNode eventData(JsonNode event, Budget budget) {
-    if (!event.isObject() || (event.hasNonNull("data") && event.hasNonNull("data_base64"))) {
-      throw new UnusableInputException("a CloudEvent must be an object with at most one of data and data_base64");
+    // Without this check, the header alone would exempt any other object from validation.
+    for (String name : EVENT_ATTRIBUTES) {
+      if (!event.path(name).isTextual()) {
+        throw new UnusableInputException(
+            "its content-type is " + STRUCTURED_EVENT + ", but it lacks the string attribute " + name);
+      }
+    }
+    if (event.hasNonNull("data") && event.hasNonNull("data_base64")) {
+      throw new UnusableInputException("a CloudEvent may have only one of data and data_base64");
     }
     if (!event.hasNonNull("data_base64")) {
       return event.has("data") ? event.get("data") : NullNode.getInstance();

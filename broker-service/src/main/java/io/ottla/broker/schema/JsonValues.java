@@ -39,6 +39,9 @@ final class JsonValues {
     budget.allocate(treeBytes(bytes));
     try {
       CharBuffer text = UTF_8.newDecoder().decode(bytes);
+      if (text.hasRemaining() && text.get(0) == '\uFEFF') {
+        throw UnusableInputException.notJson("it starts with a byte order mark");
+      }
       try (JsonParser parser = READER.createParser(text.array(), 0, text.limit())) {
         if (parser.nextToken() == null) {
           throw UnusableInputException.notJson("it is empty");

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CompiledSchemaTest {
   private static final String DRAFT_7 = "'$schema':'http://json-schema.org/draft-07/schema#'";
   private static final String DRAFT_2019 = "'$schema':'https://json-schema.org/draft/2019-09/schema'";
+  private static final String EVENT = "{'specversion':'1.0','id':'1','source':'/s','type':'t',";
 
   private static void assertUnusable(String schema, String reason) {
     assertThatThrownBy(() -> CompiledSchema.of(json(schema))).hasMessageContaining(reason)
@@ -51,6 +52,7 @@ class CompiledSchemaTest {
       {'$defs':{'unused':{'$ref':'other.json'}}}             | in this document
       {'$ref':'https://json-schema.org/draft/2020-12/schema'} | in this document
       {'$ref':'#/required','required':[]}                    | in this document
+      {'$ref':'other.yaml'}                                  | in this document
       {'$ref':'#'}                                           | cycle
       {'anyOf':[{'type':'null'},{'not':{'$ref':'#'}}]}       | cycle
       {'if':true,'then':{'$ref':'#'}}                        | cycle
@@ -117,6 +119,7 @@ class CompiledSchemaTest {
       {'uniqueItems':true}                                    | [1,'1',[1],true] | [{'a':1,'b':2},{'b':2,'a':1.0}]
       {'maxLength':4294967296,'minLength':1}                  | 'a'              | ``
       {'format':'email','type':'string'}                      | 'no address'     | 1
+      {'format':'date-time','type':'string'}                  | 'no time'        | 1
       {'propertyNames':{'maxLength':1}}                       | {'a':1}          | {'ab':1}
       {'prefixItems':[{'type':'null'}],'items':false}         | [null]           | [null,1]
       {'contains':{'const':1},'maxContains':1}                | [1,2]            | [1,1]
@@ -167,13 +170,27 @@ class CompiledSchemaTest {
   @Test
   void theDataOfAStructuredCloudEventIsValidated() {
     Header event = new Header("content-type", "application/cloudevents+json; charset=utf-8".getBytes(UTF_8));
-    assertThat(violations(ORDER, "{'id':'1','data':{'amount':1}}", event)).isEmpty();
-    assertThat(violations(ORDER, "{'id':'1','data':{'amount':1}}")).isNotEmpty();
-    assertThat(violations(ORDER, "{'amount':1,'data':{'amount':-1}}", event)).extracting(Violation::path)
+    assertThat(violations(ORDER, EVENT + "'data':{'amount':1}}", event)).isEmpty();
+    assertThat(violations(ORDER, EVENT + "'data':{'amount':1}}")).isNotEmpty();
+    assertThat(violations(ORDER, EVENT + "'amount':1,'data':{'amount':-1}}", event)).extracting(Violation::path)
         .containsExactly("/amount");
-    assertThat(violations(ORDER, "{'data_base64':'eyJhbW91bnQiOjF9'}", event)).isEmpty();
-    assertThat(violations(ORDER, "{'data_base64':'e30='}", event)).isNotEmpty();
-    assertThat(violations(ORDER, "{'amount':1}", event)).isNotEmpty();
+    assertThat(violations(ORDER, EVENT + "'data_base64':'eyJhbW91bnQiOjF9'}", event)).isEmpty();
+    assertThat(violations(ORDER, EVENT + "'data_base64':'e30='}", event)).isNotEmpty();
+    assertThat(violations(ORDER, EVENT + "'amount':1}", event)).isNotEmpty();
+  }
+
+  @Test
+  void theTypeOfACloudEventDoesNotExemptAnotherValueFromValidation() {
+    Header event = new Header("content-type", "application/cloudevents+json".getBytes(UTF_8));
+    for (String value : List.of("{'amount':-1}", "{'amount':-1,'data':{'amount':1}}", "[]")) {
+      assertThat(violations("{'properties':{'amount':{'minimum':0}}}", value, event)).singleElement().asString()
+          .contains("specversion");
+    }
+  }
+
+  @Test
+  void theViolationNamesAByteOrderMark() {
+    assertThat(violations(ORDER, "\uFEFF{'amount':1}")).singleElement().asString().contains("byte order mark");
   }
 
   @Test
