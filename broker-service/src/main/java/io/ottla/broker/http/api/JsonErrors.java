@@ -94,6 +94,9 @@ public final class JsonErrors {
   }
 
   private static String character(int code) {
+    if (code == 0xFEFF) {
+      return "a byte order mark (U+FEFF)";
+    }
     boolean isVisible = code > ' ' && !Character.isISOControl(code) && !Character.isSpaceChar(code);
     return isVisible ? "'" + Character.toString(code) + "'" : "the invisible character U+%04X".formatted(code);
   }

@@ -139,6 +139,13 @@ class AnyBodyApiTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {JSON, NDJSON})
+  void theErrorForConcatenatedFilesNamesTheByteOrderMark(String type) throws Exception {
+    assertThat(rejected(post("", type, "\uFEFF{}\r\n".repeat(2)), 400, 400).path("message").asText())
+        .contains("line 2", "byte order mark");
+  }
+
   @Test
   void anEmptyBodyWithoutATypeIsAnEmptyValue() throws Exception {
     post("", null, "");
