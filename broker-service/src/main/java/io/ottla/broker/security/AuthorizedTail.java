@@ -68,6 +68,7 @@ final class AuthorizedTail implements TailAccess {
 
   @Override
   public long charge() {
+    context.usage().charge(); // returns the wait for the debt before this charge
     return context.usage().charge();
   }
 

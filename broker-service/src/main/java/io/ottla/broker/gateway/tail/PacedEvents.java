@@ -32,8 +32,10 @@ record PacedEvents(TailEvents events, TailSession session) implements TailEvents
       public void send(int index, @Nullable List<ReadPosition> id) {
         if (session.unflushedBytes() >= stepBytes) {
           session.flush();
-          session.pause(session.access().charge());
           session.check();
+        }
+        if (session.unflushedBytes() == 0) {
+          session.awaitQuota();
         }
         records.send(index, id);
       }

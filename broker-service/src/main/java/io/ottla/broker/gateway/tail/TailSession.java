@@ -251,6 +251,7 @@ public final class TailSession {
     if (output().bytesWritten() > reportedBytes) {
       output().flush();
       lastWriteMs = nowMs();
+      access.charge();
       report();
     }
   }
@@ -263,6 +264,16 @@ public final class TailSession {
 
   long unflushedBytes() {
     return output().bytesWritten() - reportedBytes;
+  }
+
+  /**
+   * Waits until the user's quota has no debt. A tail calls this method just before it writes, because the user's other
+   * tails share the quota, and the quota forgives any debt beyond ten seconds.
+   */
+  void awaitQuota() {
+    for (long ms = access.charge(); ms > 0; ms = access.charge()) {
+      pause(ms);
+    }
   }
 
   /** Waits without reading records, for a quota or a retry. Throws as soon as the tail must end. */
