@@ -285,6 +285,17 @@ public final class ConsumerPoll implements AutoCloseable {
     confirm(true);
   }
 
+  /**
+   * Like {@link #confirm}, but retries the report and waits for it. The coordinator waits only briefly for a report, so
+   * a caller that polls again immediately could otherwise overtake the report and receive the same records again.
+   */
+  public void confirmAndWait() {
+    if (unconfirmed) {
+      unconfirmed = false;
+      groups.call(new GroupCall.Confirm(request.group(), request.member(), id, true));
+    }
+  }
+
   private void confirm(boolean received) {
     if (unconfirmed) {
       unconfirmed = false;

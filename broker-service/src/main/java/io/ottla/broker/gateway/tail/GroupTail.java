@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.tail;
 
 import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.Futures;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.consumer.ConsumerPoll;
@@ -15,6 +16,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.process.NodeThreads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ public final class GroupTail {
   /** The size of a record event besides its key and value, by which a low quota also limits a page's record count. */
   private static final int EVENT_BYTES = 128;
   private static final long JOIN_MS = 500;
+  private static final long HEARTBEAT_MS = 1_000;
   /** The poll timeout with {@code follow=false}, after which the tail checks whether it has reached its ends. */
   private static final int FINITE_POLL_MS = 100;
   private static final long UNKNOWN_END = Long.MAX_VALUE;
@@ -117,12 +121,9 @@ public final class GroupTail {
         int sent = poll(output);
         holdIdleMemory();
         session.succeeded();
-        long pauseMs = session.access().charge();
-        if (pauseMs > 0 && sent > 0) {
-          commit();
+        if (sent == 0 && !reachedEnds && !ends.isEmpty()) {
+          session.pause(FINITE_POLL_MS); // records beyond the ends make a poll return immediately
         }
-        // Records beyond the ends make a poll return immediately.
-        session.pause(sent == 0 && !reachedEnds && !ends.isEmpty() ? Math.max(pauseMs, FINITE_POLL_MS) : pauseMs);
       } catch (OttlaException e) {
         if (FINAL_ERRORS.contains(e.code())) {
           throw e;
@@ -161,6 +162,23 @@ public final class GroupTail {
       if (!poll.deliver(count)) {
         page = encode(poll.deliverable(), output);
       }
+      int sent = page.isEmpty() ? 0 : send(page);
+      session.flush();
+      recordsLeft -= sent;
+      poll.confirmAndWait();
+      return sent;
+    }
+  }
+
+  /**
+   * Writes a page and returns its record count. A slow client or a quota can stretch the write beyond the group's
+   * session timeout. Without heartbeats, the coordinator would fence the member and deliver the same page again.
+   */
+  private int send(List<TailEvents.Records> page) {
+    CompletableFuture<Object> written = new CompletableFuture<>();
+    NodeThreads.startVirtual("ottla-tail-heartbeat", () -> sendHeartbeatsUntil(written));
+    try {
+      session.awaitQuota();
       int sent = 0;
       for (TailEvents.Records part : page) {
         for (int index = 0; index < part.encodable(); index++, sent++) {
@@ -168,9 +186,20 @@ public final class GroupTail {
         }
       }
       session.flush();
-      poll.confirm();
-      recordsLeft -= sent;
       return sent;
+    } finally {
+      written.complete(true);
+    }
+  }
+
+  /** Runs on its own thread, and therefore uses only the group gateway. */
+  private void sendHeartbeatsUntil(CompletableFuture<Object> written) {
+    while (!Futures.await(written, HEARTBEAT_MS)) {
+      try {
+        groups.call(new GroupCall.DescribeMember(group, member));
+      } catch (RuntimeException e) {
+        LOG.debug("event=tail_heartbeat_failed member={}", member, e); // the next poll reports a persistent error
+      }
     }
   }
 

@@ -294,7 +294,8 @@ public final class TailSession {
   /** Waits before the retry of a failed operation, or throws the failure if it is persistent. */
   void retryAfter(OttlaException failure) {
     check();
-    boolean temporary = failure.code().retriable();
+    // A poll whose last request was lost stays open at the coordinator until its deadline.
+    boolean temporary = failure.code().retriable() || failure.code() == ErrorCode.CONCURRENT_POLL;
     failingSinceMs = temporary ? Long.MAX_VALUE : Math.min(failingSinceMs, nowMs());
     if (!temporary && nowMs() - failingSinceMs >= PERSISTENT_ERROR_MS) {
       throw failure;

@@ -107,13 +107,30 @@ class TailAccessApiTest {
     assertThat(first.rest()).isEmpty();
     assertThat(other.rest()).isEmpty();
     assertThat(metrics()).contains("ottla_tails_rejected_total 2.0")
-        .containsPattern("ottla_tails_ended_total\\{reason=\"max_age\"} [23]");
+        .containsPattern("ottla_tails_ended_total\\{reason=\"max_age\"} [2-5]");
+  }
+
+  private static void setQuota(String user, double bytesPerSecond) {
+    server.cluster.change(List
+        .of(new MetadataRecord.QuotaRecord(new QuotaEntity(user, null, null), "consumer_byte_rate", bytesPerSecond)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/topics/a-1/partitions/0/records", GROUP})
+  void aTailSendsNoRecordWhileOtherRequestsOfItsUserExceedTheQuota(String path) throws Exception {
+    server.cluster.log.add(new Record(0, 1, null, new byte[20_000], List.of()));
+    setQuota("alice", 1e9); // repays the debt of an earlier test
+    OpenTail tail = open("alice", path, TailType.LINES);
+    setQuota("alice", 1e3);
+    await().atMost(Duration.ofSeconds(60))
+        .until(() -> server.get("alice", "/topics/a-1/partitions/0/records?offset=0").statusCode() == 429);
+    server.cluster.log.add(new Record(1, 1, null, new byte[1], List.of()));
+    assertThat(tail.rest()).as("the debt of ten seconds outlasts the maximum age").isEmpty();
   }
 
   @Test
   void aTailIsPacedByTheConsumerQuota() throws Exception {
-    server.cluster
-        .change(List.of(new MetadataRecord.QuotaRecord(new QuotaEntity("bob", null, null), "consumer_byte_rate", 1e3)));
+    setQuota("bob", 1e3);
     for (int offset = 0; offset < 100; offset++) {
       server.cluster.log.add(new Record(offset, 1, null, "1".repeat(500).getBytes(UTF_8), List.of()));
     }

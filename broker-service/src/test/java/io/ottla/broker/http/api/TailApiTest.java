@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.group.GroupSettings;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryUse;
@@ -11,6 +13,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -282,6 +285,28 @@ class TailApiTest {
       await().until(() -> committed().contains("\"offset\":2"));
     }
     await().atMost(Duration.ofSeconds(60)).until(() -> ApiServer.get(instance + "/assignments").statusCode() == 404);
+  }
+
+  @Test
+  void aSlowClientOfAGroupKeepsItsSessionAndReceivesNoRecordTwice() throws Exception {
+    store("1".repeat(2_000_000), "2");
+    try (Socket socket = new Socket()) {
+      socket.setReceiveBufferSize(16 * 1024);
+      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), ApiServer.port()));
+      socket.getOutputStream().write(("GET " + GROUP + "&offset=earliest&max_records=2&format=binary HTTP/1.0\r\n"
+          + "Accept: application/x-ndjson\r\n\r\n").getBytes(UTF_8));
+      assertThat(socket.getInputStream().readNBytes(10_000)).hasSize(10_000);
+      long stepMs = GroupSettings.DEFAULT.sessionTimeoutMs() * 3 / 5;
+      for (int step = 0; step < 2; step++) {
+        cluster.skip(stepMs);
+        await().atMost(Duration.ofSeconds(30))
+            .until(() -> cluster.call(new GroupCall.DescribeGroup("g")).members().getFirst().silentMs() < stepMs);
+      }
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8).lines()
+          .map(line -> line.substring(line.indexOf("\"offset\""))))
+          .containsExactly("\"offset\":0,\"timestamp\":10}", "\"offset\":1,\"timestamp\":11}");
+    }
+    assertThat(committed()).contains("\"offset\":2");
   }
 
   @Test
