@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public final class TopicTail {
   private final UUID topicId;
   private final boolean wholeTopic;
   private final TailCursor cursor;
+  private final TailWaits waits;
 
   /** @param wholeTopic whether the tail also reads the partitions that are added later */
   public TopicTail(TailSession session, List<ReadPosition> start, boolean wholeTopic) {
@@ -50,6 +52,7 @@ public final class TopicTail {
     this.topicId = image.id();
     this.wholeTopic = wholeTopic;
     this.cursor = new TailCursor(topic, start, session.options());
+    this.waits = new TailWaits(positions -> session.access().awaitRecords(command(positions, 1), WAIT_MS));
   }
 
   public TailCursor cursor() {
@@ -87,13 +90,14 @@ public final class TopicTail {
   /** Starts to stream the events on another thread. */
   public void start(TailOutput output) {
     session.start(wholeTopic ? Tails.Kind.TOPIC : Tails.Kind.PARTITION, output,
-        () -> run(new PacedEvents(output, session)), () -> {});
+        () -> run(new PacedEvents(output, session)), waits::clear);
   }
 
   private void run(TailEvents events) {
     cursor.begin(events);
     int idleRounds = 0;
     while (true) {
+      List<TopicImage> known = session.topics();
       session.refresh();
       if (wholeTopic) {
         cursor.grow(session.topics().getFirst().partitions().size());
@@ -105,7 +109,9 @@ public final class TopicTail {
         return;
       }
       session.holdIdleMemory(cursor.partitions());
-      session.pause(session.access().charge());
+      if (!round.advanced() || !known.equals(session.topics())) {
+        waits.clear(); // a long poll may be waiting at a former leader
+      }
       if (round.failure() != null) {
         session.retryAfter(round.failure());
         continue;
@@ -146,9 +152,11 @@ public final class TopicTail {
   }
 
   private void awaitRecords(List<Integer> unavailable, long maxWaitMs) {
+    TopicImage image = session.topics().getFirst();
     CompletableFuture<Object> wait;
     try {
-      wait = session.access().awaitRecords(command(cursor.waitPositions(unavailable), 1), WAIT_MS);
+      wait = waits.any(cursor.waitPositions(unavailable).stream()
+          .collect(Collectors.groupingBy(at -> image.partitions().get(at.partition()).leader())).values());
     } catch (OttlaException e) {
       session.retryAfter(e);
       return;
