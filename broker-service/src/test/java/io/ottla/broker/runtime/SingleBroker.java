@@ -4,6 +4,7 @@ import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayLimits;
+import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GuardOptions;
@@ -60,6 +61,7 @@ public final class SingleBroker implements AutoCloseable {
 
   public SingleBroker(Path root) throws IOException, InterruptedException {
     host = new TestHost(root, 1);
+    Leases.grant(host.session);
     change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
   }
 
