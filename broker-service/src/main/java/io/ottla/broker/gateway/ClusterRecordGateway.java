@@ -146,7 +146,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     requireNotInternal(image, topic);
     if (command.guard() != null) {
       return new GuardedRequest(command, topic.id(), rules(image, topic), router, sender, view.recordTimeMs())
-          .run(() -> SchemaCheck.run(schemas, topic, command, memory), memory);
+          .run(checked -> SchemaCheck.run(schemas, topic, checked, memory), memory);
     }
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
         .run(SchemaCheck.run(schemas, topic, command, memory), memory);

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,6 @@ public final class GuardedRequest {
   /** An offset at which no log ends, for a condition that names another topic or partition. */
   private static final long UNREACHABLE_OFFSET = Long.MAX_VALUE;
 
-  private final Validation validation;
   private final ProduceGuard guard;
   private final UUID topicId;
   private final ProduceRules rules;
@@ -47,6 +46,7 @@ public final class GuardedRequest {
   private final GuardedRouting routing;
   private final GuardedCalls calls;
   private final GuardedResults outcome;
+  private ProduceCommand command;
   private SchemaCheck schema = SchemaCheck.PASSED;
   /** The reason to reject the whole request, unless it turns out to be a replay. */
   private @Nullable OttlaException invalid;
@@ -61,7 +61,7 @@ public final class GuardedRequest {
   /** @param timeMs the time at which the request was received, in milliseconds since the epoch */
   public GuardedRequest(ProduceCommand command, UUID topicId, ProduceRules rules, LeaderRouter router,
       BatchSender sender, long timeMs) {
-    this.validation = command.validation();
+    this.command = command;
     this.guard = Objects.requireNonNull(command.guard());
     this.topicId = topicId;
     this.rules = rules;
@@ -78,9 +78,9 @@ public final class GuardedRequest {
    * @param schemaCheck validates the values; a violation does not prevent a replay
    * @throws OttlaException if the request is rejected as a whole, or its key is still in use
    */
-  public List<RecordResult> run(Supplier<SchemaCheck> schemaCheck, HeldMemory memory) {
+  public List<RecordResult> run(Function<ProduceCommand, SchemaCheck> schemaCheck, HeldMemory memory) {
     try {
-      schema = schemaCheck.get();
+      schema = schemaCheck.apply(command);
     } catch (OttlaException e) {
       if (e.code() != ErrorCode.SCHEMA_VIOLATION) {
         throw e;
@@ -97,7 +97,7 @@ public final class GuardedRequest {
       if (topic == null) {
         outcome.failRemaining(ErrorCode.UNKNOWN_TOPIC_ID, "The topic was deleted.");
       } else if (chooseCount(image, topic)) {
-        write(route());
+        write(route(), schemaCheck);
       }
     } while (mustReroute && backoff.await(image, deadlineMs - router.nowMs()));
     if (mustReroute) {
@@ -172,7 +172,7 @@ public final class GuardedRequest {
   }
 
   private void reject(int index, RecordResult.Failed rejection) {
-    if (validation == Validation.ALL_FIRST) {
+    if (command.validation() == Validation.ALL_FIRST) {
       invalid = invalid != null ? invalid : ProduceRequest.invalid(index, rejection);
     } else if (guard.isAtomic()) {
       outcome.failRemaining(rejection.code(), ProduceRequest.invalid(index, rejection).getMessage());
@@ -192,7 +192,8 @@ public final class GuardedRequest {
     }
   }
 
-  private void write(Collection<GuardedWrite> writes) {
+  private void write(Collection<GuardedWrite> writes, Function<ProduceCommand, SchemaCheck> schemaCheck) {
+    failedLookup = null;
     // A record that is invalid now may have been written before the topic's schema or settings changed.
     for (GuardedWrite write : writes) {
       if (guard.identity() != null && (invalid != null || write.hasFailure())) {
@@ -203,12 +204,22 @@ public final class GuardedRequest {
     if (mustReroute || outcome.isDecided()) {
       return;
     }
-    if (invalid != null) {
-      outcome.rejectUnlessWritten(invalid);
-      return;
+    if (invalid == null) {
+      writes.forEach(this::sendNext);
+      calls.run();
+    } else if (failedLookup != null) {
+      outcome.failRemaining(lookupError(failedLookup), lookupMessage(failedLookup));
+    } else if (!outcome.hasWrittenRecords()) {
+      throw invalid;
+    } else if (outcome.hasRemainingRecords()) {
+      // A partly written request cannot be rejected as a whole, so each missing record is validated separately.
+      invalid = null;
+      outcome.revalidated();
+      command = new ProduceCommand(command.topic(), command.records(), command.acks(), command.timeoutMs(),
+          Validation.EACH_RECORD, guard);
+      schema = schemaCheck.apply(command);
+      write(route(), schemaCheck);
     }
-    writes.forEach(this::sendNext);
-    calls.run();
   }
 
   private void lookUp(int partition, GuardedCall.Listener listener) {
@@ -222,8 +233,10 @@ public final class GuardedRequest {
   private void lookedUp(GuardedWrite write, GuardedOutcome found) {
     switch (found) {
       case GuardedOutcome.Known(List<GuardedOutcome.Run> runs) -> known(write, runs);
-      case GuardedOutcome.Plain(AppendOutcome.Failed failed) -> write.failAll(lookupError(failed),
-          lookupMessage(failed));
+      case GuardedOutcome.Plain(AppendOutcome.Failed failed) -> {
+        failedLookup = failed;
+        write.failAll(lookupError(failed), lookupMessage(failed));
+      }
       default -> outcome.decide(found, write.partition());
     }
   }

@@ -9,6 +9,7 @@ import io.ottla.common.record.TimestampRules;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the results of a guarded request, and derives the outcome of the whole request. Not thread-safe. */
@@ -17,6 +18,7 @@ final class GuardedResults {
   private final UUID topicId;
   private final RecordResults results;
   private boolean mayHaveWritten;
+  private boolean revalidated;
   private @Nullable OttlaException rejection;
   /** The results of the original request of a session, which may have had other records. */
   private @Nullable RecordResults original;
@@ -35,6 +37,11 @@ final class GuardedResults {
   /** Records that this request has written records or may have done so. It is then not a replay. */
   void mayHaveWritten() {
     mayHaveWritten = true;
+  }
+
+  /** Records that missing records are validated again. The response may then differ from every earlier response. */
+  void revalidated() {
+    revalidated = true;
   }
 
   boolean isDecided() {
@@ -75,20 +82,13 @@ final class GuardedResults {
     return all;
   }
 
-  /** Rejects an invalid request, unless the lookups have found all its records or one of them has failed. */
-  void rejectUnlessWritten(OttlaException invalid) {
-    for (int i = 0; i < results.size(); i++) {
-      RecordResult.Failed failed = results.failure(i);
-      if (failed != null) {
-        failRemaining(failed.code(), failed.message());
-        return;
-      }
-    }
-    for (int i = 0; i < results.size(); i++) {
-      if (!results.isWritten(i)) {
-        rejection = invalid;
-      }
-    }
+  boolean hasWrittenRecords() {
+    return IntStream.range(0, results.size()).anyMatch(results::isWritten);
+  }
+
+  /** Returns whether any record has no result yet. */
+  boolean hasRemainingRecords() {
+    return !IntStream.range(0, results.size()).allMatch(results::isKnown);
   }
 
   /** Fails the records without a result. Their outcome is unknown if an earlier routing may have written them. */
@@ -111,7 +111,7 @@ final class GuardedResults {
       return original.with(new GuardReceipt(topicId, !mayHaveWritten || original.isEmpty(), supersededBy));
     }
     boolean found = false;
-    boolean complete = true;
+    boolean complete = !revalidated;
     for (int i = 0; i < results.size(); i++) {
       RecordResult.Failed failed = results.failure(i);
       if (failed == null) {

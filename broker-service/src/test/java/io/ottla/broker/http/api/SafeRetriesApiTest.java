@@ -17,8 +17,11 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,7 +156,7 @@ class SafeRetriesApiTest {
     String entry = "{\"entries\":[{\"id\":\"a\",\"value\":{\"data\":1}}]}";
     List<HttpResponse<String>> first = List.of(post(TOPIC, ONE, KEY), post(TOPIC + "/records", "1", KEY + "2"),
         post(V3 + ":batch", entry, KEY + "3"), session(0, 0, ONE));
-    broker.change(List.of(new MetadataRecord.SchemaRecord(topicId, 1, "{\"type\":\"string\"}")));
+    requireStrings();
     assertReplay(post(TOPIC, ONE, KEY), first.get(0));
     assertReplay(post(TOPIC + "/records", "1", KEY + "2"), first.get(1));
     assertReplay(post(V3 + ":batch", entry, KEY + "3"), first.get(2));
@@ -163,6 +166,91 @@ class SafeRetriesApiTest {
     assertError(session(0, 1, ONE), 422, 42211);
     assertThat(post(V3 + ":batch", entry, KEY + "4").body()).contains("\"error_code\":42211");
     assertThat(broker.values()).hasSize(4);
+  }
+
+  private void requireStrings() {
+    broker.change(List.of(new MetadataRecord.SchemaRecord(topicId, 1, "{\"type\":\"string\"}")));
+  }
+
+  @Test
+  void aNewRequestThatViolatesTheSchemaGetsTheSameErrorAsWithoutAKey() throws Exception {
+    requireStrings();
+    String body = "{'records':[{'value':'a','partition':9},{'value':1},{'value':'valid'}]}".replace('\'', '"');
+    HttpResponse<String> response = post(TOPIC, body, KEY);
+    assertError(response, 422, 42211);
+    assertThat(response.body()).isEqualTo(post(TOPIC, body).body());
+    assertThat(broker.values()).isEmpty();
+  }
+
+  @Test
+  void aPartlyWrittenRequestIsCompletedAlthoughItsWrittenRecordsViolateANewSchema() throws Exception {
+    String body = "{'records':[{'value':1,'partition':0},{'value':2,'partition':1},{'value':'a','partition':1}]}"
+        .replace('\'', '"');
+    broker.failing.put(1, ErrorCode.STORAGE_FULL);
+    post(TOPIC, body, KEY);
+    broker.failing.clear();
+    requireStrings();
+    HttpResponse<String> completed = post(TOPIC, body, KEY);
+    assertThat(completed.body()).containsSubsequence("{\"partition\":0,\"offset\":0,", "\"error_code\":42211",
+        "{\"partition\":1,\"offset\":0,");
+    assertThat(post(TOPIC, body, KEY).body()).isEqualTo(completed.body());
+    assertThat(broker.values()).containsExactly("1", "\"a\"");
+  }
+
+  @Test
+  void aPartlyWrittenBodyIsNotReportedAsRefusedByANewSchema() throws Exception {
+    String path = TOPIC + "/records?key_field=id";
+    String body = IntStream.range(0, 20).mapToObj(id -> "{\"id\":" + id + "}").collect(Collectors.joining());
+    broker.failing.put(1, ErrorCode.STORAGE_FULL);
+    post(path, body, KEY);
+    broker.failing.clear();
+    requireStrings();
+    HttpResponse<String> response = post(path, body, KEY);
+    assertError(response, 422, 42211);
+    assertThat(response.body()).contains("\"outcome\":\"unknown\",\"offsets\"", "{\"partition\":0,\"offset\":0,");
+    assertThat(broker.values(1)).isEmpty();
+  }
+
+  @Test
+  void aSchemaDoesNotRejectARetryWhileItsPartitionCannotBeQueried() throws Exception {
+    post(PARTITION, ONE, KEY);
+    requireStrings();
+    broker.failing.put(0, ErrorCode.BUSY);
+    assertThat(post(PARTITION, ONE, KEY).statusCode()).isEqualTo(503);
+  }
+
+  @Test
+  void everyRouteReplaysAfterPartitionsAndASchemaWereAdded() throws Exception {
+    List<List<String>> routes = List.of(List.of(TOPIC, TWO), List.of(TOPIC + "/records", "[1,2]"),
+        List.of(TOPIC + "/records?key_field=id", "{\"id\":1} {\"id\":2} {\"id\":3} {\"id\":4}"),
+        List.of(V3, "{\"value\":{\"data\":1}} {\"key\":{\"data\":5},\"value\":{\"data\":2}}"),
+        List.of(V3 + ":batch", "{\"entries\":[{\"id\":\"a\",\"value\":{\"data\":1}}]}"));
+    List<HttpResponse<String>> first = new ArrayList<>();
+    for (List<String> route : routes) {
+      first.add(post(route.getFirst(), route.getLast(), KEY + first.size()));
+    }
+    for (Runnable change : List.<Runnable>of(() -> broker.grow(7, System.currentTimeMillis()), this::requireStrings)) {
+      change.run();
+      for (int i = 0; i < routes.size(); i++) {
+        assertReplay(post(routes.get(i).getFirst(), routes.get(i).getLast(), KEY + i), first.get(i));
+      }
+    }
+    assertThat(broker.values()).hasSize(11);
+  }
+
+  @Test
+  void sessionsAndConditionsApplyToAnyBodyTogetherWithTheSchema() throws Exception {
+    String path = PARTITION + "/records";
+    String[] headers = {"Producer-Id: p", "Producer-Epoch: 0", "Producer-Seq: 0", "If-None-Match: *"};
+    requireStrings();
+    assertError(post(path, "[\"a\",1]", headers), 422, 42211);
+    assertError(post(path, "[\"a\",1]", "Expected-Offset: 0"), 422, 42211);
+    HttpResponse<String> first = post(path, "\"a\"", headers);
+    HttpResponse<String> again = post(path, "[1,2]", headers);
+    assertReplay(again, first);
+    assertThat(header(again, "ETag")).isEqualTo(tag(1));
+    assertThat(header(again, "Location")).endsWith(path + "/0");
+    assertThat(broker.values()).containsExactly("\"a\"");
   }
 
   @Test
