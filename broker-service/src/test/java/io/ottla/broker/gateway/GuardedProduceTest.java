@@ -240,6 +240,20 @@ class GuardedProduceTest {
   }
 
   @Test
+  void anUnknownOutcomeIsNotReportedAsRejectedAfterTheRequestIsRoutedAgain() {
+    broker.set("message.timestamp.before.max.ms", "100000");
+    List<ProducerRecord> records = new ArrayList<>(SPREAD.subList(0, 1));
+    int written = produce(key("probe"), records).partition(0);
+    records.add(new ProducerRecord(1 - written, 5L, null, new byte[1], List.of()));
+    assertThat(places(produce(KEY, records))).containsExactly(written + "@1", "INVALID_TIMESTAMP");
+    MetadataImage old = broker.image();
+    broker.grow(5, System.currentTimeMillis());
+    broker.responsesToLose.set(2);
+    assertThat(places(produce(broker.gateway(old), KEY, Validation.EACH_RECORD, records)))
+        .containsExactly(written + "@1", "INDETERMINATE");
+  }
+
+  @Test
   void nothingIsWrittenWhileAnEarlierPartitionCannotBeQueried() {
     broker.grow(5, System.currentTimeMillis());
     broker.failing.put(1, ErrorCode.BUSY);

@@ -15,6 +15,7 @@ import io.ottla.common.record.Compression;
 import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,8 @@ public final class GuardedRequest {
   /** The partition count of the request's committed records, or 0 if none are known. */
   private int committedCount;
   private boolean mustReroute;
+  /** By partition, the unknown outcome of a batch that was then rejected for its partition count. */
+  private final Map<Integer, AppendOutcome.Failed> unknownBeforeReroute = new HashMap<>();
   private AppendOutcome.@Nullable Failed failedLookup;
 
   /** @param timeMs the time at which the request was received, in milliseconds since the epoch */
@@ -263,7 +266,8 @@ public final class GuardedRequest {
         new GuardOptions(expectedOffset(write), count > 0 && count == committedCount, existingPartitions);
     calls.add(new GuardedCall(id, batch.remaining(), !write.isLastBatch(),
         (leader, timeoutMs) -> leader.appendGuarded(id, batch.duplicate(), options, timeoutMs),
-        (result, unknown) -> appended(write, options, result, unknown)));
+        (result, unknown) -> appended(write, options, result,
+            unknown != null ? unknown : unknownBeforeReroute.get(write.partition()))));
   }
 
   private long expectedOffset(GuardedWrite write) {
@@ -313,6 +317,9 @@ public final class GuardedRequest {
   private void failed(GuardedWrite write, AppendOutcome.Failed failed, AppendOutcome.@Nullable Failed unknown) {
     if (failed.code() == ErrorCode.STALE_PARTITION_COUNT) {
       mustReroute = true;
+      if (unknown != null) {
+        unknownBeforeReroute.put(write.partition(), unknown);
+      }
     } else if (unknown != null) {
       write.batchFailed(unknown.code(), unknown.message());
     } else if (failed.records().isEmpty() || guard.isAtomic()) {

@@ -2,6 +2,7 @@ package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.Outcome;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.RecordError;
@@ -127,11 +128,12 @@ final class GuardedWrite {
     }
   }
 
-  /** Fails every record that is not written, including the rejected records. */
+  /** Fails the records without a result and the rejected records. An unknown outcome stays unknown. */
   void failAll(ErrorCode code, String message) {
     RecordResult.Failed failure = new RecordResult.Failed(partition, code, message);
     for (int ordinal = 0; ordinal < count; ordinal++) {
-      if (!results.isWritten(indexes[ordinal])) {
+      RecordResult.Failed earlier = results.failure(indexes[ordinal]);
+      if (earlier == null ? !results.isKnown(indexes[ordinal]) : earlier.code().outcome() == Outcome.REFUSED) {
         results.failed(indexes[ordinal], failure);
       }
     }
