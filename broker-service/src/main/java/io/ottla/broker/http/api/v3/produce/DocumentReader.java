@@ -5,7 +5,9 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Splits a streamed body into consecutive JSON objects without parsing them. Not thread-safe. */
@@ -50,6 +52,26 @@ final class DocumentReader {
     byte[] document = Arrays.copyOfRange(buffer, from, from + length);
     from += length;
     return document;
+  }
+
+  /**
+   * Parses up to {@code max} records. A malformed object ends the list as a rejected record.
+   *
+   * @throws OttlaException BUSY, because the records of a request with an idempotency key must depend only on its body
+   */
+  List<RecordDocument> readUpTo(int max) throws IOException {
+    List<RecordDocument> documents = new ArrayList<>();
+    try {
+      for (byte[] json = next(); json != null; json = documents.size() < max ? next() : null) {
+        documents.add(RecordDocument.read(json, false));
+      }
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.BUSY) {
+        throw e;
+      }
+      documents.add(RecordDocument.rejected(null, e));
+    }
+    return documents;
   }
 
   private static boolean isBlank(byte b) {

@@ -120,14 +120,7 @@ public final class ProduceRecordsController {
     byte[] body = bodies.read(request);
     GuardHeaders guard = headers.withBody(request, ProduceRoute.V3_RECORDS, body);
     DocumentReader reader = new DocumentReader(new ByteArrayInputStream(body), limits.maxBodyBytes(), memory);
-    List<RecordDocument> documents = new ArrayList<>();
-    try {
-      for (byte[] json = reader.next(); json != null && documents.size() <= limits.maxRecords(); json = reader.next()) {
-        documents.add(RecordDocument.read(json, false));
-      }
-    } catch (OttlaException e) {
-      documents.add(RecordDocument.rejected(null, e));
-    }
+    List<RecordDocument> documents = reader.readUpTo(limits.maxRecords() + 1);
     if (documents.size() > limits.maxRecords()) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("A request with an Idempotency-Key may contain at most "
           + limits.maxRecords() + " records. Split it into requests with different keys.");
