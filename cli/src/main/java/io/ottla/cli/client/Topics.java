@@ -17,6 +17,7 @@ public final class Topics {
   private static final int EXISTS_CODE = 40002;
   private static final int IDEMPOTENCY_LEVEL = 3;
   private static final Duration DEFAULT_KEY_WINDOW = Duration.ofDays(1);
+  private static final long DEFAULT_MAX_KEYS = 100_000;
   private final ClusterClient client;
 
   public Topics(ClusterClient client) {
@@ -48,8 +49,9 @@ public final class Topics {
    * The properties of a topic that a producer needs.
    *
    * @param keyWindow how long the topic remembers an idempotency key, or zero if the cluster does not support keys
+   * @param maxKeys how many idempotency keys each partition remembers
    */
-  public record ProduceTarget(int partitions, Duration keyWindow) {
+  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys) {
     public boolean supportsKeys() {
       return keyWindow.isPositive();
     }
@@ -65,7 +67,8 @@ public final class Topics {
     // The response has no settings unless the user may describe them.
     long windowMs = topic.path("configs").path("idempotency.window.ms").asLong(DEFAULT_KEY_WINDOW.toMillis());
     return new ProduceTarget(topic.path("partitions").size(),
-        level < IDEMPOTENCY_LEVEL ? Duration.ZERO : Duration.ofMillis(windowMs));
+        level < IDEMPOTENCY_LEVEL ? Duration.ZERO : Duration.ofMillis(windowMs),
+        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS));
   }
 
   private Reply description(String name) {

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends batches, retries them with exponential backoff, and counts the outcome of each record. Thread-safe.
@@ -39,10 +40,11 @@ final class BatchSender {
   /**
    * @param retryFor how long to retry a batch
    * @param keyWindow how long the topic remembers an idempotency key
+   * @param maxKeys how many idempotency keys each partition remembers
    * @param retryUnknown whether to retry records whose outcome is unknown even if the retry may duplicate them
    * @param skipRejected whether to continue after a record is permanently rejected
    */
-  record Policy(Duration retryFor, Duration keyWindow, boolean retryUnknown, boolean skipRejected) {}
+  record Policy(Duration retryFor, Duration keyWindow, long maxKeys, boolean retryUnknown, boolean skipRejected) {}
 
   /** The result of an attempt. The list contains the records to retry, and is empty if no retry is needed. */
   private record Attempt(List<InputRecord> again, String reason, Retry retry) {
@@ -121,9 +123,10 @@ final class BatchSender {
       retrying.set(true);
       Thread.sleep(pauseMs);
       pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2);
-      boolean keyMayExpire = client.usesKeys() && mayExpire(firstSentNs);
+      String reachedLimit = client.usesKeys() ? reachedKeyLimit(request, firstSentNs) : null;
+      boolean keyMayExpire = reachedLimit != null;
       if (keyMayExpire && mustKeepKey(left)) {
-        attempt = giveUp(left, attempt.reason() + "; the topic's idempotency.window.ms is too short for another retry",
+        attempt = giveUp(left, attempt.reason() + "; the topic's " + reachedLimit + " for another retry",
             ExitCode.UNKNOWN_OUTCOME);
         break;
       }
@@ -137,9 +140,14 @@ final class BatchSender {
     return attempt.again();
   }
 
-  /** Returns whether half of a key's lifetime has passed. The other half allows for delays and for clock skew. */
-  private boolean mayExpire(long firstSentNs) {
-    return Duration.ofNanos(System.nanoTime() - firstSentNs).compareTo(policy.keyWindow().dividedBy(2)) > 0;
+  /**
+   * Describes the limit because of which the topic may forget the request's key, or returns null. Only half of each
+   * limit is used. The other half allows for delays, clock skew and other clients.
+   */
+  private @Nullable String reachedKeyLimit(Request request, long firstSentNs) {
+    if (Duration.ofNanos(System.nanoTime() - firstSentNs).compareTo(policy.keyWindow().dividedBy(2)) > 0)
+      return "idempotency.window.ms is too short";
+    return client.requestsAfter(request) > policy.maxKeys() / 2 ? "idempotency.max.keys is too low" : null;
   }
 
   /** Returns whether a new request could write one of these records twice against the user's wish. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class ProduceClient {
   private final ClusterClient client;
   private final String path;
   private final boolean usesKeys;
+  private final AtomicLong requests = new AtomicLong();
 
   /** @param usesKeys whether every request has an {@code Idempotency-Key} */
   ProduceClient(ClusterClient client, String topic, String acks, boolean usesKeys) {
@@ -49,8 +51,17 @@ final class ProduceClient {
     this.usesKeys = usesKeys;
   }
 
-  /** An encoded request. If it has an idempotency key, sending it several times writes each record at most once. */
-  record Request(List<InputRecord> records, Call call) {}
+  /**
+   * An encoded request. If it has an idempotency key, sending it several times writes each record at most once.
+   *
+   * @param number counts the requests of this client
+   */
+  record Request(List<InputRecord> records, Call call, long number) {}
+
+  /** Returns how many requests this client has created after the given one. */
+  long requestsAfter(Request request) {
+    return requests.get() - request.number();
+  }
 
   boolean usesKeys() {
     return usesKeys;
@@ -59,7 +70,8 @@ final class ProduceClient {
   /** Encodes a request, with a new idempotency key if keys are in use. */
   Request request(List<InputRecord> records) {
     Call call = new Call("POST", path, ClusterClient.V2, BINARY, body(records));
-    return new Request(records, usesKeys ? call.with("Idempotency-Key", UUID.randomUUID().toString()) : call);
+    return new Request(records, usesKeys ? call.with("Idempotency-Key", UUID.randomUUID().toString()) : call,
+        requests.incrementAndGet());
   }
 
   /** Sends the request once, to one server. A caller rotates through the servers with {@code serverOffset}. */

@@ -51,7 +51,8 @@ public final class ProduceRun {
     // If all records go to one partition, keep only one batch in flight to preserve their total order.
     int lanes = request.partition() != null || target.partitions() == 1 ? 1 : request.inFlight();
     Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
-        new BatchSender.Policy(request.retryFor(), target.keyWindow(), request.retryUnknown(), request.skipRejected()));
+        new BatchSender.Policy(request.retryFor(), target.keyWindow(), target.maxKeys(), request.retryUnknown(),
+            request.skipRejected()));
     this.producer = new Producer(new ProduceClient(client, request.topic(), request.acks(), usesKeys), options, tally,
         this::acknowledged);
   }

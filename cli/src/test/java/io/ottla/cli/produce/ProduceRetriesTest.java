@@ -16,6 +16,8 @@ import io.ottla.cli.Cli;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.StubbedServer;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Topics;
+import io.ottla.cli.client.Topics.ProduceTarget;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
 import java.nio.file.Path;
@@ -92,7 +94,7 @@ class ProduceRetriesTest {
     StringBuilder acknowledged = new StringBuilder();
     ClusterClient client = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
     BatchSender sender = new BatchSender(new ProduceClient(client, "t", "all", usesKeys),
-        new BatchSender.Policy(Duration.ofMinutes(1), Duration.ofDays(1), false, skipRejected), tally,
+        new BatchSender.Policy(Duration.ofMinutes(1), Duration.ofDays(1), 100_000, false, skipRejected), tally,
         (input, entry) -> acknowledged.append(input.line() + "@" + entry.offset() + "\n"), () -> {});
     sender.send(IntStream.rangeClosed(1, records)
         .mapToObj(line -> new InputRecord(line, new byte[] {1}, new byte[] {(byte) line}, null, null, List.of()))
@@ -215,6 +217,25 @@ class ProduceRetriesTest {
     Outcome outcome = produce("a\n");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
     assertThat(outcome.err()).contains("idempotency.window.ms is too short");
+    assertThat(requests()).hasSize(1);
+  }
+
+  @Test
+  void aRequestIsNotRetriedAfterOtherRequestsMayHaveEvictedItsKey() throws InterruptedException {
+    topic("3", "{'idempotency.max.keys':'1'}");
+    responses(results(at(0), TIMED_OUT));
+    ClusterClient cluster = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
+    ProduceTarget target = new Topics(cluster).produceTarget("t");
+    ProduceClient client = new ProduceClient(cluster, "t", "all", true);
+    Tally tally = new Tally();
+    // The acknowledgment of the first record creates a request, as another send queue could at that time.
+    BatchSender sender = new BatchSender(client,
+        new BatchSender.Policy(Duration.ofMinutes(1), target.keyWindow(), target.maxKeys(), false, false), tally,
+        (input, _) -> client.request(List.of(input)), () -> {});
+    sender.send(IntStream.rangeClosed(1, 2)
+        .mapToObj(line -> new InputRecord(line, new byte[] {1}, new byte[] {1}, null, null, List.of())).toList());
+    assertThat(sender.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(String.join("\n", tally.counts().problems())).contains("idempotency.max.keys is too low");
     assertThat(requests()).hasSize(1);
   }
 
