@@ -246,7 +246,7 @@ public final class LogStore implements AutoCloseable {
       removeUnfinished(created, directories);
       throw storageFull("to create " + wanted.size() + " logs", e);
     } catch (IOException e) {
-      created.forEach(log -> log.segments().close());
+      created.forEach(log -> log.closeWithoutFlush());
       throw new LogFailedException("cannot create " + wanted.size() + " logs", e);
     } catch (RuntimeException e) {
       removeUnfinished(created, directories); // otherwise a retry would fail because the directories exist
@@ -255,7 +255,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   private void removeUnfinished(List<PartitionLog> opened, List<PartitionDirectory> directories) {
-    opened.forEach(log -> log.segments().close());
+    opened.forEach(log -> log.closeWithoutFlush());
     try {
       directory.delete(directories.stream().map(one -> one.metadata().id()).toList());
     } catch (IOException e) {
@@ -284,7 +284,7 @@ public final class LogStore implements AutoCloseable {
     try {
       journal.forget(log.segments());
     } finally {
-      log.segments().close();
+      log.closeWithoutFlush();
     }
     try {
       log.segments().directory().writeCheckpoint(CORRUPTION_MARKER_FILE,
@@ -350,7 +350,7 @@ public final class LogStore implements AutoCloseable {
   private boolean release(TopicIdPartition id) {
     PartitionLog log = logs.remove(id);
     if (log != null) {
-      log.segments().close();
+      log.closeWithoutFlush();
     }
     return corrupt.remove(id) != null || log != null;
   }
@@ -451,7 +451,7 @@ public final class LogStore implements AutoCloseable {
   public void close() {
     closeJournal();
     for (PartitionLog log : logs.values()) {
-      log.segments().close();
+      log.closeWithoutFlush();
     }
     closeDirectory();
   }

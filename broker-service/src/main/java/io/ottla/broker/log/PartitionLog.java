@@ -477,8 +477,16 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     } catch (IOException e) {
       throw segments.failed("cannot flush the indexes and write the producer snapshot", e);
     } finally {
-      guards.release();
+      closeWithoutFlush();
+    }
+  }
+
+  /** Closes the files, and returns the log's memory to the broker's budget. */
+  void closeWithoutFlush() {
+    try {
       segments.close();
+    } finally {
+      guards.release();
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** The deduplication state across restarts, power failures, corruption and a full disk. */
@@ -173,5 +174,22 @@ class GuardRecoveryTest {
     appendKeys(log, 20);
     PartitionLog recovered = open(SMALL);
     assertThat(inState(recovered)).hasSize(25).isEqualTo(inLog(recovered));
+  }
+
+  @Test
+  void aLogThatIsDeletedMovedAsideOrCorruptReturnsItsMemoryToTheBudget() {
+    List<BiConsumer<LogStore, PartitionLog>> removals = List.of((store, log) -> store.delete(List.of(log.id())),
+        (store, log) -> store.setAside(log.id()), (store, log) -> store.markCorrupt(log, "bit rot"));
+    for (BiConsumer<LogStore, PartitionLog> removal : removals) {
+      LogBudget budget = LogBudget.of(64 << 20, () -> 0);
+      LogStore store = new LogStore(new MemoryDisk(), SMALL.within(budget));
+      store.start();
+      PartitionLog log = store.create(Batches.METADATA);
+      log.startEpoch(0);
+      appendKeys(log, 3);
+      assertThat(budget.guards().bytes()).isPositive();
+      removal.accept(store, log);
+      assertThat(budget.guards().bytes()).isZero();
+    }
   }
 }
