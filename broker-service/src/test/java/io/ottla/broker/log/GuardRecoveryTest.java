@@ -132,13 +132,37 @@ class GuardRecoveryTest {
   @Test
   void theFileStaysProportionalToTheKeysAndARestartKeepsTheirLimit() {
     PartitionLog log = open(LogConfig.DEFAULT);
-    log.updateConfig(LogConfig.DEFAULT.withGuardLimits(new GuardLimits(Long.MAX_VALUE, 3_000)));
+    log.updateConfig(withMaxKeys(3_000));
     appendKeys(log, 40_000);
     log.flush();
     List<GuardEntry> before = inState(log);
     assertThat(disk.size(Batches.ID, FILE)).isLessThan(20_000 * 64);
     disk.losePower(new Random(1));
-    assertThat(inState(open(LogConfig.DEFAULT))).hasSize(3_000).isEqualTo(before);
+    PartitionLog recovered = open(LogConfig.DEFAULT);
+    recovered.updateConfig(withMaxKeys(3_000));
+    assertThat(inState(recovered)).hasSize(3_000).isEqualTo(before);
+    appendKeys(recovered, 1);
+    recovered.close();
+    assertThat(inState(open(LogConfig.DEFAULT))).hasSize(3_000);
+  }
+
+  private static LogConfig withMaxKeys(int maxKeys) {
+    return LogConfig.DEFAULT.withGuardLimits(new GuardLimits(Long.MAX_VALUE, maxKeys));
+  }
+
+  @Test
+  void aRestartKeepsTheKeysThatWereWrittenAfterTheirLimitWasRaised() {
+    PartitionLog log = open(LogConfig.DEFAULT);
+    log.updateConfig(withMaxKeys(2));
+    appendKeys(log, 2);
+    log.updateConfig(withMaxKeys(100));
+    appendKeys(log, 20);
+    log.flush();
+    disk.losePower(new Random(1));
+    PartitionLog recovered = open(LogConfig.DEFAULT);
+    assertThat(inState(recovered)).hasSize(22);
+    recovered.close();
+    assertThat(inState(open(LogConfig.DEFAULT))).hasSize(22);
   }
 
   @Test

@@ -233,10 +233,14 @@ public final class GuardState {
     return new Bounds(limits, expiredAtMs, highWatermark);
   }
 
+  /**
+   * Repeats the evictions up to a mark. Its limits do not apply to later batches, because they may have been raised.
+   */
   synchronized void restoreBounds(Bounds bounds) {
     highWatermark = bounds.highWatermark();
     configure(bounds.limits());
     removeExpired(bounds.expiredAtMs());
+    limits = GuardLimits.NONE;
   }
 
   public synchronized Stats stats() {
