@@ -399,7 +399,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     // Flush first, because recovery treats a log that ends below its start offset as corrupt.
     flush();
     try {
-      guards.checkpoint(logEndOffset()); // sessions outlive their records, so recovery cannot rely on the log
+      guards.beforeDeletion(logEndOffset());
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
       guards.state().startAt(offset);

@@ -176,6 +176,20 @@ class GuardRecoveryTest {
   }
 
   @Test
+  void aSessionWhoseRecordsAreDeletedSurvivesAPowerFailure() {
+    Random random = new Random(1);
+    for (int sequence = 0; sequence < 20; sequence++) {
+      PartitionLog log = open(SMALL);
+      WriteGuard session = new WriteGuard.Session(new UUID(0, 1), Batches.NOW, 0, sequence);
+      append(log, session);
+      log.raiseLogStart(sequence + 1, sequence + 1);
+      log.dropDeletedRecords();
+      disk.losePower(random);
+      assertThat(inState(open(SMALL))).endsWith(new GuardEntry(session, sequence, 1));
+    }
+  }
+
+  @Test
   void aFullDiskRejectsTheFirstGuardedBatchAndLeavesTheLogUsable() {
     PartitionLog log = open(SMALL);
     disk.setRoom(10);

@@ -120,6 +120,13 @@ public final class GuardFile {
     appendable = true;
   }
 
+  /** Makes the appended slots durable. */
+  void flush() throws IOException {
+    try (SegmentFile file = directory.open(NAME)) {
+      file.flush();
+    }
+  }
+
   /** Replaces the file with one that holds only the current state. */
   void rewrite(GuardState state, Mark mark) throws IOException {
     appendable = false;

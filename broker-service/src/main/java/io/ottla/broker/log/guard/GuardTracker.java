@@ -173,6 +173,14 @@ public final class GuardTracker {
     }
   }
 
+  /** Makes the sessions durable before the log start offset advances, because they outlive their records. */
+  public void beforeDeletion(long logEndOffset) throws IOException {
+    checkpoint(logEndOffset);
+    if (hasFile && state.stats().sessions() > 0) {
+      file.flush();
+    }
+  }
+
   /** Returns the state's memory to the budget when the log closes. */
   public void release() {
     state.clear();
