@@ -16,7 +16,10 @@ public final class GuardState {
   /** The minimum time for which a key stays in memory. It exceeds the time for which a broker retries a batch. */
   static final long RETRY_MS = 15 * 60_000L;
   private static final int MAX_ONE_TIME_KEYS = 100_000;
-  /** Under memory pressure, the one-time keys beyond this number are evicted before any client's key. */
+  /**
+   * Under memory pressure, the one-time keys beyond this number are evicted first. After that, the largest table of the
+   * log evicts entries.
+   */
   private static final int RESERVED_ONE_TIME_KEYS = 1_000;
 
   private final GuardBudget budget;
@@ -120,7 +123,8 @@ public final class GuardState {
   synchronized void shrink() {
     long target = bytes - Math.max(1, bytes / 100);
     while (tables != null && tables.bytes() > Math.max(0, target)) {
-      if (tables.oneTimeKeys().keys() > RESERVED_ONE_TIME_KEYS || tables.oneTimeKeys().bytes() == tables.bytes()) {
+      if (tables.oneTimeKeys().keys() > RESERVED_ONE_TIME_KEYS
+          || tables.oneTimeKeys().bytes() >= Math.max(tables.keys().bytes(), tables.sessions().bytes())) {
         tables.oneTimeKeys().evict();
       } else if (tables.sessions().bytes() > tables.keys().bytes()) {
         tables.sessions().evict();

@@ -162,6 +162,17 @@ class GuardStateTest {
   }
 
   @Test
+  void oneTimeKeysThatFillTheBudgetDoNotEvictTheFewKeysAndSessionsOfClients() {
+    GuardState full = new GuardState(new GuardBudget(50_000), 1);
+    add(full, session(1, 0, 0));
+    IntStream.range(0, 10).forEach(id -> add(full, key(1, id)));
+    IntStream.range(0, 900).forEach(id -> add(full, new WriteGuard.Key(new UUID(3, id), NOW, 3, 0, 0, 0, true)));
+
+    assertThat(full.bytes()).isBetween(45_000L, 50_000L);
+    assertThat(full.stats()).isEqualTo(new GuardState.Stats(10, 1, NOW));
+  }
+
+  @Test
   void threePartitionsWithTheDefaultNumberOfKeysFitTheBudgetOfASmallHeap() {
     GuardBudget budget = LogBudget.of(320L << 20, () -> 0).guards();
     for (int partition = 0; partition < 3; partition++) {
