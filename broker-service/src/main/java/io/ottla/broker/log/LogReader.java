@@ -33,6 +33,24 @@ final class LogReader {
     return walk.lastOffset() >= limit ? LogSlice.empty(startOffset) : extend(view, i, walk, maxBytes, limit);
   }
 
+  /** Implements {@link PartitionLog#skipEmpty}. It stops at an invalid header, which the next read reports. */
+  static long skipEmpty(LogView view, long startOffset, long upTo) throws IOException {
+    long limit = Math.min(upTo, view.logEndOffset());
+    long offset = startOffset;
+    while (offset >= view.logStartOffset() && offset < limit) {
+      int i = view.segmentOf(offset);
+      BatchWalk walk = view.segments()[i].walkTo(offset, view.sizeOf(i));
+      boolean more = walk.size() > 0 && walk.problem() == null;
+      for (; more && !walk.hasData() && walk.lastOffset() + 1 < limit; more = walk.next()) {
+        offset = Math.max(offset, walk.lastOffset() + 1);
+      }
+      if (more || offset < view.endOf(i)) {
+        break;
+      }
+    }
+    return offset;
+  }
+
   private static void checkRange(LogView view, long startOffset) {
     if (startOffset < view.logStartOffset()) {
       throw new OttlaException(ErrorCode.OFFSET_TRIMMED, "offset " + startOffset + " is below the log start "

@@ -278,6 +278,15 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
+   * Skips the batches that compaction has left without records for consumers, and reads only their headers. Returns the
+   * offset of the next batch with records, or else the offset of the last batch below {@code upTo}.
+   */
+  public long skipEmpty(long startOffset, long upTo) {
+    return segments.reading("cannot read at offset " + startOffset,
+        snapshot -> LogReader.skipEmpty(snapshot, startOffset, upTo));
+  }
+
+  /**
    * Reads the batches of a slice for a client or a follower, and verifies every checksum. An invalid batch marks the
    * log as failed.
    *

@@ -12,6 +12,9 @@ import io.ottla.broker.log.SliceGoneException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.BatchCleaning;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.RecordBatches;
 
 /**
  * A point-in-time view of the part of a leader's log that consumers may read: the records below the high watermark.
@@ -78,10 +81,25 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
         return null;
       }
       memory.add(slice.sizeInBytes());
-      return found(offset, log.verified(slice));
+      return found(offset, withoutControlBatches(slice));
     } catch (SliceGoneException e) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "the leadership ended");
     }
+  }
+
+  /**
+   * Reads a slice, and returns the control batches that compaction leaves for markers as empty batches. A log can have
+   * one for each idempotency key. If the slice has no records, the result therefore extends to the next record, so that
+   * a read with a small size limit does not need one request for each control batch.
+   */
+  private ByteBuffer withoutControlBatches(LogSlice slice) {
+    ByteBuffer batches = log.verified(slice);
+    if (!RecordBatches.vacateControl(batches) || RecordBatches.anyData(batches)) {
+      return batches;
+    }
+    long base = BatchFormat.baseOffset(batches, batches.position());
+    long last = Math.min(log.skipEmpty(slice.nextOffset(), highWatermark) - 1, base + Integer.MAX_VALUE);
+    return BatchCleaning.vacancy(base, last, BatchFormat.partitionLeaderEpoch(batches, batches.position()));
   }
 
   private ReadOutcome.Ok found(long offset, ByteBuffer batches) {

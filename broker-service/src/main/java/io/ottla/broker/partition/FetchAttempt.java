@@ -125,7 +125,7 @@ public final class FetchAttempt {
         return batches;
       }
       memory.hold(held);
-      offset = slice.nextOffset();
+      offset = source.committed().log().skipEmpty(slice.nextOffset(), source.committed().highWatermark());
     }
   }
 

@@ -6,9 +6,13 @@ import io.ottla.broker.log.Batches;
 import io.ottla.broker.partition.GuardedOutcome.Known;
 import io.ottla.broker.partition.GuardedOutcome.Run;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -152,5 +156,53 @@ class GuardedPartitionTest {
     cluster.leader().compact();
     assertThat(cluster.leader().batches(0)).noneMatch(RecordBatch::isControl);
     assertThat(cluster.leader().batches(0).getFirst().guard()).isNull();
+  }
+
+  /** Compacts the log into a record at offset 0, control batches in several segments, and records. */
+  private long compactAndReturnTheSecondRecordsOffset() {
+    committed(send(key(0, 7, 2), ANY, "kept=0"));
+    for (int id = 1; id < 30; id++) {
+      committed(send(key(id, 7, 2), ANY, "a=" + id, "b=" + id));
+    }
+    cluster.leader().compact();
+    List<RecordBatch> stored = cluster.leader().batches(1);
+    assertThat(stored.subList(0, 15)).allMatch(RecordBatch::isControl);
+    return stored.stream().filter(batch -> !batch.isControl()).findFirst().orElseThrow().baseOffset();
+  }
+
+  private List<RecordBatch> read(long offset, int maxBytes) {
+    ReadOutcome found =
+        cluster.leader().partition.read(new OffsetSpec.At(offset), maxBytes, 0, 0, HeldMemory.unlimited()).join();
+    return RecordBatches.verified(((ReadOutcome.Ok) found).batches());
+  }
+
+  @Test
+  void aReadReturnsControlBatchesAsEmptyBatchesAndSkipsThemInOneStep() {
+    long second = compactAndReturnTheSecondRecordsOffset();
+
+    assertThat(read(2, 1)).singleElement().matches(BatchCleaning::isVacancy)
+        .extracting(RecordBatch::baseOffset, RecordBatch::nextOffset).containsExactly(1L, second);
+    List<Long> offsets = new ArrayList<>();
+    for (long offset = 0; offset < cluster.leader().log.logEndOffset();) {
+      for (RecordBatch batch : read(offset, 1 << 20)) {
+        assertThat(batch.isControl()).isFalse();
+        assertThat(batch.baseOffset()).isEqualTo(offset);
+        batch.forEach(record -> offsets.add(record.offset()));
+        offset = batch.nextOffset();
+      }
+    }
+    assertThat(offsets).startsWith(0L, second, second + 1).endsWith(58L);
+  }
+
+  @Test
+  void aFetchSkipsControlBatchesButNotTheLastBatchOfItsRange() {
+    long second = compactAndReturnTheSecondRecordsOffset();
+
+    FetchAttempt fetch = new FetchAttempt(1);
+    fetch.add(cluster.leader().partition.direct(), new FetchPosition("orders", 0, 1, 1, -1, -1));
+    ByteBuffer batches = ((FetchResult.Ok) fetch.read(1, HeldMemory.unlimited()).getFirst()).batches();
+    assertThat(RecordBatches.verified(batches).getFirst().baseOffset()).isEqualTo(second);
+    assertThat(cluster.leader().log.skipEmpty(1, 99)).isEqualTo(second);
+    assertThat(cluster.leader().log.skipEmpty(1, second)).isEqualTo(second - 2);
   }
 }

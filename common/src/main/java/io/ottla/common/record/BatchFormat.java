@@ -145,6 +145,11 @@ public final class BatchFormat {
     return (attributes(buffer, at) & LOG_APPEND_TIME_BIT) != 0;
   }
 
+  /** Returns whether the batch has records for consumers: it is neither empty nor a control batch. */
+  public static boolean hasData(ByteBuffer buffer, int at) {
+    return count(buffer, at) > 0 && (attributes(buffer, at) & CONTROL_BIT) == 0;
+  }
+
   /** Returns whether the batch stores a {@link WriteGuard}. */
   public static boolean isGuarded(ByteBuffer buffer, int at) {
     return (attributes(buffer, at) & GUARDED_BIT) != 0;

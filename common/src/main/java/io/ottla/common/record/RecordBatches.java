@@ -58,6 +58,41 @@ public final class RecordBatches {
     return false;
   }
 
+  /** Returns whether any of the verified batches has records for consumers. */
+  public static boolean anyData(ByteBuffer buffer) {
+    int at = buffer.position();
+    while (at < buffer.limit() && !BatchFormat.hasData(buffer, at)) {
+      at += BatchFormat.sizeInBytes(buffer, at);
+    }
+    return at < buffer.limit();
+  }
+
+  /**
+   * Replaces each control batch in a buffer of verified batches with a {@link BatchCleaning#vacancy}, in place, and
+   * reduces the buffer's limit.
+   *
+   * @return whether the buffer had a control batch
+   */
+  public static boolean vacateControl(ByteBuffer buffer) {
+    int end = buffer.limit();
+    int kept = buffer.position();
+    for (int at = kept, size; at < end; at += size) {
+      size = BatchFormat.sizeInBytes(buffer, at);
+      if ((BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) != 0) {
+        buffer.put(kept, BatchCleaning.vacancy(BatchFormat.baseOffset(buffer, at), BatchFormat.lastOffset(buffer, at),
+            BatchFormat.partitionLeaderEpoch(buffer, at)), 0, BatchFormat.RECORDS);
+        kept += BatchFormat.RECORDS;
+      } else {
+        if (kept < at) {
+          buffer.put(kept, buffer, at, size);
+        }
+        kept += size;
+      }
+    }
+    buffer.limit(kept);
+    return kept < end;
+  }
+
   /**
    * Removes the empty batches and the control batches from a buffer of verified batches, in place, and reduces the
    * buffer's limit. If no batch has records, the buffer is unchanged.
@@ -69,7 +104,7 @@ public final class RecordBatches {
     int at = kept;
     while (at < buffer.limit()) {
       int size = BatchFormat.sizeInBytes(buffer, at);
-      if (BatchFormat.count(buffer, at) > 0 && (BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) == 0) {
+      if (BatchFormat.hasData(buffer, at)) {
         if (kept < at) {
           buffer.put(kept, buffer, at, size);
         }

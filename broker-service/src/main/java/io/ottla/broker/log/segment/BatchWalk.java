@@ -114,6 +114,11 @@ public final class BatchWalk {
     return BatchFormat.isGuarded(chunk, header);
   }
 
+  /** Returns whether the current batch has records for consumers; see {@link BatchFormat#hasData}. */
+  public boolean hasData() {
+    return BatchFormat.hasData(chunk, header);
+  }
+
   public int count() {
     return BatchFormat.count(chunk, header);
   }

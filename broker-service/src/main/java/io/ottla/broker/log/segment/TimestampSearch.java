@@ -88,7 +88,7 @@ public final class TimestampSearch {
     BatchWalk walk = segment.walkToTimestamp(timestamp, size);
     boolean more = walk.size() > 0;
     while (more && walk.baseOffset() < limit) {
-      if (walk.maxTimestamp() >= timestamp && walk.lastOffset() >= from) {
+      if (walk.hasData() && walk.maxTimestamp() >= timestamp && walk.lastOffset() >= from) {
         OffsetAtTimestamp found = findIn(read(segment, walk), timestamp, from, limit);
         if (found != null) {
           return found;
@@ -104,9 +104,6 @@ public final class TimestampSearch {
 
   private static @Nullable OffsetAtTimestamp findIn(RecordBatch batch, long timestamp,
       long from, long limit) {
-    if (batch.isControl()) {
-      return null;
-    }
     RecordCursor cursor = batch.cursor();
     while (cursor.next() && cursor.offset() < limit) {
       if (cursor.timestamp() >= timestamp && cursor.offset() >= from) {
