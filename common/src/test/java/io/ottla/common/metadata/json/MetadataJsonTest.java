@@ -103,7 +103,7 @@ class MetadataJsonTest {
         PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
         PartitionChange.removing PartitionChange.replicas Quota.clientId Quota.ip Quota.user Quota.value \
-        RegisterBroker.rack ScramCredential.keyId""");
+        RegisterBroker.rack Schema.document ScramCredential.keyId""");
   }
 
   private static List<String> goldenEntries() throws IOException {
