@@ -68,7 +68,7 @@ class BrowserTailIT {
 
   @BeforeAll
   static void requireChromium() {
-    assumeTrue(System.getenv("OTTLA_REQUIRE_CHROMIUM") != null
+    assumeTrue(System.getenv("REQUIRE_CHROMIUM") != null
         || Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
             .anyMatch(directory -> Files.isExecutable(Path.of(directory, "chromium"))),
         "chromium is not installed");
