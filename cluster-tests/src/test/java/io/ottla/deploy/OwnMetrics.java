@@ -19,6 +19,7 @@ import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
+import io.ottla.broker.metrics.SchemaMetrics;
 import io.ottla.broker.metrics.TailMetrics;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
@@ -87,6 +88,7 @@ final class OwnMetrics {
     new PartitionMetrics(registry, logDirs);
     new MemoryMetrics(registry, MemoryBudget.unlimited());
     new ErrorCounters(registry);
+    new SchemaMetrics(registry);
     new TailMetrics(registry, new TailLimits(1));
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
