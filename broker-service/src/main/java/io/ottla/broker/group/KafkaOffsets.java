@@ -93,16 +93,16 @@ public final class KafkaOffsets {
    * Returns a group's offsets. They include its start positions, because a member that takes over a partition from an
    * HTTP consumer would otherwise apply its reset policy and could skip records.
    *
-   * @param sender has an empty member id unless it is a member that uses the consumer protocol
+   * <p>Unlike Kafka, this method does not check the membership of the sender. The Java consumer throws that error from
+   * {@code poll}, which would end an application whose session expired while it was fetching its offsets. The next
+   * heartbeat fences such a member, and its commits are rejected.
+   *
    * @param wanted null for all partitions
    */
-  public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> fetch(Sender sender,
+  public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> fetch(String groupId,
       @Nullable Collection<TopicPartition> wanted, Now now) {
     return context.execute(() -> {
-      Group group = members.groupOrEmpty(sender.group());
-      if (!sender.memberId().isEmpty() && sender.generation() >= 0 && !group.isClassic() && !group.hasNothing()) {
-        requireEpoch(group, KafkaMembers.require(group, sender.memberId(), null), sender.generation());
-      }
+      Group group = members.groupOrEmpty(groupId);
       if (newPartitions.isDue(group)) {
         newPartitions.tryRecord(group, now);
       }

@@ -142,11 +142,11 @@ public final class AuthorizedKafkaGroups {
   }
 
   /** @param wanted null for all partitions of the topics that the caller may describe */
-  public Offsets fetch(Sender sender, @Nullable Collection<TopicPartition> wanted) {
-    require(DESCRIBE, sender.group());
+  public Offsets fetch(String group, @Nullable Collection<TopicPartition> wanted) {
+    require(DESCRIBE, group);
     Set<String> denied = wanted == null ? Set.of() : denied(DESCRIBE, wanted.stream().map(TopicPartition::topic));
     SortedMap<TopicPartition, CommittedOffset> found = coordinators
-        .call(Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().fetch(sender, wanted, now)));
+        .call(Local.immediate(group, (groups, now) -> groups.kafkaOffsets().fetch(group, wanted, now)));
     found.keySet().removeIf(one -> wanted == null ? !isVisible(one.topic()) : denied.contains(one.topic()));
     return new Offsets(found, denied);
   }

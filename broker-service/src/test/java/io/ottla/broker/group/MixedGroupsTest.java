@@ -114,7 +114,7 @@ class MixedGroupsTest extends KafkaFixture {
     accepted(coordinator.polls().startAt(GROUP, "web", Map.of(first, at(40)), now()));
 
     assertThat(
-        accepted(coordinator.kafkaOffsets().fetch(sender("", -1), List.of(orders(0), orders(1)), now())).values())
+        accepted(coordinator.kafkaOffsets().fetch(GROUP, List.of(orders(0), orders(1)), now())).values())
         .extracting(CommittedOffset::position).containsExactly(at(40));
   }
 

@@ -160,7 +160,7 @@ abstract class SimKafkaConsumer {
   private void fetchOffsets() {
     Leadership at = sim.route();
     sim.call(at,
-        coordinator -> coordinator.kafkaOffsets().fetch(new Sender(GroupSim.GROUP, "", null, -1), null, sim.now()),
+        coordinator -> coordinator.kafkaOffsets().fetch(GroupSim.GROUP, null, sim.now()),
         result -> {
           if (result instanceof Accepted<SortedMap<TopicPartition, CommittedOffset>>(var offsets)) {
             owned.stream().filter(partition -> !positions.containsKey(partition)).toList().forEach(partition -> {

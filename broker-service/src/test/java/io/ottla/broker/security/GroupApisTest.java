@@ -322,6 +322,23 @@ class GroupApisTest {
     assertThat(describeConsumerGroup().data().groups().getFirst().groupState()).isEqualTo("Reconciling");
   }
 
+  @Test
+  void aMemberThatWasRemovedOrHasAnOldEpochStillFetchesOffsetsButCannotCommit() {
+    commit("", -1, "orders");
+    ConsumerGroupHeartbeatResponseData joined = joinByHeartbeat(null, "orders").data();
+    int wrongEpoch = joined.memberEpoch() + 1;
+
+    for (String member : List.of("removed", joined.memberId())) {
+      OffsetFetchRequestGroup group = new OffsetFetchRequestGroup().setGroupId(GROUP).setMemberId(member)
+          .setMemberEpoch(wrongEpoch).setTopics(null);
+      OffsetFetchResponse response = send(ApiKeys.OFFSET_FETCH, OffsetFetchResponse.class,
+          _ -> new OffsetFetchRequestData().setGroups(List.of(group)));
+      assertThat(response.group(GROUP).topics().getFirst().partitions().getFirst().committedOffset()).isEqualTo(5);
+    }
+    assertThat(errors(commit("removed", wrongEpoch, "orders"))).containsExactly(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(errors(commit(joined.memberId(), wrongEpoch, "orders"))).containsExactly(Errors.STALE_MEMBER_EPOCH);
+  }
+
   private Stream<AbstractResponse> requestsToTheCoordinator() {
     return Stream.of(join("", 10_000), sync("m", 1), heartbeat("m", 1), leave("m"), joinByHeartbeat(null, "orders"),
         commit("", -1, "orders"), fetch("orders"), deleteOffset("orders"), describe(), describeConsumerGroup(),

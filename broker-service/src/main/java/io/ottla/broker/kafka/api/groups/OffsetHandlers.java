@@ -115,9 +115,7 @@ final class OffsetHandlers {
           .flatMap(topic -> topic.partitionIndexes().stream().map(number -> new TopicPartition(topic.name(), number)))
           .collect(Collectors.toCollection(LinkedHashSet::new));
     }
-    AuthorizedKafkaGroups.Offsets offsets = groups.fetch(
-        new Sender(group.groupId(), Objects.requireNonNullElse(group.memberId(), ""), null, group.memberEpoch()),
-        wanted);
+    AuthorizedKafkaGroups.Offsets offsets = groups.fetch(group.groupId(), wanted);
     call.memory().addUpToAll(
         offsets.found().values().stream().mapToLong(one -> PARTITION_BYTES + 2L * one.metadata().length()).sum());
     Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
