@@ -85,6 +85,8 @@
     <unit.tags>!extended</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
+    <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
+    <ottla.cluster.aot>false</ottla.cluster.aot>
     <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
@@ -206,6 +208,7 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${it.tags}</groups>
             <systemPropertyVariables>
+              <ottla.cluster.aot>${ottla.cluster.aot}</ottla.cluster.aot>
               <ottla.root>${maven.multiModuleProjectDirectory}</ottla.root>
             </systemPropertyVariables>
           </configuration>
@@ -316,6 +319,7 @@
         <unit.tags>extended | simulation</unit.tags>
         <it.tags>!smoke &amp; !slow</it.tags>
         <ottla.sim.seeds>300</ottla.sim.seeds>
+        <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>
     <profile>

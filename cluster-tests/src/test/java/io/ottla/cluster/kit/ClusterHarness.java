@@ -60,7 +60,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private final Map<Integer, String> kafkaAddresses = new HashMap<>();
   private boolean kafka;
   private boolean open;
-  private boolean trained;
+  private boolean trained = Boolean.getBoolean("ottla.cluster.aot");
   private final String java = ProcessHandle.current().info().command().orElseThrow();
   private final Distribution distribution = new Distribution(new Installation(projectRoot()), java);
   private @Nullable OrphanGuard guard;
