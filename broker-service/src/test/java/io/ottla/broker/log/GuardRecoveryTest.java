@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.guard.GuardEntry;
 import io.ottla.broker.log.guard.GuardLimits;
+import io.ottla.broker.log.guard.GuardMatch;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
@@ -187,6 +188,25 @@ class GuardRecoveryTest {
       disk.losePower(random);
       assertThat(inState(open(SMALL))).endsWith(new GuardEntry(session, sequence, 1));
     }
+  }
+
+  @Test
+  void anEvictedSessionDoesNotReturnWithAnOlderSequenceAfterARestart() {
+    UUID id = new UUID(1, 0);
+    PartitionLog log = open(LogConfig.DEFAULT);
+    append(log, new WriteGuard.Session(id, Batches.NOW, 0, 0));
+    log.close();
+
+    log = open(LogConfig.DEFAULT.within(LogBudget.of(1 << 20, () -> 0)));
+    WriteGuard last = new WriteGuard.Session(id, Batches.NOW, 0, 1);
+    append(log, last);
+    for (int other = 0; other < 1_000; other++) {
+      append(log, new WriteGuard.Session(new UUID(2, other), Batches.NOW, 0, 0));
+    }
+    assertThat(log.guards().match(last, 1)).isEqualTo(new GuardMatch.Gap(0, 0));
+    log.close();
+
+    assertThat(open(LogConfig.DEFAULT).guards().match(last, 1)).isEqualTo(new GuardMatch.Gap(0, 0));
   }
 
   @Test

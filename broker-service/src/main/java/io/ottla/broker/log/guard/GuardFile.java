@@ -111,13 +111,24 @@ public final class GuardFile {
     }
   }
 
-  /** Appends the state's batches from the previous mark's offset on, and a new mark. */
-  void append(GuardState state, long fromOffset, Mark mark) throws IOException {
+  /**
+   * Appends the state's batches from the previous mark's offset on, and a new mark.
+   *
+   * @return false if the file must be rewritten instead, because the state has evicted a session with such a batch.
+   *     Recovery would otherwise restore that session from its earlier slots, with an outdated sequence.
+   */
+  boolean append(GuardState state, long fromOffset, Mark mark) throws IOException {
     appendable = false;
+    List<ByteBuffer> chunks = encode(state, fromOffset, mark);
+    // The check follows the encoding, because the appends of other logs can evict a session at any time.
+    if (state.hasEvictedSessionFrom(fromOffset)) {
+      return false;
+    }
     try (SegmentFile file = directory.open(NAME)) {
-      write(file, state, fromOffset, mark);
+      write(file, chunks);
     }
     appendable = true;
+    return true;
   }
 
   /** Makes the appended slots durable. */
@@ -136,7 +147,7 @@ public final class GuardFile {
       if (file.size() > 0) {
         file.truncate(0);
       }
-      write(file, state, 0, mark);
+      write(file, encode(state, 0, mark));
       file.flush();
       file.renameTo(NAME);
     } catch (StorageFullException e) {
@@ -148,7 +159,7 @@ public final class GuardFile {
   }
 
   /** Encodes all slots before the first write, so that the state is not locked during I/O. */
-  private void write(SegmentFile file, GuardState state, long fromOffset, Mark mark) throws IOException {
+  private List<ByteBuffer> encode(GuardState state, long fromOffset, Mark mark) {
     List<ByteBuffer> chunks = new ArrayList<>();
     state.forEach(fromOffset, entry -> {
       ByteBuffer slot = nextSlot(chunks).put(ENTRY).putLong(entry.baseOffset()).putInt(entry.count());
@@ -159,6 +170,10 @@ public final class GuardFile {
     seal(nextSlot(chunks).put(MARK).putLong(mark.offset()).putInt(mark.epochBefore())
         .putLong(bounds.limits().windowMs()).putInt(bounds.limits().maxKeys()).putLong(bounds.expiredAtMs())
         .putLong(bounds.highWatermark()));
+    return chunks;
+  }
+
+  private static void write(SegmentFile file, List<ByteBuffer> chunks) throws IOException {
     for (ByteBuffer chunk : chunks) {
       file.append(chunk.flip());
     }

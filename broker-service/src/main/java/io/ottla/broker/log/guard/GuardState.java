@@ -27,6 +27,8 @@ public final class GuardState {
   private @Nullable Tables tables;
   private GuardLimits limits = GuardLimits.NONE;
   private long expiredAtMs;
+  /** The highest base offset of a request whose session was evicted, or -1. */
+  private long evictedSessionOffset = -1;
   private volatile long highWatermark;
   private volatile long bytes;
 
@@ -110,7 +112,7 @@ public final class GuardState {
       all.keys().evict();
     }
     for (; all.sessions().sessions() > SessionTable.MAX_SESSIONS; evicted++) {
-      all.sessions().evict();
+      evictSession(all);
     }
     while (all.oneTimeKeys().keys() > MAX_ONE_TIME_KEYS) {
       all.oneTimeKeys().evict();
@@ -127,7 +129,7 @@ public final class GuardState {
           || tables.oneTimeKeys().bytes() >= Math.max(tables.keys().bytes(), tables.sessions().bytes())) {
         tables.oneTimeKeys().evict();
       } else if (tables.sessions().bytes() > tables.keys().bytes()) {
-        tables.sessions().evict();
+        evictSession(tables);
         budget.evicted(1);
       } else {
         tables.keys().evict();
@@ -135,6 +137,15 @@ public final class GuardState {
       }
     }
     account();
+  }
+
+  private void evictSession(Tables all) {
+    evictedSessionOffset = Math.max(evictedSessionOffset, all.sessions().evict());
+  }
+
+  /** Returns whether a session was evicted that may have had a request at or after the offset. */
+  synchronized boolean hasEvictedSessionFrom(long offset) {
+    return evictedSessionOffset >= offset;
   }
 
   private void account() {
@@ -198,6 +209,7 @@ public final class GuardState {
   /** Removes the batches at or after the offset. */
   synchronized void truncate(long offset) {
     highWatermark = Math.min(highWatermark, offset);
+    evictedSessionOffset = Math.min(evictedSessionOffset, offset - 1);
     if (tables != null) {
       tables.keys().truncate(offset);
       tables.oneTimeKeys().truncate(offset);
@@ -209,6 +221,7 @@ public final class GuardState {
   /** Removes all entries and returns their memory to the budget. */
   synchronized void clear() {
     highWatermark = 0;
+    evictedSessionOffset = -1;
     tables = null;
     account();
   }

@@ -199,9 +199,8 @@ public final class GuardTracker {
     bytesSinceMark = 0;
     batchesSinceMark = 0;
     GuardFile.Mark mark = new GuardFile.Mark(logEndOffset, epochs.epochOf(logEndOffset - 1));
-    if (hasFile && !stale && file.isAppendable() && file.slots() <= 2L * (state.size() + MARK_BATCHES)) {
-      file.append(state, markedOffset, mark);
-    } else {
+    boolean mayAppend = hasFile && !stale && file.isAppendable() && file.slots() <= 2L * (state.size() + MARK_BATCHES);
+    if (!mayAppend || !file.append(state, markedOffset, mark)) {
       file.rewrite(state, mark);
     }
     hasFile = true;

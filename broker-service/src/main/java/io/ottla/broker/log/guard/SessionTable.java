@@ -99,9 +99,14 @@ final class SessionTable {
     return history != null && history.stream().anyMatch(entry -> entry.baseOffset() == baseOffset);
   }
 
-  /** Removes the session that has been idle longest. The table must not be empty. */
-  void evict() {
-    requests -= sessions.pollFirstEntry().getValue().size();
+  /**
+   * Removes the session that has been idle longest, and returns the base offset of its last request. The table must not
+   * be empty.
+   */
+  long evict() {
+    List<GuardEntry> history = sessions.pollFirstEntry().getValue();
+    requests -= history.size();
+    return history.getLast().baseOffset();
   }
 
   void expire(long nowMs) {
