@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -62,23 +63,34 @@ public final class LogSlice {
     return target.flip();
   }
 
+  /** Reads the header of the first batch, without verifying its checksum. The slice must not be empty. */
+  public ByteBuffer readHeader() {
+    ByteBuffer header = ByteBuffer.allocate(BatchFormat.RECORDS);
+    read(header, BatchFormat.RECORDS);
+    return header.flip();
+  }
+
   /** Appends the batches to {@code target}, which must have enough space remaining. */
   public void readInto(ByteBuffer target) {
+    read(target, size);
+  }
+
+  private void read(ByteBuffer target, int bytes) {
     if (file == null) {
       return;
     }
-    ByteBuffer destination = target.slice(target.position(), size);
+    ByteBuffer destination = target.slice(target.position(), bytes);
     try {
       int read = file.read(destination, position);
-      if (read < size) {
-        throw gone(new IOException("read " + read + " of " + size + " bytes"));
+      if (read < bytes) {
+        throw gone(new IOException("read " + read + " of " + bytes + " bytes"));
       }
     } catch (ClosedChannelException e) {
       throw gone(e);
     } catch (IOException e) {
       throw new LogFailedException("cannot read " + this, e);
     }
-    target.position(target.position() + size);
+    target.position(target.position() + bytes);
   }
 
   private SliceGoneException gone(IOException cause) {

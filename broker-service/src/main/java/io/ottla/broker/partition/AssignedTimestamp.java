@@ -7,6 +7,7 @@ import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
 import io.ottla.common.record.TimestampRules;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,17 +35,26 @@ public record AssignedTimestamp(long ms, boolean toAll) {
   /**
    * Returns the timestamp that a leader assigned when a retried batch was first appended.
    *
+   * @param sent the retried batch, or null if its records may differ from those of the original
+   * @param header the header of the original batch
+   * @param stored reads the whole original batch, which is needed only if the header cannot contain the timestamp
    * @return null if no timestamp was assigned, or if the records that received it have been removed
    */
-  public static @Nullable AssignedTimestamp ofOriginal(@Nullable ByteBuffer sent, ByteBuffer stored) {
-    if (BatchFormat.hasAppendTime(stored, stored.position())) {
-      return new AssignedTimestamp(BatchFormat.maxTimestamp(stored, stored.position()), true);
+  public static @Nullable AssignedTimestamp ofOriginal(@Nullable ByteBuffer sent, ByteBuffer header,
+      Supplier<ByteBuffer> stored) {
+    if (BatchFormat.hasAppendTime(header, 0)) {
+      return new AssignedTimestamp(BatchFormat.maxTimestamp(header, 0), true);
     }
-    if (sent == null || (BatchFormat.attributes(stored, stored.position()) & BatchFormat.CONTROL_BIT) != 0) {
+    if (sent == null || !LeaderTime.isMissing(sent, sent.position()) || !BatchFormat.hasData(header, 0)) {
       return null;
     }
-    int missing = LeaderTime.isMissing(sent, sent.position()) ? firstWithoutTime(first(sent)) : -1;
-    RecordCursor cursor = first(stored).cursor();
+    if (BatchFormat.maxTimestamp(sent, sent.position()) == TimestampRules.NONE
+        && BatchFormat.lastOffsetDelta(header, 0) <= BatchFormat.lastOffsetDelta(sent, sent.position())) {
+      // No record of the original had a timestamp, so all of them received the same one.
+      return new AssignedTimestamp(BatchFormat.maxTimestamp(header, 0), false);
+    }
+    int missing = firstWithoutTime(first(sent));
+    RecordCursor cursor = first(stored.get()).cursor();
     while (missing >= 0 && cursor.next()) {
       if (cursor.offsetDelta() == missing) {
         return new AssignedTimestamp(cursor.timestamp(), false);

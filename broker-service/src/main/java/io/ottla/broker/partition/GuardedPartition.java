@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedPartition {
 
-  /** The most batches that one replay reads to find the timestamps that the leader assigned. */
+  /** The most batch headers that one replay reads to find the timestamps that the leader assigned. */
   private static final int MAX_TIME_READS = 4;
   private static final GuardedOutcome NOT_FOUND = new GuardedOutcome.Known(List.of());
 
@@ -166,7 +166,8 @@ public final class GuardedPartition {
     for (GuardEntry entry : entries) {
       int ordinal = firstOrdinal(entry.guard());
       AssignedTimestamp time = null;
-      if (sent != null && ordinal == firstOrdinal(guard)) {
+      // The retry of a session's request may have other records than the original.
+      if (sent != null && guard instanceof WriteGuard.Key && ordinal == firstOrdinal(guard)) {
         time = partition.timeOfOriginal(sent, entry.baseOffset());
       } else if (appendTime && runs.size() < MAX_TIME_READS) {
         time = partition.timeOfOriginal(null, entry.baseOffset());

@@ -177,13 +177,16 @@ public final class Partition {
    * Returns the timestamp that this or an earlier leader assigned to the original of a duplicate batch. Returns null if
    * none was assigned or the records have been removed.
    *
-   * @param sent the duplicate, or null if it is not available
+   * @param sent the duplicate, or null if it is not available or may have other records
    */
   @Nullable
   AssignedTimestamp timeOfOriginal(@Nullable ByteBuffer sent, long baseOffset) {
     try {
-      ByteBuffer stored = log.verified(log.read(baseOffset, 1, Long.MAX_VALUE));
-      return stored.hasRemaining() ? AssignedTimestamp.ofOriginal(sent, stored) : null;
+      return io.<@Nullable AssignedTimestamp>request(() -> {
+        LogSlice slice = log.read(baseOffset, 1, Long.MAX_VALUE);
+        return slice.isEmpty() ? null
+            : AssignedTimestamp.ofOriginal(sent, slice.readHeader(), () -> log.verified(slice));
+      });
     } catch (OttlaException | SliceGoneException e) {
       return null;
     }

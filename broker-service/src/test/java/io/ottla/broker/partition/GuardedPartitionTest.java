@@ -148,7 +148,7 @@ class GuardedPartitionTest {
     cluster.replaceDisk(2);
     cluster.elect(2);
     assertThat(committed(send(key(0, 7, 2), ANY, "a=0", "kept=0")))
-        .isEqualTo(new Known(List.of(new Run(0, 2, 0, 2, null))));
+        .isEqualTo(new Known(List.of(new Run(0, 2, 0, 2, FILLED))));
     assertThat(committed(send(key(1, 7, 2), ANY, "a=1", "b=1")))
         .isEqualTo(new Known(List.of(new Run(0, 2, 2, 2, null))));
 
