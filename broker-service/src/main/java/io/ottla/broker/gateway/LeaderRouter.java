@@ -17,6 +17,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,16 @@ public final class LeaderRouter {
 
   public MetadataImage image() {
     return view.image();
+  }
+
+  /** Waits briefly for the latest committed metadata, and returns whether it arrived. */
+  public boolean catchUp() {
+    try {
+      return view.catchUp(Duration.ofMillis(RESPONSE_GRACE_MS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   public boolean isLocal(int leader) {

@@ -316,6 +316,43 @@ class GuardedProduceTest {
     assertThat(broker.values()).hasSize(2);
   }
 
+  private static ProduceGuard session(long sequence) {
+    return new ProduceGuard(new ProduceGuard.Session("p", 0, sequence), null);
+  }
+
+  /** Lets the gateway's next query to the controller reveal a new leader epoch in which this request was written. */
+  private void newLeaderHasWritten(ProduceGuard guard) {
+    broker.onCatchUp = () -> {
+      broker.onCatchUp = () -> true;
+      broker.elect(0);
+      produce(guard, List.of(record(0, null, "earlier")));
+      return true;
+    };
+  }
+
+  @Test
+  void aRequestThatIsAheadOfADeposedLeadersLogIsRetriedAtTheNewLeader() {
+    List<ProducerRecord> records = List.of(record(0, null, "a"));
+    newLeaderHasWritten(expecting(0));
+    assertThat(places(produce(expecting(1), records))).containsExactly("0@1");
+    newLeaderHasWritten(session(0));
+    assertThat(places(produce(session(1), records))).containsExactly("0@3");
+  }
+
+  @Test
+  void onlyARejectionForBeingAheadOfTheLogNeedsTheController() {
+    List<ProducerRecord> records = List.of(record(0, null, "a"));
+    broker.onCatchUp = () -> false;
+    assertThat(places(produce(expecting(0), records))).containsExactly("0@0");
+    fails(ErrorCode.OFFSET_MISMATCH, () -> produce(expecting(0), records));
+    for (ProduceGuard ahead : List.of(expecting(2), session(1))) {
+      ProduceCommand command = new ProduceCommand(TOPIC, records, Acks.ALL, 0).guardedBy(ahead);
+      assertThat(places(RecordResults.of(broker.gateway().produce(command, HeldMemory.unlimited()))))
+          .singleElement().isIn("NOT_LEADER", "REQUEST_TIMED_OUT");
+    }
+    assertThat(broker.values()).hasSize(1);
+  }
+
   @Test
   void keysRequireMetadataLevelThreeEvenIfTheTopicDoesNotExist() {
     assertThatThrownBy(() -> produce(broker.gateway(MetadataImage.EMPTY), KEY, Validation.EACH_RECORD, SPREAD))

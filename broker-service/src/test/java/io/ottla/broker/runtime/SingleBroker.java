@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** One broker with real logs at metadata level 3, and gateways whose guarded calls to it can fail. */
@@ -53,6 +54,8 @@ public final class SingleBroker implements AutoCloseable {
   /** How many of the next guarded appends are executed but report an unknown outcome. */
   public final AtomicInteger responsesToLose = new AtomicInteger();
   public final AtomicInteger lookups = new AtomicInteger();
+  /** Runs when a gateway queries the controller for the latest metadata, and returns whether the query succeeds. */
+  public volatile BooleanSupplier onCatchUp = () -> true;
 
   private final MetadataLog log = MetadataLog.withBrokers(1);
   private final TestHost host;
@@ -91,6 +94,12 @@ public final class SingleBroker implements AutoCloseable {
     change(records);
   }
 
+  /** Starts a new leader epoch of the partition. */
+  public void elect(int partition) {
+    log.change(topic().id(), partition, List.of(1), 1);
+    apply();
+  }
+
   public void set(String setting, String value) {
     change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic(TOPIC), setting, value)));
   }
@@ -126,6 +135,11 @@ public final class SingleBroker implements AutoCloseable {
       @Override
       public MetadataImage image() {
         return current ? image : first;
+      }
+
+      @Override
+      public boolean catchUp(Duration timeout) {
+        return onCatchUp.getAsBoolean();
       }
 
       @Override

@@ -84,6 +84,13 @@ final class AppendAttempt<O> {
     }
   }
 
+  /**
+   * Queries the controller, and returns whether it confirms the leader epoch in which this attempt was sent. Blocks.
+   */
+  boolean confirmLeader() {
+    return router.catchUp() && leaderEpoch(router.image()) == leaderEpoch(sentUnder);
+  }
+
   private int leaderEpoch(MetadataImage image) {
     return image.partition(partition.topicId(), partition.partition()).map(PartitionState::leaderEpoch).orElse(-1);
   }

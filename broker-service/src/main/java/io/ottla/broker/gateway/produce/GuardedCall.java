@@ -2,6 +2,7 @@ package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.gateway.LeaderRouter;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
@@ -18,6 +19,7 @@ final class GuardedCall {
 
   private final TopicIdPartition partition;
   private final int bytes;
+  private final long expectedOffset;
   private final boolean hasSuccessor;
   private final AppendAttempt.Call<GuardedOutcome> call;
   private final Listener listener;
@@ -34,12 +36,14 @@ final class GuardedCall {
 
   /**
    * @param bytes the size of the batch, or 0 for a lookup
+   * @param expectedOffset see {@link GuardOptions}
    * @param hasSuccessor whether another batch waits for this call's outcome
    */
-  GuardedCall(TopicIdPartition partition, int bytes, boolean hasSuccessor, AppendAttempt.Call<GuardedOutcome> call,
-      Listener listener) {
+  GuardedCall(TopicIdPartition partition, int bytes, long expectedOffset, boolean hasSuccessor,
+      AppendAttempt.Call<GuardedOutcome> call, Listener listener) {
     this.partition = partition;
     this.bytes = bytes;
+    this.expectedOffset = expectedOffset;
     this.hasSuccessor = hasSuccessor;
     this.call = call;
     this.listener = listener;
@@ -87,6 +91,10 @@ final class GuardedCall {
       }
     }
     GuardedOutcome outcome = current.outcome().join();
+    if (isAheadOfLog(outcome) && !current.confirmLeader()) {
+      outcome = GuardedOutcome.failed(ErrorCode.NOT_LEADER, "The request is ahead of the partition's log, but no "
+          + "controller has confirmed that this log belongs to the current leader. Retry the request.");
+    }
     if (outcome instanceof GuardedOutcome.Plain(AppendOutcome.Failed failed)) {
       ErrorCode code = failed.code();
       // IDEMPOTENCY_KEY_IN_USE concerns an earlier attempt. The attempt that receives it has written nothing.
@@ -102,6 +110,15 @@ final class GuardedCall {
     }
     listener.ended(outcome, unknown);
     return true;
+  }
+
+  /**
+   * Returns whether the leader rejected the batch because its log lacks earlier records. A deposed leader may also lack
+   * records that its successor has committed.
+   */
+  private boolean isAheadOfLog(GuardedOutcome outcome) {
+    return outcome instanceof GuardedOutcome.SequenceGap
+        || (outcome instanceof GuardedOutcome.OffsetMismatch(long end) && end < expectedOffset);
   }
 
   private boolean isRetriable(ErrorCode code) {

@@ -229,8 +229,8 @@ public final class GuardedRequest {
     TopicIdPartition id = new TopicIdPartition(topicId, partition);
     WriteGuard wanted = marker.at(0, count);
     int known = existingPartitions;
-    calls.add(new GuardedCall(id, 0, false, (leader, timeoutMs) -> leader.lookUp(id, wanted, known, timeoutMs),
-        listener));
+    calls.add(new GuardedCall(id, 0, GuardOptions.ANY_OFFSET, false,
+        (leader, timeoutMs) -> leader.lookUp(id, wanted, known, timeoutMs), listener));
   }
 
   private void lookedUp(GuardedWrite write, GuardedOutcome found) {
@@ -264,7 +264,7 @@ public final class GuardedRequest {
     ByteBuffer batch = write.encode(marker.at(write.firstOrdinal(), count), rules.compression());
     GuardOptions options =
         new GuardOptions(expectedOffset(write), count > 0 && count == committedCount, existingPartitions);
-    calls.add(new GuardedCall(id, batch.remaining(), !write.isLastBatch(),
+    calls.add(new GuardedCall(id, batch.remaining(), options.expectedOffset(), !write.isLastBatch(),
         (leader, timeoutMs) -> leader.appendGuarded(id, batch.duplicate(), options, timeoutMs),
         (result, unknown) -> appended(write, options, result,
             unknown != null ? unknown : unknownBeforeReroute.get(write.partition()))));
