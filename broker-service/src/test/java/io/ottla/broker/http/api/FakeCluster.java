@@ -5,6 +5,7 @@ import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
@@ -111,6 +112,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   final List<Record> log = new CopyOnWriteArrayList<>();
   /** Receives the produce requests instead of this fake, if it is set. */
   volatile @Nullable RecordGateway producer;
+  /** Receives all record operations and their callers instead of this fake, if it is set. */
+  volatile @Nullable ClusterRecordGateway gateway;
   volatile long logStart;
   volatile boolean stopping;
   /** Whether a read with a timeout waits while the log is empty. */
@@ -147,6 +150,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     commits.clear();
     refusal = null;
     producer = null;
+    gateway = null;
     log.clear();
     logStart = 0;
     stopping = false;
@@ -366,7 +370,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
 
   @Override
   public RecordGateway records(List<Caller> callers) {
-    return this;
+    ClusterRecordGateway real = gateway;
+    return real == null ? this : real.forCallers(callers);
   }
 
   @Override

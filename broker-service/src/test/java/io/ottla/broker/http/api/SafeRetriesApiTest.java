@@ -262,6 +262,19 @@ class SafeRetriesApiTest {
   }
 
   @Test
+  void aV3RequestWithoutAWellFormedRecordNeitherUsesUpNorChangesItsKey() throws Exception {
+    String malformed = "{\"nope\":1}";
+    String valid = "{\"value\":{\"data\":1}}";
+    String errors = post(V3, malformed).body();
+    assertThat(errors).contains("\"error_code\":400", "\"outcome\":\"refused\"");
+    assertThat(post(V3, malformed, KEY).body()).isEqualTo(errors);
+    HttpResponse<String> first = post(V3, valid, KEY);
+    assertThat(post(V3, malformed, KEY).body()).isEqualTo(errors);
+    assertReplay(post(V3, valid, KEY), first);
+    assertThat(broker.values()).containsExactly("1");
+  }
+
+  @Test
   void aKeyThatIsStillInUseAtTheTimeoutGives409() throws Exception {
     broker.failing.put(0, ErrorCode.IDEMPOTENCY_KEY_IN_USE);
     HttpResponse<String> response = post(PARTITION + "?timeout=30", ONE, KEY);

@@ -16,6 +16,7 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.security.AuditLines;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
@@ -33,6 +34,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -52,6 +55,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What a broker that is closed to strangers does with clients that are none of its friends, as numbered cases. Those
@@ -70,7 +74,6 @@ class SecurityCasesTest {
       Map.entry(17, "there are no event streams; a waiting read ends with the right to it (case 36)"),
       Map.entry(19, "ClientCertificatesTest"), Map.entry(20, "ClientCertificatesTest, CertificateNamesTest"),
       Map.entry(30, "SecurityControlTest"),
-      Map.entry(33, "there are no idempotency keys"), Map.entry(34, "clients cannot name a producer"),
       Map.entry(36, "AuthorizedRecordsTest"),
       Map.entry(37, "ForwardedRightsTest"), Map.entry(40, "InternalPathsTest"), Map.entry(41, "SecretsIT"),
       Map.entry(42, "NodeCredentialsTest"), Map.entry(43, "NodeCredentialsTest"),
@@ -81,6 +84,8 @@ class SecurityCasesTest {
       Map.entry(55, "BadInputTest"), Map.entry(56, "BadInputTest"), Map.entry(57, "TopicPatternTest"),
       Map.entry(58, "CrossOriginTest"));
 
+  @TempDir
+  private static Path logs;
   private static TestIssuer issuer;
   private static ClosedServer server;
 
@@ -459,6 +464,10 @@ class SecurityCasesTest {
       refused(server.send("bob", "POST", "/consumers/ga", V2, "{\"name\":\"own\"}"), 409, 40902);
       ok(server.get("alice", consumer + "/subscription"));
     });
+    add(33, "an idempotency key belongs to one user, and its replay needs WRITE",
+        () -> replaysOnlyForTheAuthorizedOwner("Idempotency-Key", "k"));
+    add(34, "a producer session belongs to one user, and its replay needs WRITE",
+        () -> replaysOnlyForTheAuthorizedOwner("Producer-Id", "p", "Producer-Epoch", "0", "Producer-Seq", "0"));
     add(35, "offsets of a topic that one may not read", () -> {
       String consumer = consumer("alice", "ga", "commits");
       String offsets = "{\"offsets\":[{\"topic\":\"a-1\",\"partition\":0,\"offset\":1},"
@@ -467,6 +476,36 @@ class SecurityCasesTest {
       refused(server.send("alice", "PUT", "/consumers/ga/offsets", V2, offsets), 403, 40301);
       assertThat(server.get("alice", "/consumers/ga/offsets").body()).isEqualTo("{\"offsets\":[]}");
     });
+  }
+
+  private static void replaysOnlyForTheAuthorizedOwner(String... headers) throws Exception {
+    try (SingleBroker broker = new SingleBroker(Files.createTempDirectory(logs, "broker"))) {
+      broker.recreate(1);
+      server.cluster.gateway = broker.gateway();
+      server.cluster.change(List.of(allow("alice", WRITE, TOPIC, "orders"), allow("bob", WRITE, TOPIC, "orders")));
+      List<String> users = List.of("alice", "bob");
+      for (boolean replay : List.of(false, true)) {
+        for (String user : users) {
+          HttpResponse<String> response = produceOwnName(user, headers);
+          assertThat(response.body()).contains("\"offset\":" + users.indexOf(user));
+          assertThat(response.headers().firstValue("Idempotency-Replayed").isPresent()).isEqualTo(replay);
+        }
+      }
+
+      server.cluster
+          .change(
+              List.of(new MetadataRecord.RemoveAcl(ClosedServer.acl("bob", WRITE, TOPIC, "orders", Permission.ALLOW))));
+      HttpResponse<String> denied = refused(produceOwnName("bob", headers), 403, 40301);
+      assertThat(denied.body()).doesNotContain("offset");
+      assertThat(denied.headers().firstValue("Idempotency-Replayed")).isEmpty();
+      ok(produceOwnName("alice", headers));
+      assertThat(broker.values()).isEqualTo(users);
+    }
+  }
+
+  private static HttpResponse<String> produceOwnName(String user, String... headers) throws Exception {
+    return server.send(server.as(user, "/topics/orders/partitions/0/records").header("Content-Type", "text/plain")
+        .headers(headers).POST(HttpRequest.BodyPublishers.ofString(user)).build());
   }
 
   // ---- the server
