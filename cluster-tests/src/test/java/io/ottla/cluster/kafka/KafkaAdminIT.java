@@ -297,11 +297,40 @@ class KafkaAdminIT {
     assertThat(post(rest + "/topics/" + uniqueName("auto"), records).statusCode()).isEqualTo(404);
   }
 
-  private static HttpResponse<String> post(String url, String body) throws Exception {
+  @Test
+  void aRequestWithAnIdempotencyKeyCreatesItsTopicAndIsThenReplayed() throws Exception {
+    String keyed = TARGET.restUrl() + "/topics/" + uniqueName("auto");
+    String conditional = TARGET.restUrl() + "/topics/" + uniqueName("auto") + "/partitions/0";
+    ConfigResource defaults = new ConfigResource(ConfigResource.Type.BROKER, "");
+    String records = "{\"records\":[{\"value\":1}]}";
+
+    alter(defaults, OpType.SET, "auto.create.topics.enable", "true").get();
+    try {
+      HttpResponse<String> first = post(keyed, records, "Idempotency-Key", "k");
+      HttpResponse<String> retry = post(keyed, records, "Idempotency-Key", "k");
+      assertThat(retry.body()).contains("\"offset\":0").isEqualTo(first.body());
+      assertThat(first.headers().firstValue("Idempotency-Replayed")).isEmpty();
+      assertThat(retry.headers().firstValue("Idempotency-Replayed")).hasValue("true");
+
+      assertThat(post(conditional, records, "Idempotency-Key", "k", "Expected-Offset", "1").statusCode())
+          .isEqualTo(404);
+      assertThat(post(conditional, records, "Idempotency-Key", "k", "Expected-Offset", "0").body())
+          .contains("\"offset\":0");
+      assertThat(post(conditional, records, "Expected-Offset", "5").statusCode()).isEqualTo(412);
+    } finally {
+      alter(defaults, OpType.DELETE, "auto.create.topics.enable", null).get();
+    }
+  }
+
+  /** @param headers names and values, in alternation */
+  private static HttpResponse<String> post(String url, String body, String... headers) throws Exception {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).header("Content-Type", "application/json")
+        .timeout(Duration.ofSeconds(60)).POST(HttpRequest.BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      return http.send(HttpRequest.newBuilder(URI.create(url)).header("Content-Type", "application/json")
-          .timeout(Duration.ofSeconds(60)).POST(HttpRequest.BodyPublishers.ofString(body)).build(),
-          HttpResponse.BodyHandlers.ofString());
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
   }
 }

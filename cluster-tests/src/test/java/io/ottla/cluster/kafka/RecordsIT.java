@@ -9,11 +9,16 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -153,6 +158,46 @@ class RecordsIT {
     }
     await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(read(partition, Map.of()))
         .extracting(ConsumerRecord::key, ConsumerRecord::offset).containsExactly(tuple("a", 2L), tuple("b", 3L)));
+  }
+
+  @Test
+  void aConsumerSkipsTheControlBatchesThatCompactionLeavesForIdempotencyKeys() throws Exception {
+    String rest = TARGET.restUrl();
+    TopicPartition partition = create(Map.of("cleanup.policy", "compact", "segment.bytes", "1048576",
+        "min.cleanable.dirty.ratio", "0.01"));
+    String url = rest + "/topics/" + partition.topic() + "/partitions/0/records";
+    // Each request has one record for each letter. Only the last record of each letter remains.
+    List<String> requests = List.of("aa", "ab", "a", "a", "c", "aaa", "a", "d");
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      for (int i = 0; i < requests.size(); i++) {
+        // The second large record starts a new segment, so that the records before it can be compacted.
+        postWithKey(http, url, "k" + i, requests.get(i), i < 6 ? 1 : 600_000);
+      }
+      await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).until(() -> read(partition, Map.of()).size() == 4);
+      for (Map<String, Object> settings : List.<Map<String, Object>>of(Map.of(),
+          Map.of("isolation.level", "read_committed"), Map.of("max.partition.fetch.bytes", 1))) {
+        assertThat(read(partition, settings)).extracting(ConsumerRecord::key, ConsumerRecord::offset)
+            .containsExactly(tuple("b", 3L), tuple("c", 6L), tuple("a", 10L), tuple("d", 11L));
+      }
+      assertThat(postWithKey(http, url, "k0", "aa", 1).headers().firstValue("Idempotency-Replayed")).hasValue("true");
+    }
+    try (KafkaConsumer<String, String> consumer = consumer(partition, Map.of())) {
+      assertThat(consumer.offsetsForTimes(Map.of(partition, 0L)).values()).extracting(OffsetAndTimestamp::offset)
+          .containsExactly(3L);
+      consumer.seek(partition, 8);
+      assertThat(consumer.poll(LIMIT)).first().extracting(ConsumerRecord::offset).isEqualTo(10L);
+    }
+  }
+
+  private static HttpResponse<String> postWithKey(HttpClient http, String url, String idempotencyKey, String letters,
+      int padding) throws Exception {
+    String body = letters.chars().mapToObj(key -> "{\"id\":\"%c\",\"pad\":\"%s\"}".formatted(key, "x".repeat(padding)))
+        .collect(Collectors.joining());
+    HttpResponse<String> response = http.send(HttpRequest.newBuilder(URI.create(url + "?key_field=id&text_keys=true"))
+        .header("Content-Type", "application/json").header("Idempotency-Key", idempotencyKey)
+        .POST(HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return response;
   }
 
   @Test
