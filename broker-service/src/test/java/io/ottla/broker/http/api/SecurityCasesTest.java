@@ -164,7 +164,9 @@ class SecurityCasesTest {
         "listBrokerResources", "describeBroker",
         // These lists contain only the topics and groups that the caller may describe.
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
-        "listConsumerGroups");
+        "listConsumerGroups",
+        // Without the Accept header of a tail, the response is 406. TailAccessApiTest covers the ACLs of this route.
+        "tailGroup");
     for (String undocumented : List.of("PUT configs/nope", "DELETE configs/node.id", "POST configs:alter")) {
       String[] call = undocumented.split(" ");
       refused(server.send("mallory", call[0], "/v3/clusters/c1/brokers/1/" + call[1], JSON, "{}"), 403, 40301);
