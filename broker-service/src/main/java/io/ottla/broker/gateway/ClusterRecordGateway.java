@@ -144,6 +144,12 @@ public final class ClusterRecordGateway implements RecordGateway {
     }
     TopicImage topic = topic(image, command.topic());
     requireNotInternal(image, topic);
+    return topic.hasSchema()
+        ? SchemaCheck.countingRejections(schemas, command, () -> produce(command, image, topic, memory))
+        : produce(command, image, topic, memory);
+  }
+
+  private List<RecordResult> produce(ProduceCommand command, MetadataImage image, TopicImage topic, HeldMemory memory) {
     if (command.guard() != null) {
       return new GuardedRequest(command, topic.id(), rules(image, topic), router, sender, view.recordTimeMs())
           .run(checked -> SchemaCheck.run(schemas, topic, checked, memory), memory);

@@ -12,6 +12,7 @@ import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
@@ -56,6 +57,7 @@ public final class SingleBroker implements AutoCloseable {
   public final AtomicInteger lookups = new AtomicInteger();
   /** Runs when a gateway queries the controller for the latest metadata, and returns whether the query succeeds. */
   public volatile BooleanSupplier onCatchUp = () -> true;
+  public final AtomicInteger rejectedBySchema = new AtomicInteger();
 
   private final MetadataLog log = MetadataLog.withBrokers(1);
   private final TestHost host;
@@ -151,7 +153,7 @@ public final class SingleBroker implements AutoCloseable {
     PartitionService leader = new Faulty();
     return new ClusterRecordGateway(view, () -> leader, (_, _) -> leader, MonotonicClock.system(),
         new GatewayLimits(2, 100_000, 5_000), () -> OptionalLong.of(producerIds.getAndIncrement()), _ -> {},
-        EventLoop.NONE);
+        EventLoop.NONE, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)));
   }
 
   public List<String> values(int partition) {

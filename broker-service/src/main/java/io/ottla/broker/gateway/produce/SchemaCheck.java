@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The result of validating the values of one produce request against the topic's schema. */
@@ -61,15 +62,38 @@ public final class SchemaCheck {
       session.releaseMemory();
     }
     if (first != null) {
-      validator.recordRejected(topic.name(), records.size());
       throw new OttlaException(ErrorCode.SCHEMA_VIOLATION, first + ". No record of this request was written.",
           Map.of("errors", errors));
     }
-    if (messages.isEmpty()) {
-      return PASSED;
+    return messages.isEmpty() ? PASSED : new SchemaCheck(messages);
+  }
+
+  /**
+   * Executes a request and counts the records that its response rejects because of the schema. The validation cannot
+   * count them, because a request with invalid values still succeeds if it is a replay.
+   */
+  public static List<RecordResult> countingRejections(SchemaValidator validator, ProduceCommand command,
+      Supplier<List<RecordResult>> request) {
+    RecordResults results;
+    try {
+      results = RecordResults.of(request.get());
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.SCHEMA_VIOLATION) {
+        validator.recordRejected(command.topic(), command.records().size());
+      }
+      throw e;
     }
-    validator.recordRejected(topic.name(), messages.size());
-    return new SchemaCheck(messages);
+    int rejected = 0;
+    for (int i = 0; i < results.size(); i++) {
+      RecordResult.Failed failure = results.failure(i);
+      if (failure != null && failure.code() == ErrorCode.SCHEMA_VIOLATION) {
+        rejected++;
+      }
+    }
+    if (rejected > 0) {
+      validator.recordRejected(command.topic(), rejected);
+    }
+    return results;
   }
 
   private static void addErrors(List<Map<String, Object>> errors, int index, List<Violation> violations) {

@@ -9,7 +9,6 @@ import io.ottla.broker.schema.TestSchemas;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,8 +21,7 @@ class SchemaCheckTest {
   private static final String VALID = "{\"amount\":1}";
   private static final String NEGATIVE = "{\"amount\":-1}";
 
-  private final List<String> counted = new ArrayList<>();
-  private final SchemaValidator validator = new SchemaValidator((topic, records) -> counted.add(topic + records));
+  private final SchemaValidator validator = SchemaValidator.withoutMetrics();
 
   private SchemaCheck run(Validation validation, @Nullable String... values) {
     List<ProducerRecord> records = Stream.of(values).map(value -> new ProducerRecord(null, null,
@@ -35,7 +33,6 @@ class SchemaCheckTest {
   @Test
   void keysAreNotCheckedAndATombstonePasses() {
     assertThat(run(Validation.SCHEMA_FIRST, VALID, null)).isSameAs(SchemaCheck.PASSED);
-    assertThat(counted).isEmpty();
   }
 
   @ParameterizedTest
@@ -45,7 +42,6 @@ class SchemaCheckTest {
     assertThat(failure.code()).isEqualTo(ErrorCode.SCHEMA_VIOLATION);
     assertThat(failure.details()).isEqualTo(
         Map.of("errors", List.of(Map.of("record", 1, "path", "/amount", "message", "must be at least 0"))));
-    assertThat(counted).containsExactly("t2");
   }
 
   @Test
@@ -62,6 +58,5 @@ class SchemaCheckTest {
         "The value does not match the topic's schema at /amount: must be at least 0."));
     assertThat(check.rejection(1, 3)).isNull();
     assertThat(check.rejection(2, 3)).asString().contains("not JSON");
-    assertThat(counted).containsExactly("t2");
   }
 }

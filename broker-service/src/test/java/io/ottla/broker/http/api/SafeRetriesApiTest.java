@@ -168,6 +168,24 @@ class SafeRetriesApiTest {
     assertThat(broker.values()).hasSize(4);
   }
 
+  @Test
+  void theSchemaMetricCountsOnlyTheRecordsThatAResponseRejects() throws Exception {
+    String batch = "{'entries':[{'id':'a','value':{'data':1}},{'id':'b','value':{'data':'b'}}]}".replace('\'', '"');
+    HttpResponse<String> first = post(TOPIC, TWO, KEY);
+    HttpResponse<String> firstBatch = post(V3 + ":batch", batch, KEY + "2");
+    requireStrings();
+    assertReplay(post(TOPIC, TWO, KEY), first);
+    assertReplay(post(V3 + ":batch", batch, KEY + "2"), firstBatch);
+    assertThat(broker.rejectedBySchema).hasValue(0);
+
+    post(TOPIC + "/records", "[1,\"valid\"]");
+    post(TOPIC, TWO, KEY + "3");
+    assertThat(broker.rejectedBySchema).as("all records of the two requests").hasValue(4);
+    post(V3 + ":batch", batch);
+    post(V3 + ":batch", batch, KEY + "4");
+    assertThat(broker.rejectedBySchema).as("one more record of each batch").hasValue(6);
+  }
+
   private void requireStrings() {
     broker.change(List.of(new MetadataRecord.SchemaRecord(topicId, 1, "{\"type\":\"string\"}")));
   }
@@ -193,6 +211,7 @@ class SafeRetriesApiTest {
     HttpResponse<String> completed = post(TOPIC, body, KEY);
     assertThat(completed.body()).containsSubsequence("{\"partition\":0,\"offset\":0,", "\"error_code\":42211",
         "{\"partition\":1,\"offset\":0,");
+    assertThat(broker.rejectedBySchema).hasValue(1);
     assertThat(post(TOPIC, body, KEY).body()).isEqualTo(completed.body());
     assertThat(broker.values()).containsExactly("1", "\"a\"");
   }
