@@ -166,6 +166,22 @@ class AnyBodyApiTest {
     assertThat(cluster.log.getLast().value()).isEqualTo("café".getBytes(ISO_8859_1));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', " + JSON + ", %s", "'', " + JSON + ", [%s]", "'', " + JSON + ", [] %s", "'', " + NDJSON + ", %s",
+      "'', " + EVENT_TYPE + ", %s", "'', " + BATCH_TYPE + ", [%s]", "?split=none&key_field=id, " + JSON + ", %s"})
+  void aValueMayHaveAThousandNestingLevelsWithOrWithoutAnArrayAroundIt(String query, String type, String body)
+      throws Exception {
+    assertThat(rejected(post(query, type, body.formatted(nestedEvent(1_001))), 400, 400).path("message").asText())
+        .contains("1000 levels");
+    rejected(post(query, type, body.formatted(EVENT + ",\"data\":[[")), 400, 400);
+    post(query, type, body.formatted(nestedEvent(1_000)));
+    assertThat(values()).containsExactly(nestedEvent(1_000));
+  }
+
+  private static String nestedEvent(int levels) {
+    return EVENT + ",\"data\":" + "[".repeat(levels - 1) + "]".repeat(levels - 1) + "}";
+  }
+
   @Test
   void gzipIsDecompressedAndLimited() throws Exception {
     rejected(post("", "image/png", gzip("x".repeat(ApiServer.MAX_BODY_BYTES + 1)), "Content-Encoding", "gzip"), 413,

@@ -2,8 +2,10 @@ package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 
 /**
@@ -127,7 +129,7 @@ final class BodySplitter {
     int from = (int) start.getByteOffset();
     int to;
     if (json.currentToken().isStructStart()) {
-      json.skipChildren();
+      skipChildren(json);
       to = CompactJson.compactInPlace(body, from);
     } else if (json.currentToken() == JsonToken.VALUE_STRING) {
       json.finishToken();
@@ -136,5 +138,17 @@ final class BodySplitter {
       to = from + json.getTextLength();
     }
     sink.accept(from, to, start.getLineNr());
+  }
+
+  /** Skips an object or array and limits its depth. The parser's own limit includes an optional array around it. */
+  private static void skipChildren(JsonParser json) throws IOException {
+    for (int depth = 1; depth > 0;) {
+      JsonToken token = json.nextToken(); // throws if the input ends inside the value
+      if (token.isStructEnd()) {
+        depth--;
+      } else if (token.isStructStart() && ++depth > JsonLimits.MAX_DEPTH) {
+        throw new StreamConstraintsException("The value is nested too deeply.");
+      }
+    }
   }
 }

@@ -19,22 +19,33 @@ import java.util.Map;
  * @param line the line in which the range starts, counted from 1
  */
 record JsonSlice(byte[] body, int from, int to, int line) {
-  /** Allows an array around the values, and duplicate names in them, as the other produce endpoints do. */
-  private static final JsonFactory PARSERS =
-      JsonLimits.parsers(1).rebuild().disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+  private static final JsonFactory VALUE_PARSERS = parsers(0);
+  private static final JsonFactory ARRAY_PARSERS = parsers(1);
 
   @FunctionalInterface
   interface Reading {
     void read(JsonParser json) throws IOException;
   }
 
+  /** Allows duplicate names in values, as the other produce endpoints do. */
+  private static JsonFactory parsers(int envelope) {
+    return JsonLimits.parsers(envelope).rebuild().disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+  }
+
   static JsonSlice whole(byte[] body) {
     return new JsonSlice(body, 0, body.length, 1);
   }
 
-  /** Parses the range. The parser is positioned before the first token. */
+  /**
+   * Parses the range. The parser is positioned before the first token. It allows one more nesting level than a value
+   * may have, for an array around the values.
+   */
   void read(Reading reading) {
-    try (JsonParser json = PARSERS.createParser(body, from, to - from)) {
+    read(ARRAY_PARSERS, reading);
+  }
+
+  private void read(JsonFactory parsers, Reading reading) {
+    try (JsonParser json = parsers.createParser(body, from, to - from)) {
       try {
         reading.read(json);
       } catch (JsonProcessingException e) {
@@ -50,7 +61,7 @@ record JsonSlice(byte[] body, int from, int to, int line) {
 
   /** Parses a range that must be exactly one value. The reading starts at its first token and ends at its last. */
   void readValue(Reading reading) {
-    read(json -> {
+    read(VALUE_PARSERS, json -> {
       if (json.nextToken() == null) {
         throw error(ErrorCode.INVALID_REQUEST, "Malformed JSON at line " + line + ": a value is expected.", line);
       }
