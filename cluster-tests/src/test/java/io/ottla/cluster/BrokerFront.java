@@ -24,7 +24,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** The gateways of a broker, without the authorization that the broker performs in front of them. */
 record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
+  /** Returns gateways whose metadata changes do not wait for the other brokers. */
   static BrokerFront of(BrokerNode node, StreamLoop peers) {
+    return of(node, peers, (_, _, _) -> CompletableFuture.completedFuture(true));
+  }
+
+  static BrokerFront of(BrokerNode node, StreamLoop peers, AppliedEverywhere.Peers applied) {
     BrokerView view = node.view();
     MonotonicClock clock = MonotonicClock.system();
     ProducerIdManager ids = new ProducerIdManager(node.controllers(), view, clock);
@@ -35,7 +40,7 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
         peers.eventLoop());
     return new BrokerFront(new NodeGateways(node, peers, records,
         new DirectGateway(view, node::partition, ids, clock, peers.eventLoop(), SchemaValidator.withoutMetrics()),
-        new AppliedEverywhere(view, (at, index, maxWaitMs) -> CompletableFuture.completedFuture(true), clock),
+        new AppliedEverywhere(view, applied, clock),
         MemoryBudget.unlimited(), clock, new SecureRandomSource()), List.of());
   }
 
