@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -72,12 +73,24 @@ public final class IdempotencyBench implements Callable<Integer> {
       new BenchReport(with.name(), setting, with.rows()).publishBeside(
           new BenchReport(without.name(), setting, without.rows()),
           json.isEmpty() ? options() : options("--json", json), System.out::println);
+      with.rows().forEach((work, keyedRuns) -> printRatios(work, keyedRuns, without.rows().get(work)));
     }
     return 0;
   }
 
+  /** Compares the two runs of each round, which is less sensitive to a drift in speed than a ratio of medians. */
+  private static void printRatios(Work work, List<Measured> with, List<Measured> without) {
+    double[] ratios = IntStream.range(0, with.size())
+        .mapToDouble(round -> with.get(round).recordsPerSecond() / without.get(round).recordsPerSecond()).sorted()
+        .toArray();
+    System.out.printf(Locale.ROOT, "%s, %d at once: ratio within a round: median %.2f, from %.2f to %.2f%n",
+        work.name(), work.clients(), ratios[ratios.length / 2], ratios[0], ratios[ratios.length - 1]);
+  }
+
   private static BenchOptions options(String... arguments) {
-    return CommandLine.populateCommand(new BenchOptions(), arguments);
+    BenchOptions options = new BenchOptions();
+    new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
+    return options;
   }
 
   private HttpTarget target(String... arguments) throws InterruptedException {
