@@ -15,7 +15,8 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.ottla.broker", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
   private static final String[] CORES = {"io.ottla.broker.log..", "io.ottla.broker.replica..",
-      "io.ottla.broker.group..", "io.ottla.broker.security.quota.."};
+      "io.ottla.broker.state..", "io.ottla.broker.group..", "io.ottla.broker.queue..",
+      "io.ottla.broker.security.quota.."};
 
   private static final Set<String> IMPURE_CALLS = Set.of("java.lang.System.nanoTime",
       "java.lang.System.currentTimeMillis", "java.lang.System.getenv", "java.lang.System.getProperty",
@@ -32,7 +33,8 @@ final class ArchitectureTest {
           "java.util.function", "java.util.stream", "java.util.zip", "java.io", "java.nio", "java.nio.channels",
           "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "com.google.re2j",
           "io.ottla.common..",
-          "io.ottla.broker.log..", "io.ottla.broker.replica..", "io.ottla.broker.group..",
+          "io.ottla.broker.log..", "io.ottla.broker.replica..", "io.ottla.broker.state..", "io.ottla.broker.group..",
+          "io.ottla.broker.queue..",
           "io.ottla.broker.security.quota..")
       .allowEmptyShould(true);
 

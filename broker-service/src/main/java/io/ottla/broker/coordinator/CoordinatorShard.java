@@ -28,16 +28,16 @@ import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
-import io.ottla.broker.group.GroupRecord;
 import io.ottla.broker.group.GroupSettings;
 import io.ottla.broker.group.MemberPolls.Delivery;
-import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Progress;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.partition.Leadership;
+import io.ottla.broker.state.Now;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -105,7 +105,7 @@ final class CoordinatorShard {
     this.leadership = leadership;
     this.time = time;
     this.groups = new GroupCoordinator(leadership.start(),
-        new OffsetsLog(leadership, () -> time.get().epochMs()), settings, memory);
+        new LeaderStateLog(leadership, () -> time.get().epochMs()), settings, memory);
   }
 
   // ---- lifecycle
@@ -179,9 +179,9 @@ final class CoordinatorShard {
     }
   }
 
-  private static GroupRecord groupRecord(Record record) {
+  private static StateRecord groupRecord(Record record) {
     byte[] key = record.key();
-    return new GroupRecord(key == null ? new byte[0] : key, record.value());
+    return new StateRecord(key == null ? new byte[0] : key, record.value());
   }
 
   /** Returns whether the shard is closed. If this broker still leads the partition, a new shard must replace it. */

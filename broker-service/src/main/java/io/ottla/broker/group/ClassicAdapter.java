@@ -6,6 +6,7 @@ import io.ottla.broker.group.ClassicMessages.Sync;
 import io.ottla.broker.group.ClassicMessages.Synced;
 import io.ottla.broker.group.GroupEntry.OfKafkaGroup;
 import io.ottla.broker.group.GroupEntry.OfMember;
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;

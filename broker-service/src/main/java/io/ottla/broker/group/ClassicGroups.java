@@ -7,6 +7,8 @@ import io.ottla.broker.group.ClassicMessages.Protocol;
 import io.ottla.broker.group.ClassicMessages.Sender;
 import io.ottla.broker.group.ClassicMessages.Sync;
 import io.ottla.broker.group.ClassicMessages.Synced;
+import io.ottla.broker.state.Now;
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Opaque;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -10,6 +10,8 @@ import io.ottla.broker.group.ClassicMessages.Synced;
 import io.ottla.broker.group.GroupDescription.Phase;
 import io.ottla.broker.group.GroupEntry.OfKafkaGroup;
 import io.ottla.broker.group.GroupEntry.OfMember;
+import io.ottla.broker.state.Now;
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.ArrayList;

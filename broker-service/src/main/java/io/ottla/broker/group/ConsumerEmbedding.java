@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.id.TopicIdPartition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

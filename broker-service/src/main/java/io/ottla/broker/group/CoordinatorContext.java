@@ -5,6 +5,7 @@ import io.ottla.broker.group.CoordinatorResult.Rejected;
 import io.ottla.broker.group.CoordinatorResult.Result;
 import io.ottla.broker.group.GroupStore.AppendFailure;
 import io.ottla.broker.group.Topics.Topic;
+import io.ottla.broker.state.StateLog;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 class CoordinatorContext {
   private static final int MAX_NAME = 255;
 
-  private final GroupLog log;
+  private final StateLog log;
   private final GroupSettings settings;
   private final GroupStore store;
   private final long loadTo;
@@ -37,11 +38,11 @@ class CoordinatorContext {
   private boolean replayed;
   private boolean closed;
 
-  CoordinatorContext(long logEndOffset, GroupLog log, GroupSettings settings) {
+  CoordinatorContext(long logEndOffset, StateLog log, GroupSettings settings) {
     this(logEndOffset, log, settings, GroupMemory.unlimited().open());
   }
 
-  CoordinatorContext(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
+  CoordinatorContext(long logEndOffset, StateLog log, GroupSettings settings, GroupMemory.Account memory) {
     this.log = log;
     this.settings = settings;
     this.store = new GroupStore(logEndOffset, log, settings, memory);

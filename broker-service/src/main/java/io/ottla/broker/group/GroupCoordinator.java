@@ -7,7 +7,10 @@ import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.GroupStore.AppendFailure;
-import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
+import io.ottla.broker.state.Now;
+import io.ottla.broker.state.RecordReader.MalformedStateException;
+import io.ottla.broker.state.StateLog;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -63,7 +66,7 @@ public final class GroupCoordinator {
    * @param logEndOffset the partition's log end offset, after which earlier coordinators can no longer append
    * @param memory the account that is charged with the state of the groups
    */
-  public GroupCoordinator(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
+  public GroupCoordinator(long logEndOffset, StateLog log, GroupSettings settings, GroupMemory.Account memory) {
     this(new CoordinatorContext(logEndOffset, log, settings, memory));
   }
 
@@ -119,9 +122,9 @@ public final class GroupCoordinator {
    * Applies the next record during loading. All records below the log end offset at the election must be replayed,
    * including those above the high watermark.
    *
-   * @throws MalformedGroupRecordException if the record's key cannot be parsed; the coordinator then cannot open
+   * @throws MalformedStateException if the record's key cannot be parsed; the coordinator then cannot open
    */
-  public void replay(GroupRecord record) {
+  public void replay(StateRecord record) {
     context.store().apply(record);
   }
 
@@ -183,7 +186,7 @@ public final class GroupCoordinator {
 
   /**
    * Fences or removes members that have timed out, and removes expired offsets. Must be called about once a second.
-   * Throws the same exceptions as {@link GroupLog#append}.
+   * Throws the same exceptions as {@link StateLog#append}.
    *
    * @return the unexpected exceptions by group id; a failure in one group does not affect the others
    */

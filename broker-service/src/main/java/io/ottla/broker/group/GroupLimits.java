@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -67,7 +68,7 @@ final class GroupLimits {
    * @param user the authenticated user that is charged for the group's offsets if they grow
    * @throws OttlaException if the change exceeds a limit
    */
-  Reservation admit(Group group, List<? extends GroupEntry> entries, List<GroupRecord> records, @Nullable String user) {
+  Reservation admit(Group group, List<? extends GroupEntry> entries, List<StateRecord> records, @Nullable String user) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>(); // a request may name a partition twice; the last entry wins
     Map<String, OfMember> members = new HashMap<>(); // likewise for a member
     long kafkaGrowth = 0;

@@ -3,7 +3,10 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
-import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
+import io.ottla.broker.state.RecordReader;
+import io.ottla.broker.state.RecordReader.MalformedStateException;
+import io.ottla.broker.state.RecordWriter;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -43,29 +46,29 @@ final class GroupRecordFormat {
   private GroupRecordFormat() {
   }
 
-  static GroupRecord write(GroupEntry entry) {
+  static StateRecord write(GroupEntry entry) {
     return switch (entry) {
-      case Emptied(String group, @Nullable Long atMs) -> new GroupRecord(new RecordWriter(EMPTIED).text(group).bytes(),
+      case Emptied(String group, @Nullable Long atMs) -> new StateRecord(new RecordWriter(EMPTIED).text(group).bytes(),
           atMs == null ? null : new RecordWriter(VERSION).number(atMs).bytes());
-      case OfMember(String group, String member, @Nullable MemberState state) -> new GroupRecord(
+      case OfMember(String group, String member, @Nullable MemberState state) -> new StateRecord(
           new RecordWriter(MEMBER).text(group).text(member).bytes(), state == null ? null : member(state));
-      case OfOffset(String group, TopicIdPartition partition, @Nullable CommittedOffset offset) -> new GroupRecord(
+      case OfOffset(String group, TopicIdPartition partition, @Nullable CommittedOffset offset) -> new StateRecord(
           new RecordWriter(OFFSET).text(group).id(partition.topicId()).number(partition.partition()).bytes(),
           offset == null ? null : offset(offset));
-      case GroupEntry.OfKafkaGroup(String group, @Nullable KafkaGroupState state) -> new GroupRecord(
+      case GroupEntry.OfKafkaGroup(String group, @Nullable KafkaGroupState state) -> new StateRecord(
           new RecordWriter(KAFKA_GROUP).text(group).bytes(),
           state == null ? null : KafkaRecordFormat.write(new RecordWriter(VERSION), state).bytes());
     };
   }
 
-  static GroupEntry read(GroupRecord record) {
+  static GroupEntry read(StateRecord record) {
     RecordReader key = new RecordReader(record.key());
     byte[] bytes = record.value();
     RecordReader value = bytes == null ? null : new RecordReader(bytes);
     int type = key.type();
     int version = value == null ? VERSION : value.type();
     if (version != VERSION && !(type == MEMBER && version == KAFKA_MEMBER_VERSION)) {
-      throw new MalformedGroupRecordException("unknown record version " + version);
+      throw new MalformedStateException("unknown record version " + version);
     }
     GroupEntry entry = switch (type) {
       case EMPTIED -> new Emptied(key.text(), value == null ? null : value.number());
@@ -74,22 +77,13 @@ final class GroupRecordFormat {
           new GroupEntry.OfKafkaGroup(key.text(), value == null ? null : KafkaRecordFormat.readGroup(value));
       case OFFSET -> new OfOffset(key.text(), new TopicIdPartition(key.id(), key.natural()),
           value == null ? null : offset(value));
-      default -> throw new MalformedGroupRecordException("unknown record type " + type);
+      default -> throw new MalformedStateException("unknown record type " + type);
     };
     key.end();
     if (value != null) {
       value.end();
     }
     return entry;
-  }
-
-  /** Returns a human-readable form of the record, for inspecting a log. */
-  static String describe(GroupRecord record) {
-    try {
-      return read(record).toString();
-    } catch (MalformedGroupRecordException e) {
-      return String.valueOf(e.getMessage());
-    }
   }
 
   private static byte[] offset(CommittedOffset offset) {
@@ -150,7 +144,7 @@ final class GroupRecordFormat {
       case 1 -> new Subscription.Names(new TreeSet<>(in.list(in::text)));
       case 2 -> new Subscription.Pattern(in.text());
       case 3 -> new Subscription.Partitions(new TreeSet<>(in.list(() -> new TopicPartition(in.text(), in.integer()))));
-      default -> throw new MalformedGroupRecordException("unknown subscription type " + kind);
+      default -> throw new MalformedStateException("unknown subscription type " + kind);
     };
   }
 }

@@ -2,7 +2,9 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupMemory.Kind;
-import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
+import io.ottla.broker.state.RecordReader.MalformedStateException;
+import io.ottla.broker.state.StateLog;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.HashSet;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * replayed records are applied by the same code.
  */
 final class GroupStore {
-  private final GroupLog log;
+  private final StateLog log;
   private final GroupMemory.Account memory;
   private final GroupLimits limits;
   private final SortedMap<String, Group> groups = new TreeMap<>();
@@ -38,7 +40,7 @@ final class GroupStore {
     }
   }
 
-  GroupStore(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
+  GroupStore(long logEndOffset, StateLog log, GroupSettings settings, GroupMemory.Account memory) {
     this.endOffset = logEndOffset;
     this.log = log;
     this.memory = memory;
@@ -77,9 +79,9 @@ final class GroupStore {
   /**
    * Applies a record. A value that cannot be read blocks its own group until a later record replaces it.
    *
-   * @throws MalformedGroupRecordException if the key cannot be read, so that the group is unknown
+   * @throws MalformedStateException if the key cannot be read, so that the group is unknown
    */
-  void apply(GroupRecord record) {
+  void apply(StateRecord record) {
     GroupEntry entry;
     try {
       entry = GroupRecordFormat.read(record);
@@ -96,8 +98,8 @@ final class GroupStore {
     apply(entry);
   }
 
-  private static GroupEntry tombstone(GroupRecord record) {
-    return GroupRecordFormat.read(new GroupRecord(record.key(), null));
+  private static GroupEntry tombstone(StateRecord record) {
+    return GroupRecordFormat.read(new StateRecord(record.key(), null));
   }
 
   private void apply(GroupEntry entry) {
@@ -136,14 +138,14 @@ final class GroupStore {
    *
    * @param user the authenticated user that is charged for the group's offsets if they grow
    * @throws OttlaException if the change exceeds a limit; nothing has been appended
-   * @throws AppendFailure if {@link GroupLog#append} fails
+   * @throws AppendFailure if {@link StateLog#append} fails
    */
   void write(List<? extends GroupEntry> entries, @Nullable String user) {
     if (entries.isEmpty()) {
       return;
     }
     String id = entries.getFirst().group();
-    List<GroupRecord> records = encode(entries);
+    List<StateRecord> records = encode(entries);
     GroupLimits.Reservation reservation = limits.admit(groups.getOrDefault(id, new Group(id)), entries, records, user);
     try {
       append(records);
@@ -159,7 +161,7 @@ final class GroupStore {
   }
 
   /**
-   * Appends and applies changes that no client has requested, without limit checks. Fails like {@link GroupLog#append}.
+   * Appends and applies changes that no client has requested, without limit checks. Fails like {@link StateLog#append}.
    */
   void writeOwn(List<? extends GroupEntry> entries) {
     if (!entries.isEmpty()) {
@@ -167,11 +169,11 @@ final class GroupStore {
     }
   }
 
-  private static List<GroupRecord> encode(List<? extends GroupEntry> entries) {
+  private static List<StateRecord> encode(List<? extends GroupEntry> entries) {
     return entries.stream().map(GroupRecordFormat::write).toList();
   }
 
-  private void append(List<GroupRecord> records) {
+  private void append(List<StateRecord> records) {
     long end;
     try {
       end = log.append(records);

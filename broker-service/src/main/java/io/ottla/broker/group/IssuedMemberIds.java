@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.RecordWriter;
 import java.util.UUID;
 
 /**

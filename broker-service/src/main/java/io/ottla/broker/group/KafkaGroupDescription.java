@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.TopicName;
 import java.util.ArrayList;

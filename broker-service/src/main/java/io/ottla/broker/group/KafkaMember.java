@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.group.ClassicMessages.Protocol;
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
 import java.util.List;

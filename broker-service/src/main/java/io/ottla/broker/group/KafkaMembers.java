@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfKafkaGroup;
 import io.ottla.broker.group.GroupEntry.OfMember;
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.ClassicMessages.Sender;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;

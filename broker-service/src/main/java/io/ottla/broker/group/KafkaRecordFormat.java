@@ -2,6 +2,8 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.ClassicMessages.Protocol;
 import io.ottla.broker.group.GroupDescription.Phase;
+import io.ottla.broker.state.RecordReader;
+import io.ottla.broker.state.RecordWriter;
 import java.util.List;
 
 /**
@@ -33,7 +35,7 @@ final class KafkaRecordFormat {
 
   private static Phase phase(int number) {
     if (number >= PHASES.size()) {
-      throw new RecordReader.MalformedGroupRecordException("unknown rebalance phase " + number);
+      throw new RecordReader.MalformedStateException("unknown rebalance phase " + number);
     }
     return PHASES.get(number);
   }

@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Now;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
 import java.util.Map;

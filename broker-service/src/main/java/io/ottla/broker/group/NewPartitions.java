@@ -4,6 +4,7 @@ import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.GroupStore.AppendFailure;
 import io.ottla.broker.group.Topics.Topic;
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Now;
 import java.util.function.Function;
 
 /** The result of an operation that may have to wait for other members of its group. */

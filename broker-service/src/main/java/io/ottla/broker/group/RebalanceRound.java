@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Now;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

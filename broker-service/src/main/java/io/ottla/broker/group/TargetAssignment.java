@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.group.Topics.Topic;
+import io.ottla.broker.state.RecordWriter;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
 import java.util.Comparator;

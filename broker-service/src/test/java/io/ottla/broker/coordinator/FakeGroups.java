@@ -5,7 +5,7 @@ import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
-import io.ottla.broker.group.Now;
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataDelta;

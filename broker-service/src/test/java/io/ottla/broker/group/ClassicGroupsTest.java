@@ -10,6 +10,7 @@ import io.ottla.broker.group.ClassicMessages.Protocol;
 import io.ottla.broker.group.ClassicMessages.Sender;
 import io.ottla.broker.group.ClassicMessages.Synced;
 import io.ottla.broker.group.GroupDescription.State;
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;

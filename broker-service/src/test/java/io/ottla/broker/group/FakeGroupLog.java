@@ -1,5 +1,7 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.StateLog;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.ArrayList;
@@ -7,15 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A partition of the offsets topic in memory. All is committed at once, unless a test holds the high watermark. */
-final class FakeGroupLog implements GroupLog {
-  final List<GroupRecord> records = new ArrayList<>();
+final class FakeGroupLog implements StateLog {
+  final List<StateRecord> records = new ArrayList<>();
   @Nullable
   Long highWatermark;
   @Nullable
   ErrorCode failure;
 
   @Override
-  public long append(List<GroupRecord> more) {
+  public long append(List<StateRecord> more) {
     if (failure != null) {
       throw new OttlaException(failure, "as the test wants it");
     }

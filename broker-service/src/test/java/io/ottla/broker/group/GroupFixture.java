@@ -2,10 +2,11 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.CoordinatorResult.Rejected;
-import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.MemberPolls.Delivery;
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.GroupDescription.Summary;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class GroupIsolationTest extends GroupFixture {
   private static final MemberSettings PLAIN = new MemberSettings(true, new TreeMap<>());
 
-  private static GroupRecord member(String group, Subscription subscription) {
+  private static StateRecord member(String group, Subscription subscription) {
     return GroupRecordFormat.write(new OfMember(group, "a", MemberState.created(1, PLAIN).subscribed(subscription)));
   }
 
@@ -82,8 +83,8 @@ class GroupIsolationTest extends GroupFixture {
     assertThat(committed()).isEqualTo(Map.of(orders(0), 9L));
   }
 
-  private static GroupRecord unreadableOffset() {
-    return new GroupRecord(GroupRecordFormat.write(new OfOffset(GROUP, id(1, 0), null)).key(), new byte[] {99});
+  private static StateRecord unreadableOffset() {
+    return new StateRecord(GroupRecordFormat.write(new OfOffset(GROUP, id(1, 0), null)).key(), new byte[] {99});
   }
 
   @Test

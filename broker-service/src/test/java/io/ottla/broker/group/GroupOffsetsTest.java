@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;

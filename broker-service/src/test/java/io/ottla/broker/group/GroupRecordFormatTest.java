@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
-import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
+import io.ottla.broker.state.Opaque;
+import io.ottla.broker.state.RecordReader.MalformedStateException;
+import io.ottla.broker.state.StateRecord;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,7 +27,7 @@ class GroupRecordFormatTest {
       new TreeMap<>(Map.of(GroupFixture.id(1, 3), new Position(5, 2))));
 
   private static void assertStored(GroupEntry entry, String key, @Nullable String value) {
-    GroupRecord record = GroupRecordFormat.write(entry);
+    StateRecord record = GroupRecordFormat.write(entry);
     byte[] bytes = record.value();
     assertThat(HexFormat.of().formatHex(record.key())).isEqualTo(key);
     assertThat(bytes == null ? null : HexFormat.of().formatHex(bytes)).isEqualTo(value);
@@ -69,24 +71,24 @@ class GroupRecordFormatTest {
 
   @Test
   void unknownVersionsAndTypesAreNotGuessedAt() {
-    assertThatExceptionOfType(MalformedGroupRecordException.class)
-        .isThrownBy(() -> GroupRecordFormat.read(new GroupRecord(new byte[] {1, 2, 'g'}, new byte[] {2, 1})));
-    assertThatExceptionOfType(MalformedGroupRecordException.class)
-        .isThrownBy(() -> GroupRecordFormat.read(new GroupRecord(new byte[] {9, 2, 'g'}, null)));
+    assertThatExceptionOfType(MalformedStateException.class)
+        .isThrownBy(() -> GroupRecordFormat.read(new StateRecord(new byte[] {1, 2, 'g'}, new byte[] {2, 1})));
+    assertThatExceptionOfType(MalformedStateException.class)
+        .isThrownBy(() -> GroupRecordFormat.read(new StateRecord(new byte[] {9, 2, 'g'}, null)));
   }
 
   @Test
   void damageIsNoticedOrHarmless() {
     Random random = new Random(3);
-    GroupRecord record = GroupRecordFormat.write(new OfMember("g", "c", STATE));
+    StateRecord record = GroupRecordFormat.write(new OfMember("g", "c", STATE));
     byte[] value = record.value();
     assertThat(value).isNotNull();
     for (int run = 0; run < 20_000 && value != null; run++) {
       byte[] damaged = Arrays.copyOf(value, random.nextInt(value.length) + 1);
       damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
       try {
-        GroupRecordFormat.read(new GroupRecord(record.key(), damaged));
-      } catch (MalformedGroupRecordException expected) {
+        GroupRecordFormat.read(new StateRecord(record.key(), damaged));
+      } catch (MalformedStateException expected) {
         // nothing else may be thrown
       }
     }

@@ -1,5 +1,8 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.state.Now;
+import io.ottla.broker.state.StateLog;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +35,7 @@ final class GroupSim {
 
   /** Makes the coordinator's context, perhaps with a planted bug. */
   interface Contexts {
-    CoordinatorContext make(long logEndOffset, GroupLog log, GroupSettings settings);
+    CoordinatorContext make(long logEndOffset, StateLog log, GroupSettings settings);
   }
 
   /** The kinds of members in a run. A mixed group starts as a classic group and is converted later. */
@@ -61,7 +64,7 @@ final class GroupSim {
   private final Contexts contexts;
   private final PriorityQueue<Event> events = new PriorityQueue<>(
       Comparator.comparingLong(Event::atMs).thenComparingLong(Event::order));
-  private final List<GroupRecord> log = new ArrayList<>();
+  private final List<StateRecord> log = new ArrayList<>();
   private final List<FakeTopics> topics = new ArrayList<>();
   private final Map<TopicIdPartition, Integer> ends = new TreeMap<>();
   private final boolean beginsAtEnd;
@@ -272,11 +275,11 @@ final class GroupSim {
   // ---- coordinators
 
   /** A leader of the offsets partition with its log and its coordinator. */
-  final class Leadership implements GroupLog {
+  final class Leadership implements StateLog {
     private final int epoch = ++leaderEpoch;
     private final List<Held> held = new ArrayList<>();
     private final GroupCoordinator coordinator = new GroupCoordinator(contexts.make(log.size(), this, SETTINGS));
-    private List<GroupRecord> records = log;
+    private List<StateRecord> records = log;
     private long highWatermark;
 
     Leadership(long highWatermark) {
@@ -303,7 +306,7 @@ final class GroupSim {
     }
 
     @Override
-    public long append(List<GroupRecord> more) {
+    public long append(List<StateRecord> more) {
       records.addAll(more);
       return records.size();
     }

@@ -10,6 +10,7 @@ import io.ottla.broker.group.ClassicMessages.Sync;
 import io.ottla.broker.group.ClassicMessages.Synced;
 import io.ottla.broker.group.ConsumerHeartbeats.Heartbeat;
 import io.ottla.broker.group.ConsumerHeartbeats.Reply;
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Arrays;

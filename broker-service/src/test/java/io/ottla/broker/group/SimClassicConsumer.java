@@ -9,6 +9,7 @@ import io.ottla.broker.group.ClassicMessages.Sync;
 import io.ottla.broker.group.ClassicMessages.Synced;
 import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.CoordinatorResult.Result;
+import io.ottla.broker.state.Opaque;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;

@@ -1,16 +1,18 @@
-package io.ottla.broker.group;
+package io.ottla.broker.state;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the offsets topic. The topic is compacted, so the latest record for each key is the current state.
+ * A record of a coordinator's internal topic. The topic is compacted, so the latest record for each key is the current
+ * state.
  *
  * @param value null for a tombstone
  */
-public record GroupRecord(byte[] key, byte @Nullable [] value) {
+public record StateRecord(byte[] key, byte @Nullable [] value) {
   /** An explicit constructor, because a compact one loses the arrays' nullness annotations in the class file. */
-  public GroupRecord(byte[] key, byte @Nullable [] value) {
+  public StateRecord(byte[] key, byte @Nullable [] value) {
     this.key = key;
     this.value = value;
   }
@@ -21,7 +23,7 @@ public record GroupRecord(byte[] key, byte @Nullable [] value) {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof GroupRecord that && Arrays.equals(key, that.key) && Arrays.equals(value, that.value);
+    return other instanceof StateRecord that && Arrays.equals(key, that.key) && Arrays.equals(value, that.value);
   }
 
   @Override
@@ -31,6 +33,7 @@ public record GroupRecord(byte[] key, byte @Nullable [] value) {
 
   @Override
   public String toString() {
-    return "GroupRecord[" + GroupRecordFormat.describe(this) + "]";
+    return "StateRecord[" + HexFormat.of().formatHex(key)
+        + (value == null ? ", tombstone]" : ", " + value.length + " bytes]");
   }
 }

@@ -1,4 +1,4 @@
-package io.ottla.broker.group;
+package io.ottla.broker.state;
 
 /**
  * The clock readings for one coordinator operation.

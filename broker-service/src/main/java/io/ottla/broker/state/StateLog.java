@@ -1,9 +1,9 @@
-package io.ottla.broker.group;
+package io.ottla.broker.state;
 
 import java.util.List;
 
-/** A coordinator's access to its partition of the offsets topic, valid for one leader epoch. */
-public interface GroupLog {
+/** A coordinator's access to its partition of an internal topic, valid for one leader epoch. */
+public interface StateLog {
   /**
    * Appends the records in order, without waiting for replication. The records may span several batches, so a leader
    * failure can lose a suffix of them. Callers order the records so that such a loss is harmless.
@@ -12,7 +12,7 @@ public interface GroupLog {
    * @throws io.ottla.common.error.OttlaException if not all records were appended. The outcome {@code REFUSED}
    *     guarantees that none were
    */
-  long append(List<GroupRecord> records);
+  long append(List<StateRecord> records);
 
   long highWatermark();
 }

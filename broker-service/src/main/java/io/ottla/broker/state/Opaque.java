@@ -1,4 +1,4 @@
-package io.ottla.broker.group;
+package io.ottla.broker.state;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.ottla.broker.group;
+package io.ottla.broker.state;
 
 import io.ottla.common.id.TopicIdPartition;
 import java.io.ByteArrayOutputStream;
@@ -14,18 +14,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the fields of a group record. Numbers are varints with 7 bits per byte, least significant bits first. Strings
- * and lists are prefixed with their length.
+ * Encodes the fields of a {@link StateRecord}. Numbers are varints with 7 bits per byte, least significant bits first.
+ * Strings and lists are prefixed with their length.
  */
-final class RecordWriter {
+public final class RecordWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream(64);
 
-  RecordWriter(int type) {
+  public RecordWriter(int type) {
     out.write(type);
   }
 
   /** Writes {@code value + 1} as a varint, so that -1 is short. Values below -1 take the maximum length. */
-  RecordWriter number(long value) {
+  public RecordWriter number(long value) {
     long rest = value + 1;
     while ((rest & ~0x7FL) != 0) {
       out.write((int) (rest & 0x7F) | 0x80);
@@ -35,22 +35,22 @@ final class RecordWriter {
     return this;
   }
 
-  RecordWriter text(String value) {
+  public RecordWriter text(String value) {
     return opaque(new Opaque(value.getBytes(StandardCharsets.UTF_8)));
   }
 
-  RecordWriter optionalText(@Nullable String value) {
+  public RecordWriter optionalText(@Nullable String value) {
     return value == null ? flag(false) : flag(true).text(value);
   }
 
-  RecordWriter opaque(Opaque value) {
+  public RecordWriter opaque(Opaque value) {
     number(value.size());
     out.writeBytes(value.bytes());
     return this;
   }
 
   /** Writes each topic id, followed by the number of partitions that are skipped before each of the given ones. */
-  RecordWriter partitions(SortedSet<TopicIdPartition> partitions) {
+  public RecordWriter partitions(SortedSet<TopicIdPartition> partitions) {
     SortedMap<UUID, List<Integer>> byTopic = new TreeMap<>();
     partitions.forEach(one -> byTopic.computeIfAbsent(one.topicId(), _ -> new ArrayList<>()).add(one.partition()));
     return list(byTopic.entrySet(), topic -> {
@@ -62,7 +62,7 @@ final class RecordWriter {
     });
   }
 
-  RecordWriter id(UUID value) {
+  public RecordWriter id(UUID value) {
     for (int shift = 56; shift >= 0; shift -= 8) {
       out.write((int) (value.getMostSignificantBits() >>> shift));
     }
@@ -72,18 +72,18 @@ final class RecordWriter {
     return this;
   }
 
-  RecordWriter flag(boolean value) {
+  public RecordWriter flag(boolean value) {
     out.write(value ? 1 : 0);
     return this;
   }
 
-  <T> RecordWriter list(Collection<T> items, Consumer<T> writeItem) {
+  public <T> RecordWriter list(Collection<T> items, Consumer<T> writeItem) {
     number(items.size());
     items.forEach(writeItem);
     return this;
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return out.toByteArray();
   }
 }

@@ -1,4 +1,4 @@
-package io.ottla.broker.group;
+package io.ottla.broker.state;
 
 import io.ottla.common.id.TopicIdPartition;
 import java.nio.ByteBuffer;
@@ -11,19 +11,19 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the fields that {@link RecordWriter} encodes; throws {@link MalformedGroupRecordException} if invalid. */
-final class RecordReader {
+/** Decodes the fields that {@link RecordWriter} encodes; throws {@link MalformedStateException} if invalid. */
+public final class RecordReader {
   private final ByteBuffer bytes;
 
-  RecordReader(byte[] bytes) {
+  public RecordReader(byte[] bytes) {
     this.bytes = ByteBuffer.wrap(bytes);
   }
 
-  int type() {
+  public int type() {
     return need(1).get();
   }
 
-  long number() {
+  public long number() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
       byte next = need(1).get();
@@ -32,42 +32,42 @@ final class RecordReader {
         return value - 1;
       }
     }
-    throw new MalformedGroupRecordException("a varint exceeds 64 bits");
+    throw new MalformedStateException("a varint exceeds 64 bits");
   }
 
-  int integer() {
+  public int integer() {
     long value = number();
     if (value != (int) value) {
-      throw new MalformedGroupRecordException(value + " does not fit in an int");
+      throw new MalformedStateException(value + " does not fit in an int");
     }
     return (int) value;
   }
 
   /** Reads a non-negative integer, such as a partition number. */
-  int natural() {
+  public int natural() {
     int value = integer();
     if (value < 0) {
-      throw new MalformedGroupRecordException(value + " is negative");
+      throw new MalformedStateException(value + " is negative");
     }
     return value;
   }
 
-  String text() {
+  public String text() {
     return new String(opaque().bytes(), StandardCharsets.UTF_8);
   }
 
   @Nullable
-  String optionalText() {
+  public String optionalText() {
     return flag() ? text() : null;
   }
 
-  Opaque opaque() {
+  public Opaque opaque() {
     byte[] value = new byte[length()];
     bytes.get(value);
     return new Opaque(value);
   }
 
-  SortedSet<TopicIdPartition> partitions() {
+  public SortedSet<TopicIdPartition> partitions() {
     SortedSet<TopicIdPartition> partitions = new TreeSet<>();
     list(() -> {
       UUID topic = id();
@@ -77,16 +77,16 @@ final class RecordReader {
     return partitions;
   }
 
-  UUID id() {
+  public UUID id() {
     need(16);
     return new UUID(bytes.getLong(), bytes.getLong());
   }
 
-  boolean flag() {
+  public boolean flag() {
     return need(1).get() != 0;
   }
 
-  <T> List<T> list(Supplier<T> readItem) {
+  public <T> List<T> list(Supplier<T> readItem) {
     int count = length();
     List<T> items = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -95,9 +95,9 @@ final class RecordReader {
     return items;
   }
 
-  void end() {
+  public void end() {
     if (bytes.hasRemaining()) {
-      throw new MalformedGroupRecordException(bytes.remaining() + " bytes are left over");
+      throw new MalformedStateException(bytes.remaining() + " bytes are left over");
     }
   }
 
@@ -105,7 +105,7 @@ final class RecordReader {
   private int length() {
     long length = number();
     if (length < 0 || length > bytes.remaining()) {
-      throw new MalformedGroupRecordException(
+      throw new MalformedStateException(
           "invalid length " + length + " with " + bytes.remaining() + " bytes left");
     }
     return (int) length;
@@ -113,19 +113,16 @@ final class RecordReader {
 
   private ByteBuffer need(int count) {
     if (bytes.remaining() < count) {
-      throw new MalformedGroupRecordException("the record is truncated");
+      throw new MalformedStateException("the record is truncated");
     }
     return bytes;
   }
 
-  /**
-   * Thrown for a record of the offsets topic that this version cannot parse. Skipping the record could lose offsets, so
-   * an unreadable value blocks its group, and an unreadable key keeps the coordinator from opening.
-   */
-  public static final class MalformedGroupRecordException extends RuntimeException {
+  /** Thrown for a record that this version cannot parse. A coordinator must not skip it, because that loses state. */
+  public static final class MalformedStateException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    MalformedGroupRecordException(String message) {
+    public MalformedStateException(String message) {
       super(message);
     }
   }

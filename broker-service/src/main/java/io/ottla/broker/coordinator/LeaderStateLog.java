@@ -1,8 +1,8 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.group.GroupLog;
-import io.ottla.broker.group.GroupRecord;
 import io.ottla.broker.partition.Leadership;
+import io.ottla.broker.state.StateLog;
+import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -10,17 +10,17 @@ import io.ottla.common.record.BatchBuilder;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The {@link GroupLog} that appends a coordinator's records to its partition of the offsets topic. */
-record OffsetsLog(Leadership leadership, LongSupplier timeMs) implements GroupLog {
-  /** The target batch size. Even with the largest group record, a batch stays well below the topic's size limit. */
+/** The {@link StateLog} that appends a coordinator's records to its partition of an internal topic. */
+public record LeaderStateLog(Leadership leadership, LongSupplier timeMs) implements StateLog {
+  /** The target batch size. Even with the largest record, a batch stays well below the topic's size limit. */
   private static final int BATCH_BYTES = 512 * 1024;
   private static final int FIRST_BYTES = 512;
 
   @Override
-  public long append(List<GroupRecord> records) {
+  public long append(List<StateRecord> records) {
     long end = -1;
     BatchBuilder batch = new BatchBuilder(FIRST_BYTES);
-    for (GroupRecord record : records) {
+    for (StateRecord record : records) {
       if (batch.count() > 0
           && batch.sizeInBytes() + BatchBuilder.maxRecordSize(record.key(), record.value(), List.of()) > BATCH_BYTES) {
         end = append(batch, end);
