@@ -26,7 +26,8 @@ public final class MetadataCommand extends CommandGroup {
   @Command(name = "dump", description = "Print the committed metadata log, one JSON entry per line.",
       footer = {"", "Examples:", "  ottla metadata dump", "  ottla metadata dump --from 100 | jq -c '.records[]'"})
   static final class Dump extends BaseCommand implements Callable<Integer> {
-    private static final List<String> SECRETS = List.of("verifier", "hash", "salt", "storedKey", "serverKey", "seed");
+    private static final List<String> SECRETS =
+        List.of("verifier", "hash", "salt", "storedKey", "serverKey", "seed", "secret", "oldSecret");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int PAGE_BYTES = 1 << 20;
     @Mixin
@@ -74,7 +75,7 @@ public final class MetadataCommand extends CommandGroup {
       return index;
     }
 
-    /** Masks password hashes, API key hashes and SCRAM credentials, because operators share dumps. */
+    /** Masks password hashes, API key hashes, SCRAM credentials and webhook secrets, because operators share dumps. */
     private static JsonNode withoutSecrets(JsonNode entry) {
       for (String secret : SECRETS) {
         entry.findParents(secret).forEach(holder -> ((ObjectNode) holder).put(secret, "***"));

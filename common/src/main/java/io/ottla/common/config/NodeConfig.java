@@ -89,6 +89,7 @@ public record NodeConfig(
     @Valid @Name("") @DefaultValue ClientSecurity security,
     @Valid @Name("") @DefaultValue ProxySettings proxies,
     @Valid @Name("") @DefaultValue KafkaSettings kafka,
+    @Valid @Name("") @DefaultValue WebhookSettings webhooks,
     @Name("http.api.dialect")
     @Doc("Which REST proxy the CLIENT listener imitates where the proxies differ: `confluent`, `strimzi` or "
         + "`redpanda`. If unset, the listener follows `confluent` with the exceptions listed under Dialects in the "

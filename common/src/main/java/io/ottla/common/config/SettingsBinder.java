@@ -34,7 +34,8 @@ final class SettingsBinder implements BindHandler {
   private static final Map<Class<?>, Function<String, Object>> ELEMENTS = Map.of(Path.class, Path::of, Role.class,
       text -> Role.valueOf(text.toUpperCase(Locale.ROOT)), Mechanism.class,
       text -> Mechanism.valueOf(text.toUpperCase(Locale.ROOT)), Listener.class, Listener::valueOf, QuorumMember.class,
-      QuorumMember::valueOf, HostAndPort.class, HostAndPort::valueOf, AddressRange.class, AddressRange::valueOf);
+      QuorumMember::valueOf, HostAndPort.class, HostAndPort::valueOf, AddressRange.class, AddressRange::valueOf,
+      AllowedDestination.class, AllowedDestination::valueOf);
   private static final String WHOLE = "must be a whole number, at most " + Integer.MAX_VALUE;
   private static final Map<Class<?>, String> EXPECTED = Map.of(int.class, WHOLE, Integer.class, WHOLE, boolean.class,
       "must be true or false", Durability.class,

@@ -124,6 +124,14 @@ public enum ErrorCode {
   /** The document is not a JSON Schema that brokers can enforce. */
   INVALID_SCHEMA(Outcome.REFUSED, false),
   SCHEMA_NOT_FOUND(Outcome.REFUSED, false),
+  /** No queue or subscription has this name. */
+  QUEUE_NOT_FOUND(Outcome.REFUSED, false),
+  /** The name belongs to a consumer group, or to a queue or subscription of another kind or topic. */
+  QUEUE_NAME_IN_USE(Outcome.REFUSED, false),
+  /** The record of a receipt was released or delivered again, or its queue was repositioned. */
+  LEASE_LOST(Outcome.REFUSED, false),
+  /** The node setting {@code webhook.allowed.destinations} does not allow the URL. */
+  DESTINATION_NOT_ALLOWED(Outcome.REFUSED, false),
   /** An unexpected error that indicates a bug. The response does not expose internal details. */
   INTERNAL(Outcome.UNKNOWN, false),
 

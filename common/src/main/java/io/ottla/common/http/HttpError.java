@@ -26,6 +26,7 @@ public record HttpError(int status, int errorCode) {
       case UNKNOWN_PARTITION, NEGATIVE_PARTITION -> new HttpError(404, 40402);
       case UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, UNKNOWN_TOPIC_OR_PARTITION -> new HttpError(404, 40403);
       case GROUP_ID_NOT_FOUND -> new HttpError(404, 40405);
+      case QUEUE_NOT_FOUND -> new HttpError(404, 40410);
       case RECORD_NOT_FOUND -> new HttpError(404, 40412);
       case SCHEMA_NOT_FOUND -> new HttpError(404, 40413);
       case METHOD_NOT_ALLOWED -> new HttpError(405, 405);
@@ -36,7 +37,7 @@ public record HttpError(int status, int errorCode) {
           UNKNOWN_BROKER, DUPLICATE_BROKER, INVALID_CLUSTER_ID, INVALID_UPDATE_VERSION, INELIGIBLE_REPLICA,
           NEW_LEADER_ELECTED, PREFERRED_LEADER_NOT_AVAILABLE, WOULD_LOSE_DATA, BROKER_IN_USE, UNSUPPORTED_LEVEL,
           LAST_ADMINISTRATOR -> new HttpError(409, 40901);
-      case MEMBER_EXISTS, USER_EXISTS -> new HttpError(409, 40902);
+      case MEMBER_EXISTS, USER_EXISTS, QUEUE_NAME_IN_USE -> new HttpError(409, 40902);
       case CONCURRENT_POLL, ILLEGAL_GROUP_STATE, NOT_SUBSCRIBED, PARTITION_NOT_ASSIGNED -> new HttpError(409, 40903);
       // Only the group requests of Kafka clients fail with these codes.
       case ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS, INCONSISTENT_GROUP_PROTOCOL, INVALID_SESSION_TIMEOUT,
@@ -45,6 +46,7 @@ public record HttpError(int status, int errorCode) {
           NON_EMPTY_GROUP -> new HttpError(409, 40903);
       case IDEMPOTENCY_KEY_IN_USE -> new HttpError(409, 40910);
       case SESSION_SEQUENCE_GAP -> new HttpError(409, 40911);
+      case LEASE_LOST -> new HttpError(409, 40912);
       case OFFSET_TRIMMED -> new HttpError(410, 41001);
       case OFFSET_MISMATCH -> new HttpError(412, 41201);
       case RECORD_TOO_LARGE, REQUEST_TOO_LARGE -> new HttpError(413, 413);
@@ -57,6 +59,7 @@ public record HttpError(int status, int errorCode) {
       case INVALID_PRODUCE_BATCH -> new HttpError(422, 42208);
       case IDEMPOTENCY_KEY_REUSED -> new HttpError(422, 42210);
       case SCHEMA_VIOLATION -> new HttpError(422, 42211);
+      case DESTINATION_NOT_ALLOWED -> new HttpError(422, 42212);
       case INVALID_SCHEMA -> new HttpError(422, 42213);
       case THROTTLED -> new HttpError(429, 42901);
       // Not 503, after which Tomcat closes the connection: reconnecting clients would add to the load.

@@ -14,6 +14,7 @@ import io.ottla.common.metadata.MetadataRecord.ScramRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.SecurityImage;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class EntryApplication {
   private long nextProducerId;
   private int level;
   private SecurityImage security;
+  private TreePMap<String, QueueDefinition> queues;
 
   EntryApplication(MetadataImage before, long index, long term) {
     if (index <= before.index() || term < before.term()) {
@@ -63,6 +65,7 @@ final class EntryApplication {
     this.nextProducerId = before.nextProducerId();
     this.level = before.level();
     this.security = before.security();
+    this.queues = before.queues();
   }
 
   void apply(MetadataRecord change) {
@@ -76,6 +79,8 @@ final class EntryApplication {
       case PartitionChange partitionChange -> apply(partitionChange);
       case ConfigRecord config -> apply(config);
       case SchemaRecord schema -> apply(schema);
+      case MetadataRecord.QueueRecord queue -> apply(queue);
+      case MetadataRecord.RemoveQueue remove -> apply(remove);
       case ProducerIds ids -> apply(ids);
       case FeatureLevel feature -> apply(feature);
       case SecurityRecord part -> apply(part);
@@ -86,7 +91,7 @@ final class EntryApplication {
   MetadataImage finish() {
     touchedTopics.forEach((id, topic) -> topicsById = topicsById.plus(id, topic));
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
-        nextProducerId, level, security);
+        nextProducerId, level, security, queues);
     EntryInvariants.check(before, image, this);
     return image;
   }
@@ -136,6 +141,8 @@ final class EntryApplication {
       configs = configs.minus(resource);
       changedConfigs.add(resource);
     }
+    queues = queues.minusAll(queues.values().stream().filter(queue -> queue.topicId().equals(topic.id()))
+        .map(QueueDefinition::name).toList());
     deletedTopics.put(topic.id(), topic);
     changedPartitions.subMap(new TopicIdPartition(topic.id(), 0), new TopicIdPartition(topic.id(), Integer.MAX_VALUE))
         .clear();
@@ -180,6 +187,17 @@ final class EntryApplication {
         "schema version does not follow " + topic.schema().version(), schema);
     touchedTopics.put(topic.id(), topic.withSchema(new TopicSchema(schema.schemaVersion(), schema.document())));
     changedConfigs.add(ConfigResource.topic(topic.name()));
+  }
+
+  private void apply(MetadataRecord.QueueRecord change) {
+    require(level >= MetadataLevel.KAFKA_PROTOCOL, "queues are not supported at metadata level " + level, change);
+    topic(change.queue().topicId(), change);
+    queues = queues.plus(change.queue().name(), change.queue());
+  }
+
+  private void apply(MetadataRecord.RemoveQueue remove) {
+    require(queues.containsKey(remove.name()), "unknown queue", remove);
+    queues = queues.minus(remove.name());
   }
 
   /** Requires the next producer id to increase, so that no block of ids is allocated twice. */

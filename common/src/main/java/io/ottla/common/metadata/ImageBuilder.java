@@ -4,6 +4,7 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.SecurityImage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class ImageBuilder {
   private long nextProducerId;
   private int level = MetadataLevel.FIRST;
   private SecurityImage security = SecurityImage.EMPTY;
+  private TreePMap<String, QueueDefinition> queues = TreePMap.empty();
   private @Nullable OpenTopic open;
 
   /** The topic whose partitions are being added. */
@@ -57,7 +59,7 @@ public final class ImageBuilder {
     topic.partitions.add(state);
   }
 
-  /** Adds a config, schema, feature level or security record, which have the same form as in log entries. */
+  /** Adds a config, schema, queue, feature level or security record, which have the same form as in log entries. */
   public void add(MetadataRecord part) {
     switch (part) {
       case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->
@@ -67,6 +69,12 @@ public final class ImageBuilder {
         level = MetadataLevel.requireSupported(next);
       }
       case SchemaRecord schema -> addSchema(schema);
+      case MetadataRecord.QueueRecord(QueueDefinition queue) -> {
+        closeTopic();
+        require(topicsById.containsKey(queue.topicId()) && !queues.containsKey(queue.name()),
+            "queue " + queue.name() + " has no topic or occurs twice");
+        queues = queues.plus(queue.name(), queue);
+      }
       case SecurityRecord change -> security = SecurityRecords.apply(security, change, index);
       case ConfigRecord _,FeatureLevel _ -> throw new IllegalArgumentException("invalid record " + part);
       default -> throw new MetadataReplayException("a snapshot cannot contain " + part);
@@ -125,7 +133,7 @@ public final class ImageBuilder {
   public MetadataImage build(String digest) throws IOException {
     closeTopic();
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
-        nextProducerId, level, security);
+        nextProducerId, level, security, queues);
     String actual = image.digest();
     if (!actual.equals(digest)) {
       throw new IOException("snapshot " + index + ":" + term + " has digest " + actual + ", but its stored digest "

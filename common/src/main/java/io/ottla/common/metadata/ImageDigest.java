@@ -1,6 +1,7 @@
 package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -70,6 +71,10 @@ final class ImageDigest {
         number(topic.schema().version());
         text(Objects.requireNonNullElse(topic.schema().document(), ""));
       }
+    }
+    for (QueueDefinition queue : image.queues().values()) {
+      flush();
+      hash.update(MetadataJson.encode(List.of(new MetadataRecord.QueueRecord(queue))));
     }
   }
 

@@ -74,7 +74,7 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
   public boolean isEmpty() {
     return changedPartitions.isEmpty() && createdTopics.isEmpty() && deletedTopics.isEmpty() && changedBrokers.isEmpty()
         && changedConfigs.isEmpty() && before.nextProducerId() == image.nextProducerId()
-        && before.level() == image.level()
+        && before.level() == image.level() && before.queues().equals(image.queues())
         && before.security().changedAt() == image.security().changedAt();
   }
 }

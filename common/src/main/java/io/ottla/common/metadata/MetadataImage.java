@@ -1,5 +1,6 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -8,6 +9,7 @@ import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.security.SecurityImage;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +30,7 @@ import org.pcollections.TreePMap;
 public final class MetadataImage {
   /** The image before the first log entry. */
   public static final MetadataImage EMPTY = new MetadataImage(0, 0, TreePMap.empty(), HashTreePMap.empty(),
-      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY);
+      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, TreePMap.empty());
 
   private final long index;
   private final long term;
@@ -39,12 +41,14 @@ public final class MetadataImage {
   private final long nextProducerId;
   private final int level;
   private final SecurityImage security;
-  private final @Nullable UUID offsetsTopicId;
+  private final TreePMap<String, QueueDefinition> queues;
+  private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
 
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
       HashPMap<UUID, TopicImage> topicsById, TreePMap<String, UUID> topicIdsByName,
       TreePMap<ConfigResource, TreePMap<String, String>> configs, long nextProducerId, int level,
-      SecurityImage security) {
+      SecurityImage security, TreePMap<String, QueueDefinition> queues) {
+    this.queues = queues;
     this.index = index;
     this.term = term;
     this.brokers = brokers;
@@ -54,9 +58,9 @@ public final class MetadataImage {
     this.nextProducerId = nextProducerId;
     this.level = level;
     this.security = security;
-    TreePMap<String, String> cluster = configs.get(ConfigResource.CLUSTER);
-    String mark = cluster == null ? null : cluster.get(ClusterConfigs.OFFSETS_TOPIC_ID);
-    this.offsetsTopicId = mark == null ? null : UUID.fromString(mark);
+    for (InternalTopic internal : InternalTopic.values()) {
+      clusterConfig(internal.idSetting()).ifPresent(id -> internalTopicIds.put(internal, UUID.fromString(id)));
+    }
   }
 
   /** Returns the index of the last entry applied to this image, or 0 if there is none. */
@@ -102,7 +106,7 @@ public final class MetadataImage {
     return hidden.isEmpty()
         ? this
         : new MetadataImage(index, term, brokers, topicsById, topicIdsByName.minusAll(hidden), configs, nextProducerId,
-            level, security);
+            level, security, queues);
   }
 
   public int topicCount() {
@@ -132,12 +136,28 @@ public final class MetadataImage {
    * have any name.
    */
   public Optional<TopicImage> offsetsTopic() {
-    return offsetsTopicId == null ? Optional.empty() : topic(offsetsTopicId);
+    return topic(InternalTopic.OFFSETS);
+  }
+
+  /** Returns an internal topic, unless it has not been created yet. */
+  public Optional<TopicImage> topic(InternalTopic internal) {
+    UUID id = internalTopicIds.get(internal);
+    return id == null ? Optional.empty() : topic(id);
+  }
+
+  /** Returns which internal topic this is, or empty for a user topic. */
+  public Optional<InternalTopic> internalUse(TopicImage topic) {
+    return internalTopicIds.keySet().stream().filter(one -> topic.id().equals(internalTopicIds.get(one))).findFirst();
+  }
+
+  /** Returns the queues and subscriptions by name. */
+  public TreePMap<String, QueueDefinition> queues() {
+    return queues;
   }
 
   /** Returns whether a topic is internal. Clients may read an internal topic, but may not write to it or delete it. */
   public boolean isInternal(TopicImage topic) {
-    return topic.id().equals(offsetsTopicId);
+    return internalTopicIds.containsValue(topic.id());
   }
 
   public Optional<PartitionState> partition(UUID topicId, int partition) {

@@ -18,7 +18,7 @@ public final class MetadataLevel {
   public static final int FIRST = 1;
   /** The metadata level that adds support for users, API keys, ACLs and quotas. */
   public static final int SECURITY = 2;
-  /** The metadata level that adds support for the groups of Kafka clients and for SCRAM credentials. */
+  /** The metadata level that adds support for the groups of Kafka clients, SCRAM credentials, schemas and queues. */
   public static final int KAFKA_PROTOCOL = 3;
   /** The supported range assumed for a node that reports none because its version predates metadata levels. */
   public static final FeatureRange BEFORE_LEVELS = new FeatureRange(FIRST, FIRST);

@@ -1,5 +1,6 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
@@ -75,7 +76,7 @@ public sealed interface MetadataRecord {
    */
   record TopicRecord(UUID topicId, String name) implements MetadataRecord {}
 
-  /** Deletes a topic with its partitions, settings and schema. */
+  /** Deletes a topic with its partitions, settings, schema and queues. */
   record RemoveTopic(UUID topicId) implements MetadataRecord {}
 
   /**
@@ -139,6 +140,11 @@ public sealed interface MetadataRecord {
    * and a deletion keeps the version. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher.
    */
   record SchemaRecord(UUID topicId, int schemaVersion, @Nullable String document) implements MetadataRecord {}
+
+  /** Creates or replaces a queue or a subscription. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL}. */
+  record QueueRecord(QueueDefinition queue) implements MetadataRecord {}
+
+  record RemoveQueue(String name) implements MetadataRecord {}
 
   /**
    * Allocates a block of producer ids to a broker, from the first unallocated id (inclusive) to {@code nextProducerId}

@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
@@ -20,6 +21,7 @@ import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -218,7 +220,8 @@ public class ClusterControl {
     try {
       return (Decision<R>) switch (request) {
         case CreateTopicRequest create -> topics.create(image, active.lastRemovalIndex, create);
-        case CreateOffsetsTopicRequest _ -> topics.createOffsetsTopic(image);
+        case CreateOffsetsTopicRequest _ -> topics.createInternal(image, InternalTopic.OFFSETS);
+        case AlterQueueRequest alter -> QueueControl.alter(image, alter, topics);
         case DeleteTopicRequest delete -> topics.delete(image, delete);
         case CreatePartitionsRequest create -> topics.createPartitions(image, create);
         case AlterTopicConfigsRequest alter -> TopicConfigControl.alter(image, alter);

@@ -25,8 +25,8 @@ import java.util.TreeSet;
 
 /** Validates changes to a topic's settings and generates their records. A request is applied atomically. */
 final class TopicConfigControl {
-  /** Settings that are fixed for the offsets topic. Changing them could delete group state or reject group records. */
-  private static final List<String> FIXED_OFFSETS_TOPIC_CONFIGS = List.of(TopicConfigs.CLEANUP_POLICY,
+  /** Settings that are fixed for internal topics. Changing them could delete state or reject its records. */
+  private static final List<String> FIXED_INTERNAL_CONFIGS = List.of(TopicConfigs.CLEANUP_POLICY,
       TopicConfigs.MAX_MESSAGE_BYTES);
 
   private TopicConfigControl() {
@@ -41,9 +41,10 @@ final class TopicConfigControl {
       }
     }
     TopicImage found = TopicControl.require(image, request.topic());
-    if (image.isInternal(found) && names.stream().anyMatch(FIXED_OFFSETS_TOPIC_CONFIGS::contains)) {
+    if (image.isInternal(found) && names.stream().anyMatch(FIXED_INTERNAL_CONFIGS::contains)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, "Topic '" + request.topic()
-          + "' stores consumer groups, which could be lost if " + String.join(" or ", FIXED_OFFSETS_TOPIC_CONFIGS)
+          + "' stores " + image.internalUse(found).orElseThrow().contents() + ", which could be lost if "
+          + String.join(" or ", FIXED_INTERNAL_CONFIGS)
           + " were changed.");
     }
     ConfigResource resource = ConfigResource.topic(request.topic());

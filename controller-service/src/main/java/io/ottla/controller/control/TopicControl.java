@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
@@ -41,7 +42,6 @@ import java.util.UUID;
 final class TopicControl {
   private static final String DEFAULT_REPLICATION = "3";
   private static final String DEFAULT_PARTITIONS = "1";
-  private static final String OFFSETS_TOPIC = "__consumer_offsets";
   private static final String DEFAULT_OFFSETS_PARTITIONS = "50";
   /**
    * The offsets topic's settings: compacted, with small segments so that a new coordinator loads it quickly, and with a
@@ -49,6 +49,14 @@ final class TopicControl {
    */
   private static final Map<String, String> OFFSETS_CONFIGS = Map.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.COMPACT,
       TopicConfigs.SEGMENT_BYTES, "104857600", TopicConfigs.MAX_MESSAGE_BYTES, "1048588");
+
+  /**
+   * The partition count of the other internal topics, which spreads their coordinators evenly over up to four brokers.
+   */
+  private static final int STATE_PARTITIONS = 12;
+  /** The other internal topics get a record for each operation and have few keys, so they are compacted sooner. */
+  private static final Map<String, String> STATE_CONFIGS = Map.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.COMPACT,
+      TopicConfigs.SEGMENT_BYTES, "16777216", TopicConfigs.MAX_MESSAGE_BYTES, "1048588");
 
   private final RandomSource random;
 
@@ -90,31 +98,34 @@ final class TopicControl {
   }
 
   /**
-   * Creates the offsets topic on the first request, and otherwise returns the existing topic. If a user topic already
+   * Creates an internal topic on the first request, and otherwise returns the existing topic. If a user topic already
    * has the default name, a numeric suffix is added.
    */
-  Decision<CreateTopicResponse> createOffsetsTopic(MetadataImage image) {
-    Optional<TopicImage> existingTopic = image.offsetsTopic();
+  Decision<CreateTopicResponse> createInternal(MetadataImage image, InternalTopic internal) {
+    Optional<TopicImage> existingTopic = image.topic(internal);
     if (existingTopic.isPresent()) {
       return existing(image, existingTopic.get());
     }
-    String name = OFFSETS_TOPIC;
+    boolean offsets = internal == InternalTopic.OFFSETS;
+    String name = internal.usualName();
     for (int number = 2; image.topic(name).isPresent() || collision(image, name).isPresent(); number++) {
-      name = OFFSETS_TOPIC + "-" + number;
+      name = internal.usualName() + "-" + number;
     }
     Decision<CreateTopicResponse> decision = create(image,
         new CreateTopicRequest(name,
-            clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_NUM_PARTITIONS, DEFAULT_OFFSETS_PARTITIONS),
-            replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null, OFFSETS_CONFIGS, false),
+            offsets ? clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_NUM_PARTITIONS, DEFAULT_OFFSETS_PARTITIONS)
+                : STATE_PARTITIONS,
+            replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null,
+            offsets ? OFFSETS_CONFIGS : STATE_CONFIGS, false),
         false);
     List<MetadataRecord> records = new ArrayList<>(decision.records());
     String id = ((TopicRecord) records.getFirst()).topicId().toString();
-    records.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID, id));
+    records.add(new ConfigRecord(ConfigResource.CLUSTER, internal.idSetting(), id));
     return new Decision<>(records, decision.result(), decision.waitForIndex());
   }
 
   /**
-   * @param limited whether to enforce the brokers' replica limits; false for the offsets topic, because consumer groups
+   * @param limited whether to enforce the brokers' replica limits; false for internal topics, because coordinators
    *     must work even on full brokers
    */
   private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean limited) {
@@ -255,13 +266,13 @@ final class TopicControl {
         () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic '" + name + "' does not exist."));
   }
 
-  /** Returns the named topic unless it is internal. Deleting or expanding the offsets topic would lose group state. */
+  /** Returns the named topic unless it is internal. Deleting or expanding an internal topic would lose state. */
   private static TopicImage requireNonInternal(MetadataImage image, String name) {
     TopicImage topic = require(image, name);
     if (image.isInternal(topic)) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "Topic '" + name + "' is internal: it stores consumer groups, so it cannot be deleted and its partition "
-              + "count cannot be changed.");
+          "Topic '" + name + "' is internal: it stores " + image.internalUse(topic).orElseThrow().contents()
+              + ", so it cannot be deleted and its partition count cannot be changed.");
     }
     return topic;
   }

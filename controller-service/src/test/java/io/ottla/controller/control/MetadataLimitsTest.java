@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.FeatureRange;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -53,7 +54,7 @@ class MetadataLimitsTest {
     assertThatExceptionOfType(OttlaException.class)
         .isThrownBy(() -> topics.createPartitions(image, new CreatePartitionsRequest("b", 41, false)))
         .withMessageContaining("allows 100");
-    assertThat(topics.createOffsetsTopic(image).records()).hasSizeGreaterThan(50);
+    assertThat(topics.createInternal(image, InternalTopic.OFFSETS).records()).hasSizeGreaterThan(50);
   }
 
   @Test

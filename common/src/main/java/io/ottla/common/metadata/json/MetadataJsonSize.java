@@ -26,6 +26,8 @@ import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
@@ -65,6 +67,8 @@ final class MetadataJsonSize {
           + numbers(change.adding()) + numbers(change.removing()) + ids(change.directories());
       case ConfigRecord config -> text(config.resource().name()) + text(config.key()) + text(config.value());
       case SchemaRecord schema -> text(schema.document());
+      case MetadataRecord.QueueRecord(QueueDefinition queue) -> bound(queue);
+      case MetadataRecord.RemoveQueue(String name) -> text(name);
       case FeatureLevel feature -> text(feature.name());
       case SecurityRecord part -> bound(part);
     };
@@ -98,6 +102,13 @@ final class MetadataJsonSize {
     };
   }
 
+  private static int bound(QueueDefinition queue) {
+    Webhook webhook = queue.webhook();
+    return FIXED + text(queue.name()) + text(queue.start()) + text(queue.settings().deadLetterTopic())
+        + 2 * (numbers(queue.startOffsets()) + numbers(queue.settings().retryDelaysMs()))
+        + (webhook == null ? 0 : text(webhook.url()) + text(webhook.secret()) + text(webhook.oldSecret()));
+  }
+
   private static int bound(Acl acl) {
     return text(acl.name()) + text(acl.principal()) + text(acl.host());
   }
@@ -107,7 +118,7 @@ final class MetadataJsonSize {
         + numbers(state.removing()) + ids(state.directories());
   }
 
-  private static int numbers(@Nullable Collection<Integer> numbers) {
+  private static int numbers(@Nullable Collection<? extends Number> numbers) {
     return numbers == null ? 0 : numbers.size() * NUMBER;
   }
 

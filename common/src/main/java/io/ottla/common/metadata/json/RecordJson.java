@@ -28,6 +28,7 @@ import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.json.StrictMapper.Typed;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
@@ -70,6 +71,8 @@ final class RecordJson {
       case ConfigRecord config -> new Typed("Config",
           new Config(config.resource().type(), config.resource().name(), config.key(), config.value()));
       case SchemaRecord schema -> new Typed("Schema", schema);
+      case MetadataRecord.QueueRecord(QueueDefinition queue) -> new Typed("Queue", queue);
+      case MetadataRecord.RemoveQueue remove -> new Typed("RemoveQueue", remove);
       case ProducerIds ids -> new Typed("ProducerIds", ids);
       case FeatureLevel feature -> new Typed("FeatureLevel", feature);
       case UserRecord(User user) -> new Typed("User", user);
@@ -97,6 +100,8 @@ final class RecordJson {
       case "PartitionChange" -> interned(in.fields(PartitionChange.class), in);
       case "Config" -> config(in.fields(Config.class));
       case "Schema" -> in.fields(SchemaRecord.class);
+      case "Queue" -> new MetadataRecord.QueueRecord(in.fields(QueueDefinition.class));
+      case "RemoveQueue" -> in.fields(MetadataRecord.RemoveQueue.class);
       case "ProducerIds" -> in.fields(ProducerIds.class);
       case "FeatureLevel" -> requireSupportedLevel(in.fields(FeatureLevel.class));
       case "User" -> new UserRecord(in.fields(User.class));

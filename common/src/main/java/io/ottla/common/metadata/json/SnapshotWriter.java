@@ -5,6 +5,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
@@ -14,6 +15,7 @@ import io.ottla.common.metadata.SecurityRecords;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.json.ImageSnapshot.PartitionLine;
 import io.ottla.common.metadata.json.StrictMapper.Typed;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,6 +62,9 @@ final class SnapshotWriter {
     }
     for (SecurityRecord part : SecurityRecords.of(image.security())) {
       line(RecordJson.stored(part));
+    }
+    for (QueueDefinition queue : image.queues().values()) {
+      line(RecordJson.stored(new MetadataRecord.QueueRecord(queue)));
     }
     line(new Typed("End", new ImageSnapshot.Footer(lines, image.digest())));
   }

@@ -9,6 +9,7 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Authorizer;
@@ -18,6 +19,7 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -117,6 +119,7 @@ public final class AclEnforcer {
       case CreatePartitionsRequest create -> require(image, client, ALTER, ResourceType.TOPIC, create.topic());
       case AlterTopicConfigsRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterTopicSchemaRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
+      case AlterQueueRequest alter -> requireOnQueue(image, client, alter);
       case AlterClusterConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
       case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(image, client, DESCRIBE);
       case AlterSecurityRequest alter when alter.isPasswordChangeOf(client.principal()) -> {
@@ -145,6 +148,25 @@ public final class AclEnforcer {
         throw new OttlaException(denied.code(), "Not authorized: to change your own password, authenticate with the"
             + " current password. With other credentials, this needs ALTER on the cluster.");
       }
+    }
+  }
+
+  private void requireOnQueue(SecurityImage image, Caller client, AlterQueueRequest request) {
+    QueueDefinition queue = request.definition();
+    if (request.action() == AlterQueueRequest.Action.DELETE) {
+      require(image, client, DELETE, ResourceType.GROUP, queue.name());
+      return;
+    }
+    require(image, client, AclOperation.READ, ResourceType.GROUP, queue.name());
+    require(image, client, AclOperation.READ, ResourceType.TOPIC, request.topic());
+    boolean put = request.action() == AlterQueueRequest.Action.PUT;
+    String deadLetters = queue.settings().deadLetterTopic();
+    if (put && deadLetters != null) {
+      require(image, client, AclOperation.WRITE, ResourceType.TOPIC, deadLetters);
+    }
+    // A new secret lets its holder forge requests to the receiver, so a rotation needs the same permission as PUT.
+    if (queue.webhook() != null && (put || request.action() == AlterQueueRequest.Action.ROTATE_SECRET)) {
+      requireOnCluster(image, client, ALTER);
     }
   }
 

@@ -17,6 +17,7 @@ public enum AdminCall {
   UNREGISTER_BROKER("/cluster/v1/brokers/unregister", UnregisterBrokerRequest.class, UnregisterBrokerResponse.class),
   CREATE_OFFSETS_TOPIC("/cluster/v1/topics/offsets", CreateOffsetsTopicRequest.class, CreateTopicResponse.class),
   ALTER_CLUSTER_CONFIGS("/cluster/v1/configs", AlterClusterConfigsRequest.class, AlterTopicConfigsResponse.class),
+  ALTER_QUEUE("/cluster/v1/queues", AlterQueueRequest.class, AlterTopicConfigsResponse.class),
   ALTER_SECURITY("/cluster/v1/security", AlterSecurityRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
 

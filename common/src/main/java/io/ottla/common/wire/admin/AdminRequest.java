@@ -7,7 +7,8 @@ package io.ottla.common.wire.admin;
  * @param <R> the response type
  */
 public sealed interface AdminRequest<R extends AdminResponse>
-    permits AlterClusterConfigsRequest, AlterSecurityRequest, AlterTopicConfigsRequest, AlterTopicSchemaRequest,
+    permits AlterClusterConfigsRequest, AlterQueueRequest, AlterSecurityRequest, AlterTopicConfigsRequest,
+    AlterTopicSchemaRequest,
     CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, DecommissionBrokerRequest,
     DeleteTopicRequest, ElectLeadersRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,
     UpdateFeaturesRequest {}

@@ -25,6 +25,8 @@ public final class ReplicaCalls {
    * it instead of ignoring its conditions.
    */
   public static final int GUARDED_APPEND = 5;
+  /** A request to a queue's coordinator. Requires metadata level 3. */
+  public static final int QUEUE = 6;
 
   private ReplicaCalls() {
   }
@@ -37,6 +39,7 @@ public final class ReplicaCalls {
       case READ -> "/replica/v1/read";
       case DELETE_RECORDS -> "/replica/v1/delete-records";
       case GUARDED_APPEND -> "/replica/v1/guarded-append";
+      case QUEUE -> "/replica/v1/queue";
       default -> throw new IllegalArgumentException("unknown request type: " + kind);
     };
   }

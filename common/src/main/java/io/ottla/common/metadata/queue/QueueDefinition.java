@@ -1,0 +1,42 @@
+package io.ottla.common.metadata.queue;
+
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue, or a push subscription if it has a webhook. The components are stored in the metadata log.
+ *
+ * @param queueId a random id, which distinguishes queues that have had the same name
+ * @param revision increases by one with each change, starting at 1
+ * @param start the start position as the client specified it: {@code earliest}, {@code latest} or a time
+ * @param generation increases with each seek, which discards the state of all records
+ * @param startOffsets by partition, the first offset of this generation; partitions beyond the list start at 0
+ */
+public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
+    int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook) {
+  public QueueDefinition {
+    startOffsets = List.copyOf(startOffsets);
+  }
+
+  public long startOffset(int partition) {
+    return partition < startOffsets.size() ? startOffsets.get(partition) : 0;
+  }
+
+  public QueueKind kind() {
+    return webhook == null ? QueueKind.QUEUE : QueueKind.SUBSCRIPTION;
+  }
+
+  /** Returns the next revision, with these settings. */
+  public QueueDefinition with(QueueSettings newSettings, @Nullable Webhook newWebhook) {
+    return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
+        newSettings, newWebhook);
+  }
+
+  /** Returns the next revision, which begins a new generation at these offsets. */
+  public QueueDefinition startingAt(List<Long> offsets) {
+    return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation + 1, offsets,
+        settings,
+        webhook);
+  }
+}

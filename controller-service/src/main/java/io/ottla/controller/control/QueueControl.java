@@ -1,0 +1,70 @@
+package io.ottla.controller.control;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.InternalTopic;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Generates the records that create, change and delete queues and subscriptions. Brokers validate their settings. */
+final class QueueControl {
+  static final int MAX_QUEUES = 10_000;
+  static final int MAX_SUBSCRIPTIONS = 1_000;
+  /** The limit for the start offsets of all queues together, which every node holds in memory. */
+  static final int MAX_START_OFFSETS = 500_000;
+
+  private QueueControl() {
+  }
+
+  static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterQueueRequest request,
+      TopicControl topics) {
+    FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Queues");
+    QueueDefinition next = request.definition();
+    QueueDefinition current = image.queues().get(next.name());
+    boolean sameQueue = current != null && current.queueId().equals(next.queueId());
+    if (request.action() == AlterQueueRequest.Action.DELETE) {
+      return accept(image, sameQueue ? List.of(new MetadataRecord.RemoveQueue(next.name())) : List.of());
+    }
+    if (next.equals(current)) {
+      return accept(image, List.of()); // a retry
+    }
+    if (current == null ? next.revision() != 1 : !sameQueue || next.revision() != current.revision() + 1) {
+      throw ErrorCode.INVALID_UPDATE_VERSION
+          .exception(
+              "The " + next.kind().label() + " " + next.name() + " was changed concurrently. Retry the request.");
+    }
+    if (!next.topicId().equals(TopicControl.require(image, request.topic()).id())) {
+      throw ErrorCode.UNKNOWN_TOPIC.exception("Topic " + request.topic() + " was deleted.");
+    }
+    requireWithinLimits(image, next);
+    List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
+    records.add(new MetadataRecord.QueueRecord(next));
+    return accept(image, records);
+  }
+
+  private static void requireWithinLimits(MetadataImage image, QueueDefinition next) {
+    List<QueueDefinition> others =
+        image.queues().values().stream().filter(queue -> !queue.name().equals(next.name())).toList();
+    int limit = next.kind() == QueueKind.QUEUE ? MAX_QUEUES : MAX_SUBSCRIPTIONS;
+    if (others.stream().filter(queue -> queue.kind() == next.kind()).count() >= limit) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception(
+          "The cluster has " + limit + " " + next.kind().label() + "s, which is the limit. Delete one first.");
+    }
+    long offsets = others.stream().mapToLong(queue -> queue.startOffsets().size()).sum() + next.startOffsets().size();
+    if (offsets > MAX_START_OFFSETS) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("All queues together would have start offsets for " + offsets
+          + " partitions, and the limit is " + MAX_START_OFFSETS + ". Delete other queues first.");
+    }
+  }
+
+  private static Decision<AlterTopicConfigsResponse> accept(MetadataImage image, List<MetadataRecord> records) {
+    return Decision.accept(records, new AlterTopicConfigsResponse(image.index() + (records.isEmpty() ? 0 : 1)),
+        image.index());
+  }
+}
