@@ -3,11 +3,13 @@ package io.ottla.broker.boot;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.GroupAdmin;
+import io.ottla.broker.admin.QueueAdmin;
 import io.ottla.broker.admin.SchemaAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.QueueGatewayFactory;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.AuthenticationFilter;
@@ -33,7 +35,9 @@ import io.ottla.broker.http.api.v3.security.QuotasController;
 import io.ottla.broker.http.api.v3.security.UsersController;
 import io.ottla.broker.http.api.v3.topics.TopicsController;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.security.AuthorizedQueues;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
@@ -79,7 +83,8 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final Map<Class<?>, Function<HttpServletRequest, ?>> arguments = new HashMap<>();
   private final BodyReader bodies;
 
-  AdminApiWiring(ClientGateways gateways, BrokerView view, NodeConfig config) {
+  AdminApiWiring(ClientGateways gateways, BrokerView view, NodeConfig config, Access access,
+      QueueGatewayFactory queueGateways, QueueAdmin.Shared queueAdministration) {
     bodies = new BodyReader(config.http().maxBodyBytes());
     Function<HttpServletRequest, AuthorizedAdmin> admin =
         request -> gateways.admin(AuthenticationFilter.context(request));
@@ -93,6 +98,11 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
         request -> new SecurityAdmin.PasswordChange(admin.apply(request), user(request)));
     arguments.put(GroupAdmin.class,
         request -> new GroupAdmin(gateways, AuthenticationFilter.context(request), ApiFilter.memory(request)));
+    Function<HttpServletRequest, AuthorizedQueues> queues = request -> new AuthorizedQueues(queueGateways,
+        admin.apply(request), access, AuthenticationFilter.context(request));
+    arguments.put(AuthorizedQueues.class, queues);
+    arguments.put(QueueAdmin.class, request -> new QueueAdmin(queues.apply(request), admin.apply(request),
+        gateways.records(AuthenticationFilter.context(request)), queueAdministration));
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
         ClientListener.namesConfluent(request)));
     arguments.put(RecordGateway.class, request -> gateways.records(AuthenticationFilter.context(request)));

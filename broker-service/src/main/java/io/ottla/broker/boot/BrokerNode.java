@@ -28,6 +28,7 @@ import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PartitionService;
@@ -48,6 +49,7 @@ import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.stream.StreamLoop;
+import io.ottla.common.stream.StreamServer;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import java.io.IOException;
@@ -55,6 +57,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -97,6 +100,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Object startLock = new Object();
+  private final List<Consumer<StreamServer>> otherRoutes = new CopyOnWriteArrayList<>();
 
   private volatile BrokerState state = BrokerState.RECOVERING;
   private volatile int logsFound;
@@ -190,13 +194,12 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       replicas = manager;
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
-          () -> new Now(time.millis(), time.forRecords(), time.now().earliestMs()),
-          MemberOwner.readAuthorizer(aclEnforcer), groupMemory);
+          this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory);
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
           new ForwardedAuthorizer(aclEnforcer, view()), peers)
-          .addTo(server);
+          .addTo(server, routes -> otherRoutes.forEach(add -> add.accept(routes)));
       new AppliedEndpoint(catalog).addTo(server);
       HeartbeatLoop beat = new HeartbeatLoop(session, controllers, time, config.broker().heartbeatMs(),
           () -> catalog.image().index(), manager.metadata()::isReconciled, manager::storageReport, this::fail);
@@ -268,6 +271,24 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       HeartbeatLoop beat = heartbeats;
       return beat == null ? HeartbeatLoop.NO_RESPONSE : beat.fetchCommitIndex(maxWaitMs);
     });
+  }
+
+  /** Returns the clock readings for an operation of a coordinator. */
+  public Now now() {
+    BrokerClock time = brokerClock;
+    return time == null ? new Now(clock.millis(), wallClock.getAsLong())
+        : new Now(time.millis(), time.forRecords(), time.now().earliestMs());
+  }
+
+  /** Adds routes for requests from other brokers. Must be called before {@link #start}. */
+  public void addRoutes(Consumer<StreamServer> routes) {
+    otherRoutes.add(routes);
+  }
+
+  /** Returns this broker's leadership of a partition, or null if the broker is not the leader. */
+  public @Nullable Leadership leadership(TopicIdPartition id) {
+    ReplicaManager manager = replicas;
+    return manager == null ? null : manager.leadership(id);
   }
 
   private long recordTimeMs() {

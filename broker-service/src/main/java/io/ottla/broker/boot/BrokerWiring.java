@@ -45,7 +45,7 @@ import org.springframework.core.env.Environment;
  * top of the gateways. Requires a {@link NodeConfig} bean.
  */
 @Configuration(proxyBeanMethods = false)
-@Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class, KafkaWiring.class})
+@Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class, KafkaWiring.class, QueueWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {

@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClusterInterceptor;
+import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
@@ -30,7 +31,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 @Configuration(proxyBeanMethods = false)
 class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",
-      "/admin/**",
+      "/admin/**", "/queues/**", "/subscriptions/**",
       "/v3/**");
 
   private final StartedInterceptor started;
@@ -54,6 +55,8 @@ class ClientApiMvc implements WebMvcConfigurer {
 
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
+    registry.addInterceptor(check(CrossOriginFilter::rejectForeignPage)).addPathPatterns("/queues/**",
+        "/subscriptions/**");
     registry.addInterceptor(started).addPathPatterns(API);
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)

@@ -58,7 +58,8 @@ import org.springframework.util.function.SingletonSupplier;
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
     SchemaController.class,
-    AdminApiWiring.class, TailWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class,
+    AdminApiWiring.class, QueueApiWiring.class, TailWiring.class, ErrorAdvice.class, MetadataController.class,
+    AdminController.class,
     ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
     ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class,

@@ -4,9 +4,11 @@ import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Topics;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,7 +18,7 @@ import java.util.UUID;
  *
  * @param image the latest metadata image
  * @param topics the topics of the image. The instance is reused until a topic is created, deleted or given more
- *     partitions, or the security metadata or cluster settings change
+ *     partitions, or the queues, security metadata or cluster settings change
  * @param authorizer decides which topics a consumer may read
  */
 record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer) {
@@ -29,6 +31,7 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     boolean same = delta.createdTopics().isEmpty() && delta.deletedTopics().isEmpty()
         && delta.before().security().changedAt() == delta.image().security().changedAt()
         && !delta.changedConfigs().contains(ConfigResource.CLUSTER)
+        && delta.before().queues().equals(delta.image().queues())
         && delta.changedPartitions().keySet().stream()
             .allMatch(id -> delta.before().partition(id.topicId(), id.partition()).isPresent());
     return new KnownTopics(delta.image(), same ? topics : new ImageTopics(delta.image(), authorizer), authorizer);
@@ -41,7 +44,7 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
   }
 
   /**
-   * The topics of one metadata image, compared by identity. Patterns never match the offsets topic, but a consumer can
+   * The topics of one metadata image, compared by identity. Patterns never match an internal topic, but a consumer can
    * subscribe to it by name.
    */
   private static final class ImageTopics implements Topics {
@@ -68,13 +71,19 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     }
 
     @Override
+    public boolean isQueue(String name) {
+      return image.queues().containsKey(name);
+    }
+
+    @Override
     public Iterable<String> allNames() {
       return image.topicIdsByName().keySet();
     }
 
     @Override
     public Iterable<String> names(MemberSettings member) {
-      List<String> internal = image.offsetsTopic().map(TopicImage::name).stream().toList();
+      List<String> internal = Arrays.stream(InternalTopic.values()).flatMap(one -> image.topic(one).stream())
+          .map(TopicImage::name).toList();
       return image.topicIdsByName().keySet().stream().filter(
           name -> !internal.contains(name) && authorizer.allow(image.security(), member, name)).toList();
     }

@@ -12,6 +12,7 @@ import io.ottla.common.security.Caller;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -70,12 +71,11 @@ public final class ControllerAdminGateway implements AdminGateway {
       case CreatePartitionsRequest create -> createPartitions(create);
       case ElectLeadersRequest elect -> electAll(elect);
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
-      // @formatter:off
       // @formatter:off: the formatter cannot wrap a list of patterns
       case CreateTopicRequest _, CreateOffsetsTopicRequest _, DeleteTopicRequest _, AlterTopicConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
-          AlterTopicSchemaRequest _, UpdateFeaturesRequest _ -> controllers.administer(request, clients);
-      // @formatter:on
+          AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _ ->
+        controllers.administer(request, clients);
       // @formatter:on
     };
     if (response.metadataIndex() > 0) {

@@ -202,6 +202,12 @@ class CoordinatorContext {
    * @param user the authenticated user that is charged for the group's offsets if they grow
    */
   void write(List<? extends GroupEntry> entries, @Nullable String user) {
+    String group = entries.isEmpty() ? null : entries.getFirst().group();
+    if (group != null && !store.groups().containsKey(group) && !store.unreadable().containsKey(group)
+        && topics().isQueue(group)) {
+      throw ErrorCode.QUEUE_NAME_IN_USE.exception(
+          "The name " + group + " belongs to a queue or a subscription. Use another name for the consumer group.");
+    }
     guard(() -> store.write(entries, user));
   }
 

@@ -18,5 +18,10 @@ public interface Topics {
   /** Returns the sorted names of all topics. */
   Iterable<String> allNames();
 
+  /** Returns whether a queue or a subscription has this name, which a new group therefore cannot have. */
+  default boolean isQueue(String name) {
+    return false;
+  }
+
   record Topic(UUID id, String name, int partitions) {}
 }

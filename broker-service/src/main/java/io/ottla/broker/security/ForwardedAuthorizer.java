@@ -1,10 +1,12 @@
 package io.ottla.broker.security;
 
 import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.coordinator.QueueCall;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.AuthorizedGroups.Action;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.ResourceType;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,22 @@ public final class ForwardedAuthorizer {
   /** @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date */
   public void require(@Nullable List<Caller> clients, GroupCall<?> call) {
     require(clients, ErrorCode.NOT_COORDINATOR, () -> AuthorizedGroups.actions(call));
+  }
+
+  /** @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date */
+  public void require(@Nullable List<Caller> clients, QueueCall<?> call) {
+    require(clients, ErrorCode.NOT_COORDINATOR, () -> {
+      String name = call.queue().name();
+      return switch (call) {
+        case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
+        case QueueCall.Describe _ -> List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
+        default -> {
+          QueueDefinition queue = view.image().queues().get(name);
+          yield Stream.concat(Stream.of(new Action(AclOperation.READ, ResourceType.GROUP, name)),
+              queue == null ? Stream.empty() : onTopic(AclOperation.READ, queue.topicId()).stream()).toList();
+        }
+      };
+    });
   }
 
   /**

@@ -34,7 +34,7 @@ public final class SchemaCheck {
    */
   public static SchemaCheck run(SchemaValidator validator, TopicImage topic, ProduceCommand command,
       HeldMemory memory) {
-    if (!topic.hasSchema()) {
+    if (!topic.hasSchema() || command.validation() == Validation.WITHOUT_SCHEMA) {
       return PASSED;
     }
     ProducerRecords records = ProducerRecords.of(command.records());

@@ -7,5 +7,7 @@ public enum Validation {
   /** A value that violates the topic's schema fails the whole request. Any other invalid record fails only itself. */
   SCHEMA_FIRST,
   /** Any invalid record that the receiving broker can detect fails the whole request before anything is written. */
-  ALL_FIRST
+  ALL_FIRST,
+  /** Like {@link #EACH_RECORD}, but the topic's schema does not apply. Used for dead letters. */
+  WITHOUT_SCHEMA
 }

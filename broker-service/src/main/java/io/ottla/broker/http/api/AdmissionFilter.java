@@ -36,7 +36,7 @@ public final class AdmissionFilter extends HttpFilter {
   protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     Permit permit = (Permit) request.getAttribute(AnyHostProtocol.PERMIT);
-    try (HeldMemory memory = budget.open(ApiFilter.isRead(request) ? MemoryUse.READ : MemoryUse.PRODUCE)) {
+    try (HeldMemory memory = budget.open(use(request))) {
       request.setAttribute(MEMORY, memory);
       OttlaException rejection = admit(request, permit, memory);
       if (rejection == null) {
@@ -50,6 +50,13 @@ public final class AdmissionFilter extends HttpFilter {
       permit.release();
       unread.drain(request, response);
     }
+  }
+
+  /** A queue request without a body counts as a read, so that waiting workers cannot starve producers. */
+  private static MemoryUse use(HttpServletRequest request) {
+    String path = request.getRequestURI();
+    return ApiFilter.isRead(request) || (ApiPath.isQueue(path) && request.getContentLengthLong() <= 0) ? MemoryUse.READ
+        : MemoryUse.PRODUCE;
   }
 
   /** Applies admission control. Returns the error to send, or null if the request is admitted. */

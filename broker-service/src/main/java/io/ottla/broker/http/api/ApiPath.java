@@ -23,6 +23,11 @@ final class ApiPath {
     return startsWithSegment(path, V3) || isMounted(path);
   }
 
+  /** Returns whether a path belongs to the API of queues and subscriptions. */
+  static boolean isQueue(String path) {
+    return startsWithSegment(path, "/queues") || startsWithSegment(path, "/subscriptions");
+  }
+
   static boolean isMounted(String path) {
     return path.startsWith(MOUNT) && startsWithSegment(path.substring(MOUNT.length()), V3);
   }

@@ -31,6 +31,8 @@ public final class JsonErrors {
   /** For error messages: the expected form of each array or object field, by field name. */
   private static final Map<String, String> COMPOSED = Map.of("configs", "an array of objects with 'name' and 'value'",
       "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "offsets", "an array",
+      "receipts", "an array of strings", "retry_ms", "an array of whole numbers", "positions",
+      "an array of whole numbers",
       "replicas_assignments",
       "an object of broker ids by partition");
   public static final String NO_BROKERS =
@@ -126,6 +128,9 @@ public final class JsonErrors {
     Class<?> wanted = fault instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : Object.class;
     if (last.getFieldName() == null) {
       String list = path.get(path.size() - 2).getFieldName();
+      if (COMPOSED.getOrDefault(list, "").matches(".*(strings|numbers)")) {
+        return "'" + list + "' must be " + COMPOSED.get(list) + ".";
+      }
       return wanted == Integer.class
           ? NO_BROKER_ID
           : "An element of '" + list + "' must be an object"

@@ -6,6 +6,7 @@ import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,15 @@ public final class QueryParameters {
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'timestamp': " + e.getMessage() + ".");
     }
+  }
+
+  /** Parses the {@code format} query parameter, or returns null if it is absent. */
+  public static @Nullable EmbeddedFormat format(HttpServletRequest request) {
+    String name = text(request, "format");
+    return name == null ? null : Arrays.stream(EmbeddedFormat.values())
+        .filter(format -> format.shortName().equals(name)).findFirst()
+        .orElseThrow(
+            () -> ErrorCode.INVALID_REQUEST.exception("Query parameter 'format' must be auto, json, text or binary."));
   }
 
   public static @Nullable UUID uuid(HttpServletRequest request, String name) {

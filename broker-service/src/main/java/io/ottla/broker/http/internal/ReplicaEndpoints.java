@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,9 +80,11 @@ public final class ReplicaEndpoints {
   }
 
   /** Registers the routes. Until then, requests to them fail with an error that this node is still starting. */
-  public void addTo(InternalServer server) {
+  public void addTo(InternalServer server, Consumer<StreamServer> otherRoutes) {
     server.route("GET", "/replica/v1/status", this::status);
-    new StreamServer(memory, streams)
+    StreamServer routes = new StreamServer(memory, streams);
+    otherRoutes.accept(routes);
+    routes
         .routeInLoop(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
         .routeInLoop(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
         .routeInLoop(ReplicaCalls.GUARDED_APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::appendGuarded)

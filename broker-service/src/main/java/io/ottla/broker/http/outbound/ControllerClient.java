@@ -23,6 +23,7 @@ import io.ottla.common.wire.admin.AdminClients;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -161,7 +162,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           reassign.targets().stream().allMatch(target -> target.replicas() != null);
       // @formatter:off
       case AlterTopicConfigsRequest _, AlterClusterConfigsRequest _, CreateOffsetsTopicRequest _,
-          DecommissionBrokerRequest _, AlterSecurityRequest _, AlterTopicSchemaRequest _ ->
+          DecommissionBrokerRequest _, AlterSecurityRequest _, AlterTopicSchemaRequest _, AlterQueueRequest _ ->
           true;
       // @formatter:on
       case UpdateFeaturesRequest _ -> false; // may take long, because it waits for unresponsive controllers

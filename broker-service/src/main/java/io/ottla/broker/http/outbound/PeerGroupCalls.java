@@ -5,7 +5,6 @@ import io.ottla.broker.coordinator.GroupCallJson;
 import io.ottla.broker.coordinator.GroupCalls;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
@@ -63,24 +62,12 @@ public final class PeerGroupCalls implements GroupCalls {
         .handle((response, failure) -> {
           try (held) {
             if (response == null) {
-              throw noResponseError(failure);
+              throw CoordinatorResponses.noResponse(failure);
             }
             held.addUpToAll(PARSED * held.bytes());
             return parseResponse(call, response);
           }
         });
-  }
-
-  private static OttlaException noResponseError(@Nullable Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof OttlaException busy && busy.code() == ErrorCode.BUSY) {
-        return busy; // no memory for a large response
-      }
-      if (cause instanceof PeerException peer && !peer.mayHaveBeenSent()) {
-        return new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The group's coordinator cannot be reached.");
-      }
-    }
-    return new OttlaException(ErrorCode.INDETERMINATE, "The response from the group's coordinator was lost.");
   }
 
   private static <A> A parseResponse(GroupCall<A> call, PeerResponse response) {

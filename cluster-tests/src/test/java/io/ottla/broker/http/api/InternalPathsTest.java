@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.http.internal.AppliedEndpoint;
+import io.ottla.broker.http.internal.QueueEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
@@ -30,7 +31,7 @@ class InternalPathsTest {
     try (InternalServer server = InternalServer.start("127.0.0.1", 0)) {
       FaultEndpoints.install(true, server);
       new ReplicaEndpoints(null, null, null, 1,
-          MemoryBudget.unlimited(), null, null).addTo(server);
+          MemoryBudget.unlimited(), null, null).addTo(server, new QueueEndpoint(null, null, null)::addTo);
       new AppliedEndpoint(new MetadataCatalog()).addTo(server);
       ControllerRoutes.addTo(server, null, MonotonicClock.system(), null);
       Set<String> routes = new TreeSet<>(server.routes());

@@ -55,6 +55,9 @@ import org.springframework.web.method.HandlerMethod;
     tags = {@Tag(name = "Records", description = "Create a topic, produce records and read them."),
         @Tag(name = "Consumers", description = "Consumer groups share the partitions of topics and commit their "
             + "offsets. Any broker serves any consumer."),
+        @Tag(name = "Queues",
+            description = "Workers receive single records with a lease, and acknowledge, release or reject them."),
+        @Tag(name = "Subscriptions", description = "The cluster posts each record of a topic to a URL."),
         @Tag(name = "Partitions", description = "Describe the placement of a topic, reassign replicas, elect leaders."),
         @Tag(name = "Settings", description = "Retention, compaction and all other settings."),
         @Tag(name = "Topics", description = "List, describe, grow and delete topics."),
@@ -74,6 +77,9 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       describeConsumerAssignment listLags describeLag describeLagSummary deleteConsumer
       describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup
       tailGroup
+      listQueues putQueue receive extend release ack reject queuePositions redriveQueue seekQueue
+      listSubscriptions putSubscription pauseSubscription resumeSubscription subscriptionPositions redriveSubscription
+      seekSubscription rotateSubscriptionSecret
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader
       electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs

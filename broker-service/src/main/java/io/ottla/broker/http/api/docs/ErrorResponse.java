@@ -88,6 +88,18 @@ public enum ErrorResponse {
       ErrorCode.INCOMPLETE_REQUEST, "'records' is missing or empty."),
   NO_SCHEMA("The topic does not exist (40401), or has no schema (40413).", ErrorCode.SCHEMA_NOT_FOUND,
       "Topic orders has no schema."),
+  NO_QUEUE("The queue or subscription does not exist (40410).", ErrorCode.QUEUE_NOT_FOUND,
+      "The queue jobs does not exist."),
+  QUEUE_CONFLICT(
+      "The name belongs to a consumer group or to another topic's queue (40902), a redrive has no dead-letter topic "
+          + "(40903), or the cluster's metadata level is below 3 (40901).",
+      ErrorCode.QUEUE_NAME_IN_USE, "The name jobs belongs to a consumer group."),
+  LEASE_LOST("No receipt was accepted, and the first one no longer holds its record (40912).", ErrorCode.LEASE_LOST,
+      "The lease is lost: the record was released, settled or delivered again, or the queue was repositioned."),
+  DESTINATION_DENIED("A value is missing or invalid (422), or the broker does not allow the URL (42212).",
+      ErrorCode.DESTINATION_NOT_ALLOWED,
+      "The URL is not allowed: this broker allows no destinations. The broker setting webhook.allowed.destinations "
+          + "lists the allowed destinations."),
   SCHEMAS_UNSUPPORTED("The cluster's metadata level is below 3 (40901).", ErrorCode.UNSUPPORTED_LEVEL,
       "A topic schema requires metadata level 3, but the cluster has level 2. Upgrade all nodes, then run: ottla "
           + "features upgrade"),

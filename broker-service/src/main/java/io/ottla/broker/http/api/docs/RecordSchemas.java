@@ -39,7 +39,8 @@ public final class RecordSchemas {
   record ErrorBody(@Schema(description = CODE) int errorCode, @Schema(description = MESSAGE) String message,
       Outcome outcome, @Schema(description = REQUEST_ID) String requestId,
       @Schema(description = "With status 422 of a read: the topic of the undecodable record.") String topic,
-      int partition, long offset) {}
+      int partition, long offset,
+      @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results) {}
 
   @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
       + "failed individually.")
@@ -64,7 +65,12 @@ public final class RecordSchemas {
       @Schema(description = "By default the key selects the partition, or else chance.") @Nullable Integer partition,
       @Schema(types = {"integer", "string", "null"}, format = "int64",
           description = TIME + " The default is the time of arrival.") Object timestamp,
-      List<ProducedHeader> headers){}
+      List<ProducedHeader> headers,
+      @Schema(minimum = "0", maximum = "604800000",
+          description = "Queues and subscriptions deliver the record after this delay. Other readers see it "
+              + "immediately.") Long delayMs,
+      @Schema(types = {"integer", "string"}, format = "int64",
+          description = "Instead of `delay_ms`: the delivery time. " + TIME) Object deliverAt){}
 
   @Required("key")
   record ProducedHeader(String key, @Nullable String value, @Schema(allowableValues = {"base64", "text"},

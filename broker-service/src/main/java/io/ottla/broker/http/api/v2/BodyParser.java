@@ -37,12 +37,13 @@ final class BodyParser {
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
 
   /** @param partition the partition in the path, or null */
-  BodyParser(HttpServletRequest request, @Nullable Integer partition, boolean textKeys, HttpLimits limits) {
+  BodyParser(HttpServletRequest request, @Nullable Integer partition, boolean textKeys, HttpLimits limits,
+      RecordDelays delays) {
     this.request = request;
     this.limits = limits;
     this.partition = partition == null ? ProducerRecords.NONE : partition;
     memory = ApiFilter.memory(request);
-    fields = new RecordFields(request);
+    fields = new RecordFields(request, delays);
     format = BodyFormat.of(request.getContentType(), QueryParameters.text(request, "split"), fields.isBinaryEvent());
     structuredEvents = !fields.isBinaryEvent() && format.hasStructuredEvents();
     String keyPath = QueryParameters.text(request, "key_field");

@@ -78,7 +78,7 @@ public final class BodyProduceController {
   private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     ProduceParameters query = ProduceParameters.of(request, limits);
-    BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits);
+    BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits, new RecordDelays(cluster, topic));
     GuardHeaders headers = GuardHeaders.of(request, partition);
     byte[] body = bodies.readInflated(request);
     GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);

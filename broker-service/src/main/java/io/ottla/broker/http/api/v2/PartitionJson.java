@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Writes a partition's records as elements of a JSON array, and stops before the first record that the format cannot
  * represent. The constructor computes the length of the output.
  */
-final class PartitionJson {
+public final class PartitionJson {
   private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
   private static final byte[] KEY = JsonBytes.ascii(",\"key\":");
   private static final byte[] VALUE = JsonBytes.ascii(",\"value\":");
@@ -39,7 +39,7 @@ final class PartitionJson {
   private long length;
   private @Nullable String problem;
 
-  PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format) {
+  public PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format) {
     this.records = part.records();
     this.format = format;
     this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
@@ -51,12 +51,12 @@ final class PartitionJson {
   }
 
   /** Returns the number of leading records that can be encoded in the requested format. */
-  int shown() {
+  public int shown() {
     return shown;
   }
 
   /** Returns the JSON length in bytes of the records that will be written, without the commas between them. */
-  long length() {
+  public long length() {
     return length;
   }
 
@@ -111,6 +111,11 @@ final class PartitionJson {
       write(first && i == 0 ? out : out.raw(','), i, false);
       out.raw('}');
     }
+  }
+
+  /** Writes one record without the closing brace, so that the caller can add members. */
+  public void writeOpen(JsonBytes out, int i) {
+    write(out, i, false);
   }
 
   /** Writes one record without any line break, and without the closing brace so that the caller can add members. */

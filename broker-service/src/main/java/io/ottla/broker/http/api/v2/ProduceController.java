@@ -80,7 +80,7 @@ public final class ProduceController {
     ClientListener listener = ClientListener.of(request);
     // The records point into the body, and both count against the memory budget.
     List<ProducerRecord> parsed = ProduceParser.parse(body, format, query.textKeys(), partition,
-        listener.allowsRepeatedPartition(), limits.maxRecords(), memory);
+        listener.allowsRepeatedPartition(), limits.maxRecords(), new RecordDelays(cluster, topic), memory);
     memory.reserve(0);
     ProduceCommand command =
         new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST);

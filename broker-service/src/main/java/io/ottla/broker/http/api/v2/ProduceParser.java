@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,19 +39,21 @@ final class ProduceParser {
   private final @Nullable Integer urlPartition;
   private final boolean allowsRepeatedPartition;
   private final int maxRecords;
+  private final RecordDelays delays;
   private final HeldMemory memory;
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
   private int index;
 
   private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
-      boolean allowsRepeatedPartition, int maxRecords, HeldMemory memory) {
+      boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays, HeldMemory memory) {
     this.allowsRepeatedPartition = allowsRepeatedPartition;
     this.body = body;
     this.format = format;
     this.textKeys = textKeys;
     this.urlPartition = urlPartition;
     this.maxRecords = maxRecords;
+    this.delays = delays;
     this.memory = memory;
   }
 
@@ -65,7 +68,8 @@ final class ProduceParser {
    * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
    */
   static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
-      @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, HeldMemory memory) {
+      @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays,
+      HeldMemory memory) {
     long parsing = CostliestRecord.in(body);
     if (memory.bytes() + parsing > memory.largest()) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory "
@@ -73,7 +77,8 @@ final class ProduceParser {
     }
     memory.add(parsing);
     List<ProducerRecord> records = JsonInput.read(body,
-        new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, memory)::request);
+        new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, delays,
+            memory)::request);
     memory.add(-parsing);
     return records;
   }
@@ -139,6 +144,8 @@ final class ProduceParser {
   private void record(JsonParser json, ProducerRecords records) throws IOException {
     Integer partition = urlPartition;
     Long timestamp = null;
+    Long delayMs = null;
+    Long deliverAtMs = null;
     key.set(null);
     value.set(null);
     List<Header> headers = List.of();
@@ -156,7 +163,9 @@ final class ProduceParser {
           hasPayload = true;
         }
         case "partition" -> partition = partition(json, token);
-        case "timestamp" -> timestamp = timestamp(json, token);
+        case "timestamp" -> timestamp = timestamp(json, token, name);
+        case "delay_ms" -> delayMs = delay(json, token);
+        case "deliver_at" -> deliverAtMs = timestamp(json, token, name);
         case "headers" -> headers = new HeaderFields(json, this::malformed).read(token);
         default -> {
           unknown = name;
@@ -168,6 +177,10 @@ final class ProduceParser {
       throw hasPayload
           ? malformed("Unknown field '" + unknown + "'")
           : ErrorCode.INCOMPLETE_REQUEST.exception(inRecord("Neither 'key' nor 'value'"));
+    }
+    Header delay = delays.header(delayMs, deliverAtMs);
+    if (delay != null) {
+      headers = Stream.concat(headers.stream(), Stream.of(delay)).toList();
     }
     memory.add(ObjectSize.of(0, headers));
     records.add(partition == null ? ProducerRecords.NONE : partition,
@@ -285,7 +298,15 @@ final class ProduceParser {
     return partition;
   }
 
-  private @Nullable Long timestamp(JsonParser json, JsonToken token) throws IOException {
+  private @Nullable Long delay(JsonParser json, JsonToken token) throws IOException {
+    try {
+      return token == JsonToken.VALUE_NULL ? null : number(json, token).longValueExact();
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw malformed("'delay_ms' must be a whole number");
+    }
+  }
+
+  private @Nullable Long timestamp(JsonParser json, JsonToken token, String field) throws IOException {
     if (token == JsonToken.VALUE_NULL) {
       return null;
     }
@@ -302,9 +323,9 @@ final class ProduceParser {
     } catch (ArithmeticException | NumberFormatException e) {
       // rejected below
     } catch (IllegalArgumentException e) {
-      throw malformed("'timestamp': " + e.getMessage());
+      throw malformed("'" + field + "': " + e.getMessage());
     }
-    throw malformed("'timestamp' must be milliseconds since 1970");
+    throw malformed("'" + field + "' must be milliseconds since 1970");
   }
 
   /** Parses a number. It may be quoted or end in ".0", because data frames and spreadsheets write integers that way. */

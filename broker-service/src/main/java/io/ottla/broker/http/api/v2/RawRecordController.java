@@ -31,11 +31,9 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -67,7 +65,7 @@ public final class RawRecordController {
     response.setHeader("Content-Security-Policy", "sandbox");
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
     int number = PathParameters.partition(partition);
-    EmbeddedFormat format = format(QueryParameters.text(request, "format"));
+    EmbeddedFormat format = QueryParameters.format(request);
     PackedRecords record = fetch(records, topic, number, offset(offset), request, response);
     if (format == null) {
       writeValue(topic, number, record, request, response);
@@ -93,18 +91,6 @@ public final class RawRecordController {
       // rejected below
     }
     throw ErrorCode.INVALID_REQUEST.exception("The offset in the path must be a whole number of at least 0.");
-  }
-
-  private static @Nullable EmbeddedFormat format(@Nullable String name) {
-    for (EmbeddedFormat format : EmbeddedFormat.values()) {
-      if (format.shortName().equals(name)) {
-        return format;
-      }
-    }
-    if (name != null) {
-      throw ErrorCode.INVALID_REQUEST.exception("Query parameter 'format' must be auto, json, text or binary.");
-    }
-    return null;
   }
 
   /** Returns a list with exactly the record at this offset. */
@@ -142,12 +128,8 @@ public final class RawRecordController {
 
   private static void writeValue(String topic, int partition, PackedRecords record, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    RawRecordHeaders stored = new RawRecordHeaders(record);
-    List<Map.Entry<String, String>> headers = new ArrayList<>(List.of(Map.entry("Record-Topic", topic),
-        Map.entry("Record-Partition", Integer.toString(partition)),
-        Map.entry("Record-Offset", Long.toString(record.offset(0))),
-        Map.entry(RecordFields.TIMESTAMP, Long.toString(record.timestamp(0)))));
-    headers.addAll(stored.lines());
+    RawRecordHeaders stored = new RawRecordHeaders(topic, partition, record);
+    List<Map.Entry<String, String>> headers = stored.lines();
     headers.forEach(header -> response.addHeader(header.getKey(), header.getValue()));
     CrossOriginFilter.expose(response, headers.stream().map(Map.Entry::getKey).distinct().toList());
     int size = record.valueSize(0);
@@ -155,7 +137,7 @@ public final class RawRecordController {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }
-    AnyHostProtocol.setExactContentType(request, response, stored.contentType());
+    AnyHostProtocol.setExactContentType(request, response, stored.contentTypeOr(() -> BodyFormat.OCTET_STREAM));
     response.setContentLength(size);
     MinimumDataRate.enforce(AnyHostProtocol.bulkOutput(request, response)).write(record.bytes(0), record.valueAt(0),
         size);

@@ -9,13 +9,16 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a record's key and headers to HTTP response headers. Producers choose these bytes freely, so this class
+ * Converts a record's key and headers to HTTP headers. Producers choose these bytes freely, so this class
  * omits everything that HTTP cannot carry unchanged, and everything that exceeds the size limit.
  */
-final class RawRecordHeaders {
+public final class RawRecordHeaders {
   /** The limit for the header lines that contain the record's key and headers. */
   static final int MAX_BYTES = 4096;
   private static final int MAX_TYPE_BYTES = 1024;
@@ -25,11 +28,14 @@ final class RawRecordHeaders {
   private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+ *(;.*)?");
 
   private final List<Map.Entry<String, String>> lines = new ArrayList<>();
-  private final String contentType;
+  private final @Nullable String contentType;
   private int remaining = MAX_BYTES;
 
   /** Converts the first record of the list. Its key has priority within the limit, then its CloudEvents attributes. */
-  RawRecordHeaders(PackedRecords records) {
+  public RawRecordHeaders(String topic, int partition, PackedRecords records) {
+    lines.addAll(List.of(Map.entry("Record-Topic", topic), Map.entry("Record-Partition", Integer.toString(partition)),
+        Map.entry("Record-Offset", Long.toString(records.offset(0))),
+        Map.entry(RecordFields.TIMESTAMP, Long.toString(records.timestamp(0)))));
     int keySize = records.keySize(0);
     if (keySize >= 0 && keySize <= MAX_BYTES) {
       addKey(Arrays.copyOfRange(records.bytes(0), records.keyAt(0), records.keyAt(0) + keySize));
@@ -51,7 +57,7 @@ final class RawRecordHeaders {
       }
     }
     others.forEach(header -> add(header.getKey(), header.getValue()));
-    contentType = type == null ? BodyFormat.OCTET_STREAM : type;
+    contentType = type;
   }
 
   private void addKey(byte[] key) {
@@ -85,13 +91,14 @@ final class RawRecordHeaders {
     return bytes.length == 0 || (bytes[0] != ' ' && bytes[bytes.length - 1] != ' ');
   }
 
-  /** Returns the last usable {@code content-type} header of the record, or {@code application/octet-stream}. */
-  String contentType() {
-    return contentType;
+  /** Returns the last usable {@code content-type} header of the record, or the fallback. */
+  public String contentTypeOr(Supplier<String> fallback) {
+    return Objects.requireNonNullElseGet(contentType, fallback);
   }
 
-  /** Returns the names and values of the response headers. A name can occur several times. */
-  List<Map.Entry<String, String>> lines() {
+  /** Returns the names and values of the HTTP headers. A name can occur several times. */
+  public
+      List<Map.Entry<String, String>> lines() {
     return lines;
   }
 }

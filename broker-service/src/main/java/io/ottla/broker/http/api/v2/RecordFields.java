@@ -26,10 +26,11 @@ final class RecordFields {
   static final String KEY_BASE64 = "Record-Key-Base64";
   static final String TIMESTAMP = "Record-Timestamp";
   static final String TOMBSTONE = "Record-Tombstone";
+  static final String DELAY = "Record-Delay";
+  static final String DELIVER_AT = "Record-Deliver-At";
   static final String HEADER_PREFIX = "Record-Header-";
   /** The name of the record header that stores the media type of the value. */
   static final String CONTENT_TYPE = "content-type";
-  private static final List<String> UNSUPPORTED = List.of("Record-Delay", "Record-Deliver-At");
 
   private final boolean binaryEvent;
   private final List<Header> headers = new ArrayList<>();
@@ -39,20 +40,20 @@ final class RecordFields {
   private final boolean tombstone;
 
   /** @throws OttlaException INVALID_REQUEST if a header is malformed or contradicts another header */
-  RecordFields(HttpServletRequest request) {
-    for (String name : UNSUPPORTED) {
-      if (request.getHeader(name) != null) {
-        throw invalid("The header " + name + " is not supported, because this broker cannot delay records. Remove the "
-            + "header to produce the records immediately.");
-      }
-    }
+  RecordFields(HttpServletRequest request, RecordDelays delays) {
     binaryEvent = request.getHeader(CloudEvents.HTTP_PREFIX + CloudEvents.VERSION) != null;
     for (Enumeration<String> names = request.getHeaderNames(); names.hasMoreElements();) {
       addHeaders(request, names.nextElement().toLowerCase(Locale.ROOT));
     }
     key = parseKey(single(request, KEY), single(request, KEY_BASE64));
     eventKey = binaryEvent ? CloudEvents.binaryKey(headers) : null;
-    timestamp = parseTimestamp(single(request, TIMESTAMP));
+    timestamp = parseTimestamp(TIMESTAMP, single(request, TIMESTAMP));
+    String deliverAt = single(request, DELIVER_AT);
+    Header delay = delays.header(parseDelay(single(request, DELAY)),
+        deliverAt == null ? null : parseTimestamp(DELIVER_AT, deliverAt));
+    if (delay != null) {
+      headers.add(delay);
+    }
     tombstone = parseTombstone(single(request, TOMBSTONE));
   }
 
@@ -101,11 +102,19 @@ final class RecordFields {
     }
   }
 
-  private static long parseTimestamp(@Nullable String text) {
+  private static @Nullable Long parseDelay(@Nullable String text) {
+    try {
+      return text == null ? null : Long.valueOf(text);
+    } catch (NumberFormatException e) {
+      throw invalid("The header " + DELAY + " must be a whole number of milliseconds.");
+    }
+  }
+
+  private static long parseTimestamp(String name, @Nullable String text) {
     try {
       return text == null ? ProducerRecords.NONE : Timestamps.parse(text);
     } catch (IllegalArgumentException e) {
-      throw invalid("The header " + TIMESTAMP + " is invalid: " + e.getMessage() + ".");
+      throw invalid("The header " + name + " is invalid: " + e.getMessage() + ".");
     }
   }
 

@@ -6,7 +6,6 @@ import io.ottla.broker.group.TopicPattern;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +58,7 @@ final class SubscriptionCheck {
   }
 
   private static boolean matchesAny(TopicPattern pattern, MetadataImage image) {
-    String internal = image.offsetsTopic().map(TopicImage::name).orElse("");
-    return image.topicIdsByName().keySet().stream().anyMatch(name -> !name.equals(internal) && pattern.matches(name));
+    return image.topics().stream().anyMatch(topic -> !image.isInternal(topic) && pattern.matches(topic.name()));
   }
 
   private static Optional<String> missing(String kind, List<String> names) {

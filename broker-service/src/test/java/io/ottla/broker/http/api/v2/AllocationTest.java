@@ -97,7 +97,8 @@ class AllocationTest {
   private static void parse(int counted, EmbeddedFormat format, byte[] body) {
     List<byte[]> bodies = new ArrayList<>(Stream.generate(body::clone).limit(ROUNDS).toList());
     expect(counted, "parse " + format,
-        () -> ProduceParser.parse(bodies.removeLast(), format, false, null, true, RECORDS, HeldMemory.unlimited()));
+        () -> ProduceParser.parse(bodies.removeLast(), format, false, null, true, RECORDS, ProduceParserTest.DELAYS,
+            HeldMemory.unlimited()));
   }
 
   @Test
@@ -131,7 +132,7 @@ class AllocationTest {
         (_, _) -> leader,
         MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(8), _ -> {}, EventLoop.NONE);
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
-        EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());
+        EmbeddedFormat.JSON, false, null, true, RECORDS, ProduceParserTest.DELAYS, HeldMemory.unlimited());
     ProduceCommand command = new ProduceCommand("orders", records, Acks.ALL, 10_000);
     expect(315, "produce", () -> ProduceJson.of(gateway.produce(command, HeldMemory.unlimited()), LISTENER));
   }

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.formats.json.JsonKey;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * neighbour.
  */
 final class ProduceParserTest {
+  static final RecordDelays DELAYS = new RecordDelays(new FixedView(1, 1, MetadataImage.EMPTY), "t");
+
   private static final String[][] CHARACTERS = {{"a", "a"}, {" ", " "}, {"é", "é"}, {"😀", "😀"}, {"\\u00e9", "é"},
       {"\\\"", "\""}, {"\\\\", "\\"}, {"\\n", "\n"}, {"}", "}"}, {"]", "]"}, {",", ","}, {"\\/", "/"},
       {"\u007f", "\u007f"}};
@@ -34,7 +38,7 @@ final class ProduceParserTest {
   private record Sample(String sent, byte @Nullable [] stored) {}
 
   private static List<ProducerRecord> parse(String body, EmbeddedFormat format) {
-    return ProduceParser.parse(body.getBytes(UTF_8), format, false, null, true, 1_000, HeldMemory.unlimited());
+    return ProduceParser.parse(body.getBytes(UTF_8), format, false, null, true, 1_000, DELAYS, HeldMemory.unlimited());
   }
 
   @ParameterizedTest

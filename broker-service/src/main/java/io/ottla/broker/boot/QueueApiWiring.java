@@ -1,0 +1,66 @@
+package io.ottla.broker.boot;
+
+import io.ottla.broker.admin.QueueAdmin;
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.QueueGatewayFactory;
+import io.ottla.broker.http.api.queues.MessagesController;
+import io.ottla.broker.http.api.queues.QueuesController;
+import io.ottla.broker.http.api.queues.SubscriptionsController;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.webhook.DestinationRules;
+import io.ottla.broker.webhook.Destinations;
+import io.ottla.common.config.HostAndPort;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.time.MonotonicClock;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+/** Spring configuration of the REST API of queues and subscriptions. Requires a {@link QueueGatewayFactory} bean. */
+@Configuration(proxyBeanMethods = false)
+@Import({QueuesController.class, MessagesController.class, SubscriptionsController.class})
+class QueueApiWiring {
+  @Bean
+  Destinations webhookDestinations(NodeConfig config, BrokerView view) {
+    return new Destinations(new DestinationRules(config.webhooks().allowed()), () -> ownListeners(config, view.image()),
+        InetAddress::getAllByName);
+  }
+
+  /** Returns the known listeners of all nodes. Other nodes are assumed to use this node's management port. */
+  private static List<HostAndPort> ownListeners(NodeConfig config, MetadataImage image) {
+    Stream<HostAndPort> configured = Stream.of(config.listeners(), config.bootstrapServers()).flatMap(List::stream)
+        .map(listener -> new HostAndPort(listener.host(), listener.port()));
+    Stream<HostAndPort> registered = image.brokers().values().stream().flatMap(broker -> broker.endpoints().stream())
+        .map(endpoint -> new HostAndPort(endpoint.host(), endpoint.port()));
+    return Stream.concat(configured, registered)
+        .flatMap(listener -> Stream.of(listener, new HostAndPort(listener.host(), config.managementPort()))).distinct()
+        .toList();
+  }
+
+  @Bean
+  QueueAdmin.Shared queueAdministration(Destinations destinations, BrokerView view, GatewayFactory gateways) {
+    return new QueueAdmin.Shared(destinations, name -> isGroup(gateways.groups(List.of(), () -> true), name),
+        view::recordTimeMs, MonotonicClock.system(), new SecureRandomSource());
+  }
+
+  private static boolean isGroup(GroupGateway groups, String name) {
+    try {
+      groups.call(new GroupCall.DescribeGroup(name));
+      return true;
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.ottla.broker.boot;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.coordinator.QueueCalls;
+import io.ottla.broker.dispatch.QueueCoordinators;
+import io.ottla.broker.dispatch.QueueServices;
+import io.ottla.broker.gateway.ClusterQueueGateway;
+import io.ottla.broker.gateway.ClusterRecordGateway;
+import io.ottla.broker.gateway.CoordinatorRouter;
+import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.gateway.QueueGatewayFactory;
+import io.ottla.broker.http.internal.QueueEndpoint;
+import io.ottla.broker.http.outbound.PeerQueueCalls;
+import io.ottla.broker.http.webhook.WebhookClient;
+import io.ottla.broker.metrics.QueueMetrics;
+import io.ottla.broker.queue.QueueMemory;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.ForwardedAuthorizer;
+import io.ottla.broker.webhook.Destinations;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.InternalTopic;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.stream.StreamLoop;
+import io.ottla.common.time.MonotonicClock;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Spring configuration of the queue coordinators, and of the routing of requests to them. */
+@Configuration(proxyBeanMethods = false)
+class QueueWiring {
+  @Bean
+  WebhookClient webhookClient(Destinations destinations, BrokerView view, MeterRegistry meters) {
+    return new WebhookClient(destinations, view::recordTimeMs, QueueMetrics.attemptCounter(meters));
+  }
+
+  @Bean(initMethod = "start")
+  QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
+      GatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
+    QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
+        webhooks, QueueMemory.forHeap(Runtime.getRuntime().maxMemory()), budget, node::now, random,
+        task -> NodeThreads.startVirtual("ottla-queue", task), new LongAdder(), new AtomicInteger()), node::leadership);
+    node.addRoutes(new QueueEndpoint(coordinators, view, new ForwardedAuthorizer(node.aclEnforcer(), view))::addTo);
+    return coordinators;
+  }
+
+  @Bean
+  QueueGatewayFactory queueGateways(BrokerNode node, BrokerView view, QueueCoordinators local, StreamLoop peers,
+      ClusterRecordGateway records, MonotonicClock clock, RandomSource random) {
+    return callers -> new ClusterQueueGateway(view,
+        new CoordinatorRouter<QueueCalls>(InternalTopic.QUEUES, view, local,
+            at -> new PeerQueueCalls(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers)), clock),
+        records::pollsEnded, clock, random);
+  }
+
+  @Bean(initMethod = "start")
+  QueueMetrics queueMetrics(MeterRegistry meters, QueueCoordinators coordinators) {
+    return new QueueMetrics(meters, coordinators);
+  }
+}
