@@ -1,0 +1,158 @@
+package io.ottla.cluster.queues;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Workers that process a queue through random brokers and record every delivery. A message's value is its number, which
+ * determines whether workers acknowledge it, reject it, or always release it.
+ */
+final class QueueWorkers implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
+
+  enum Treatment {
+    ACK,
+    REJECT,
+    RELEASE;
+
+    static Treatment of(int number) {
+      return number % 97 == 0 ? REJECT : number % 101 == 0 ? RELEASE : ACK;
+    }
+  }
+
+  /** One delivery to a worker. The times are milliseconds since the epoch, on the clock that the brokers also use. */
+  static final class Delivery {
+    final int count;
+    final long leaseEndMs;
+    volatile long settleSentMs = Long.MAX_VALUE;
+    volatile long settledMs = Long.MAX_VALUE;
+
+    Delivery(int count, long leaseEndMs) {
+      this.count = count;
+      this.leaseEndMs = leaseEndMs;
+    }
+  }
+
+  final Map<Integer, Queue<Delivery>> deliveries = new ConcurrentHashMap<>();
+  /** Responses with a status that no worker should get. */
+  final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
+  /** The messages that workers may still receive. It keeps them from finishing before the last fault. */
+  final Semaphore allowed = new Semaphore(0);
+  final AtomicInteger received = new AtomicInteger();
+  private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final List<String> queueUrls;
+  private final Thread[] threads;
+  private final Random random;
+
+  QueueWorkers(List<String> queueUrls, int workers, long seed) {
+    this.queueUrls = queueUrls;
+    this.random = new Random(seed);
+    this.threads = new Thread[workers];
+    Arrays.setAll(threads, _ -> start());
+  }
+
+  private Thread start() {
+    Random choices = new Random(random.nextLong());
+    return Thread.ofVirtual().start(() -> {
+      try {
+        while (true) {
+          work(choices);
+        }
+      } catch (InterruptedException e) {
+        // The worker is killed: its connection closes, and it forgets its messages.
+      }
+    });
+  }
+
+  /** Kills a random worker wherever it is, and starts a new one. */
+  void killOne() {
+    int victim = random.nextInt(threads.length);
+    threads[victim].interrupt();
+    threads[victim] = start();
+  }
+
+  private void work(Random choices) throws InterruptedException {
+    int wanted = 1 + choices.nextInt(20);
+    allowed.acquire(wanted);
+    JsonNode messages = JSON.createArrayNode();
+    try {
+      messages = post(choices, "/receive?timeout=1000&max_records=" + wanted, Map.of()).orElse(messages);
+    } finally {
+      allowed.release(wanted - messages.size());
+      received.addAndGet(messages.size());
+    }
+    Map<Treatment, Map<String, Delivery>> byTreatment = new EnumMap<>(Treatment.class);
+    for (JsonNode message : messages) {
+      int number = message.path("value").asInt();
+      Delivery delivery =
+          new Delivery(message.path("delivery_count").asInt(), message.path("lease_expires_at").asLong());
+      deliveries.computeIfAbsent(number, _ -> new ConcurrentLinkedQueue<>()).add(delivery);
+      byTreatment.computeIfAbsent(Treatment.of(number), _ -> new LinkedHashMap<>())
+          .put(message.path("receipt").asText(), delivery);
+    }
+    for (Map.Entry<Treatment, Map<String, Delivery>> group : byTreatment.entrySet()) {
+      settle(choices, "/" + group.getKey().name().toLowerCase(Locale.ROOT), group.getValue());
+    }
+  }
+
+  private void settle(Random choices, String path, Map<String, Delivery> byReceipt) throws InterruptedException {
+    byReceipt.values().forEach(delivery -> delivery.settleSentMs = System.currentTimeMillis());
+    Optional<JsonNode> response;
+    do {
+      response = post(choices, path, Map.of("receipts", byReceipt.keySet()));
+    } while (response.isEmpty());
+    for (JsonNode result : response.get().path("results")) {
+      if (result.path("error_code").isNull()) {
+        Objects.requireNonNull(byReceipt.get(result.path("receipt").asText())).settledMs = System.currentTimeMillis();
+      }
+    }
+  }
+
+  /** Returns the body of the response, or empty if the broker is down or unavailable. */
+  private Optional<JsonNode> post(Random choices, String path, Map<String, ?> body) throws InterruptedException {
+    try {
+      HttpResponse<String> response = client.send(
+          HttpRequest.newBuilder(URI.create(queueUrls.get(choices.nextInt(queueUrls.size())) + path)).timeout(TIMEOUT)
+              .header("Content-Type", "application/json")
+              .POST(HttpRequest.BodyPublishers.ofString(body.isEmpty() ? "" : JSON.writeValueAsString(body))).build(),
+          HttpResponse.BodyHandlers.ofString());
+      if (response.statusCode() == 200 || response.statusCode() == 409) {
+        return Optional.of(JSON.readTree(response.body()));
+      }
+      if (response.statusCode() != 503) {
+        unexpected.add(path + ": " + response.statusCode() + " " + response.body());
+      }
+    } catch (IOException e) {
+      // The broker is down.
+    }
+    Thread.sleep(20);
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    Arrays.stream(threads).forEach(Thread::interrupt);
+    client.shutdownNow();
+  }
+}
