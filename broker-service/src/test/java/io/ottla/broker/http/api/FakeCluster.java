@@ -54,6 +54,7 @@ import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
@@ -476,6 +477,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
           .toList(), 5);
       case DecommissionBrokerRequest _ -> new DecommissionBrokerResponse(0, 5);
       case UnregisterBrokerRequest _ -> new UnregisterBrokerResponse(5);
+      case AlterQueueRequest _ -> new AlterTopicConfigsResponse(5);
     };
   }
 
