@@ -215,9 +215,9 @@ class AnyBodyApiTest {
   @ParameterizedTest
   @ValueSource(strings = {"Record-Key: a\r\nRecord-Key-Base64: YQ==", "Record-Key: a\r\nRecord-Key: b",
       "Record-Key: é", "Record-Key-Base64: !", "Record-Timestamp: 1700000000", "Record-Timestamp: -1",
-      "Record-Tombstone: true", "Record-Tombstone: yes", "Record-Header-: a", "Record-Delay: 1000",
-      "Record-Deliver-At: 2030-01-01T00:00:00Z", BINARY_EVENT + "ce-subject: %C0%A0", BINARY_EVENT + "ce-id: 2"})
-  void anInvalidOrUnsupportedHeaderIsRejected(String lines) throws Exception {
+      "Record-Tombstone: true", "Record-Tombstone: yes", "Record-Header-: a", "Record-Delay: soon",
+      "Record-Deliver-At: tomorrow", BINARY_EVENT + "ce-subject: %C0%A0", BINARY_EVENT + "ce-id: 2"})
+  void anInvalidHeaderIsRejected(String lines) throws Exception {
     assertThat(postLines(lines + "\r\n", ISO_8859_1, "a")).isEqualTo(400);
     assertThat(cluster.untouched()).isTrue();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.boot.BrokerAutoConfiguration;
 import io.ottla.broker.boot.BrokerHealthWiring;
 import io.ottla.broker.boot.ClientApiWiring;
+import io.ottla.broker.gateway.QueueGatewayFactory;
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
@@ -76,6 +77,11 @@ final class ApiServer {
     @Bean
     HealthSource health() {
       return HEALTH;
+    }
+
+    @Bean
+    QueueGatewayFactory queues(FakeCluster cluster) {
+      return callers -> cluster.queues.queues(callers);
     }
 
     @Bean

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.broker.coordinator.FakeGroups;
+import io.ottla.broker.coordinator.FakeQueues;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.gateway.AccessCheck;
@@ -96,11 +97,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything below the API, by hand: brokers 1, 2, 3 in service, and 4 fenced and drained; topic {@code orders} with
  * partitions 0 (led by 1, replica 3 out of sync) and 1 (without a leader), topic {@code __internal} whose partition
- * moves from broker 3 to 1. Records are kept in one list, whatever the topic.
+ * moves from broker 3 to 1. Records are kept in one list, whatever the topic, except for those of {@link
+ * #DEAD_LETTERS}.
  */
 final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, GroupGateway, GatewayFactory {
   static final String CLUSTER_ID = "c1";
   static final long ARRIVAL = 1_700_000_000_000L;
+  /** A topic with a log of its own, for tests that create it. */
+  static final String DEAD_LETTERS = "dead";
 
   final List<ProduceCommand> produced = new CopyOnWriteArrayList<>();
   final List<ReadCommand> reads = new CopyOnWriteArrayList<>();
@@ -111,6 +115,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   final List<AdminRequest<?>> changes = new CopyOnWriteArrayList<>();
   final List<GroupCall.CommitForGroup> commits = new CopyOnWriteArrayList<>();
   final List<Record> log = new CopyOnWriteArrayList<>();
+  final List<Record> deadLetters = new CopyOnWriteArrayList<>();
+  volatile FakeQueues queues = new FakeQueues(this, this, this, this::change);
   /** Receives the produce requests instead of this fake, if it is set. */
   volatile @Nullable RecordGateway producer;
   /** Receives all record operations and their callers instead of this fake, if it is set. */
@@ -153,6 +159,9 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     producer = null;
     gateway = null;
     log.clear();
+    deadLetters.clear();
+    queues.close();
+    queues = new FakeQueues(this, this, this, this::change);
     logStart = 0;
     stopping = false;
     readsWait = false;
@@ -231,12 +240,16 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     }
     List<RecordResult> results = new ArrayList<>();
     for (ProducerRecord produced : command.records()) {
-      results.add(append(produced));
+      results.add(append(logOf(command.topic()), produced));
     }
     return results;
   }
 
-  private RecordResult append(ProducerRecord produced) {
+  private List<Record> logOf(String topic) {
+    return topic.equals(DEAD_LETTERS) ? deadLetters : log;
+  }
+
+  private static synchronized RecordResult append(List<Record> log, ProducerRecord produced) {
     int partition = produced.partition() == null ? 0 : produced.partition();
     if (partition != 0) {
       return new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION, "Partition " + partition + " not found.");
@@ -251,6 +264,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     reads.add(command.checkedBy(AccessCheck.NONE));
     awaitRecords(command);
     failIfAsked();
+    List<Record> log = logOf(command.topic());
+    long logStart = command.topic().equals(DEAD_LETTERS) ? 0 : this.logStart;
     if (command.from() instanceof OffsetSpec.At at && at.offset() < logStart) {
       throw new OttlaException(ErrorCode.OFFSET_TRIMMED, "Offset " + command.from() + " was removed.");
     }
@@ -401,7 +416,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     if (partition == 1) {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "Partition 1 of orders has no leader.");
     }
-    return new PartitionOffsets(logStart, log.size());
+    return new PartitionOffsets(topic.equals(DEAD_LETTERS) ? 0 : logStart, logOf(topic).size());
   }
 
   @Override
@@ -477,7 +492,10 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
           .toList(), 5);
       case DecommissionBrokerRequest _ -> new DecommissionBrokerResponse(0, 5);
       case UnregisterBrokerRequest _ -> new UnregisterBrokerResponse(5);
-      case AlterQueueRequest _ -> new AlterTopicConfigsResponse(5);
+      case AlterQueueRequest alter -> {
+        queues.alter(alter);
+        yield new AlterTopicConfigsResponse(image.index());
+      }
     };
   }
 

@@ -1,0 +1,112 @@
+package io.ottla.broker.coordinator;
+
+import io.ottla.broker.dispatch.QueueCoordinators;
+import io.ottla.broker.dispatch.QueueServices;
+import io.ottla.broker.dispatch.WebhookSender;
+import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.ClusterQueueGateway;
+import io.ottla.broker.gateway.CoordinatorRouter;
+import io.ottla.broker.gateway.QueueGatewayFactory;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.queue.QueueMemory;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.state.Now;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.InternalTopic;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.security.Caller;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.admin.AlterQueueRequest;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/** The real queue coordinators of broker 1, on a state partition in memory and a clock that tests advance. */
+public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
+  private static final UUID STATE_TOPIC = new UUID(6, 6);
+
+  private final BrokerView view;
+  private final Consumer<List<MetadataRecord>> metadata;
+  private final AtomicLong skippedMs = new AtomicLong();
+  private final RandomSource random = new SecureRandomSource();
+  private final QueueCoordinators coordinators;
+  private volatile FakeLeadership leadership = new FakeLeadership(0, List.of());
+
+  /** @param metadata applies records to the image that {@code view} returns */
+  public FakeQueues(BrokerView view, RecordGateway records, AdminGateway admin,
+      Consumer<List<MetadataRecord>> metadata) {
+    this.view = view;
+    this.metadata = metadata;
+    coordinators = new QueueCoordinators(new QueueServices(view, records, admin,
+        (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
+        QueueMemory.forHeap(1L << 30), MemoryBudget.unlimited(), this::now, random, Thread::startVirtualThread,
+        new LongAdder(), new AtomicInteger()), _ -> leadership);
+  }
+
+  private Now now() {
+    return new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis() + skippedMs.get());
+  }
+
+  /** Stores or deletes a definition, and creates the state topic first if it does not exist. */
+  public void alter(AlterQueueRequest request) {
+    if (view.image().topic(InternalTopic.QUEUES).isEmpty()) {
+      metadata.accept(List.of(new MetadataRecord.TopicRecord(STATE_TOPIC, InternalTopic.QUEUES.usualName()),
+          statePartition(), new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, InternalTopic.QUEUES.idSetting(),
+              STATE_TOPIC.toString())));
+    }
+    metadata.accept(List.of(request.action() == AlterQueueRequest.Action.DELETE
+        ? new MetadataRecord.RemoveQueue(request.definition().name())
+        : new MetadataRecord.QueueRecord(request.definition())));
+    skip(0);
+  }
+
+  private MetadataRecord statePartition() {
+    PartitionState created = PartitionState.created(List.of(1), List.of(1), List.of(new UUID(1, 1)));
+    return new MetadataRecord.PartitionRecord(STATE_TOPIC, 0,
+        new PartitionState(List.of(1), List.of(1), List.of(), PartitionState.NO_LEADER, List.of(), List.of(), 1,
+            created.leaderRecoveryState(), leadership.epoch(), leadership.epoch(), List.of(new UUID(1, 1))));
+  }
+
+  /** Advances the coordinator's clock and runs its timers. */
+  public synchronized void skip(long ms) {
+    skippedMs.addAndGet(ms);
+    coordinators.tick();
+  }
+
+  /** Replaces the coordinator with one that knows only the stored state. */
+  public synchronized void failOver() {
+    leadership = leadership.next();
+    metadata.accept(List.of(statePartition()));
+    skip(0);
+  }
+
+  @Override
+  public ClusterQueueGateway queues(List<Caller> callers) {
+    MonotonicClock clock = MonotonicClock.system();
+    QueueCalls local = new QueueCalls() {
+      @Override
+      public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory memory) {
+        skip(0); // in place of the broker's timer thread
+        return coordinators.call(call, timeoutMs, memory);
+      }
+    };
+    return new ClusterQueueGateway(view,
+        new CoordinatorRouter<QueueCalls>(InternalTopic.QUEUES, view, local, _ -> {
+          throw new AssertionError("Broker 1 coordinates every queue.");
+        }, clock), () -> false, clock, random);
+  }
+
+  @Override
+  public void close() {
+    coordinators.close();
+  }
+}
