@@ -69,6 +69,7 @@
     <jopt-simple.version>5.0.4</jopt-simple.version>
     <archunit.version>1.5.0</archunit.version>
     <wiremock.version>3.13.2</wiremock.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <kubernetes-model.version>6.14.0</kubernetes-model.version>
     <!-- Client version 21 models Kubernetes 1.30, the oldest version that k8s/ supports. -->
     <kubernetes-client.version>21.0.2</kubernetes-client.version>
@@ -148,6 +149,7 @@
       <dependency><groupId>net.sf.jopt-simple</groupId><artifactId>jopt-simple</artifactId><version>${jopt-simple.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.wiremock</groupId><artifactId>wiremock-standalone</artifactId><version>${wiremock.version}</version></dependency>
+      <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><version>${standardwebhooks.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model</artifactId><version>${kubernetes-model.version}</version></dependency>
       <!-- Only the model classes are used, and they need only Gson. -->
       <dependency>
