@@ -65,6 +65,8 @@ record Examples(String clusterId, List<Integer> brokers) {
       case "offset" -> describe(parameter, "The record's offset.", "0");
       case "group" -> describe(parameter, "The consumer group's name. Its first consumer creates it.", "readers");
       case "instance", "consumer" -> describe(parameter, "The consumer's name in its group.", "reader-1");
+      case "queue" -> describe(parameter, "The queue's name.", "jobs");
+      case "subscription" -> describe(parameter, "The subscription's name.", "billing-hook");
       case "broker" -> describe(parameter, "The broker's ID.", "101");
       case "user" -> describe(parameter, "The user's name.", "alice");
       case "key" -> describe(parameter, "The API key's ID.", "5f1d9a20c4e83b77");
