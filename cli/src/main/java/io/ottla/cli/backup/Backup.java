@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an online backup of a cluster to a directory. Group offsets are copied before the records, so that no group
- * offset is beyond the records in the backup.
+ * Writes an online backup of a cluster to a directory. Group offsets and queue positions are copied before the
+ * records, so that none of them is beyond the records in the backup.
  */
 public final class Backup {
   /**
@@ -68,6 +68,7 @@ public final class Backup {
         .forEach(config -> readOnly.set(RestoredSettings.MIN_INSYNC_REPLICAS, config.path("value")));
     int exitCode = addCredentials(cluster);
     cluster.set("groups", StoredGroups.read(client));
+    QueueBackup queues = QueueBackup.read(console, client);
     var described = cluster.putArray("topics");
     for (Summary topic : topics.list().stream().filter(topic -> !topic.internal()).toList()) {
       try {
@@ -85,13 +86,17 @@ public final class Backup {
         console.printErr("topic " + topic.name() + " was deleted during the backup");
       }
     }
+    List<StoredQueue> storedQueues = queues.addTo(cluster);
     directory.complete(cluster);
     console.print("backed up " + described.size() + " topics and " + cluster.path("groups").size() + " groups");
     if (cluster.has(StoredCredentials.FIELD)) {
       console
           .print("the backup contains credentials: " + StoredCredentials.count(cluster.path(StoredCredentials.FIELD)));
     }
-    return exitCode;
+    if (!storedQueues.isEmpty()) {
+      console.print("the backup contains " + StoredQueue.count(storedQueues));
+    }
+    return queues.isComplete() ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   /**

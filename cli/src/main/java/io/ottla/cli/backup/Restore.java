@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,8 @@ import java.util.regex.Pattern;
 
 /**
  * Restores a backup into a cluster that has none of the backup's topics. Records keep their partition, order and
- * timestamp. Offsets restart at 0, and the offsets of consumer groups are translated accordingly.
+ * timestamp. Offsets restart at 0, and the offsets of consumer groups, queues and subscriptions are translated
+ * accordingly.
  */
 public final class Restore {
   /** Cluster-wide settings that can delete records of the topics that inherit them. */
@@ -62,20 +64,25 @@ public final class Restore {
    */
   public record Options(List<String> only, OptionalInt replicationFactor, boolean withUsers, boolean applyRetention) {}
 
-  /** Restores the whole backup, or only the selected topics and the consumer group offsets in those topics. */
-  public void read(Path path, Options options) throws IOException, InterruptedException {
+  /**
+   * Restores the whole backup, or only the selected topics with their group offsets, queues and subscriptions. Returns
+   * the command's exit code.
+   */
+  public int read(Path path, Options options) throws IOException, InterruptedException {
     BackupDirectory directory = new BackupDirectory(path);
     JsonNode cluster = directory.cluster();
     List<Summary> existing = topics.list();
-    List<JsonNode> wanted = wanted(cluster.path("topics"), options.only(), existing);
+    List<JsonNode> wanted = wanted(cluster.path("topics"), options.only());
+    requireAbsent(wanted, existing);
     Schemas schemas = new Schemas(client);
     if (wanted.stream().anyMatch(topic -> topic.has(Backup.SCHEMA))) {
       schemas.requireSupport("the backup contains schemas, so nothing was restored");
     }
     StoredGroups groups = new StoredGroups(cluster.path("groups"));
+    List<StoredQueue> queues = queuesOf(cluster, wanted);
     Map<String, TopicContents> contents = new HashMap<>();
     for (JsonNode topic : wanted) {
-      contents.put(name(topic), scan(directory, topic, groups));
+      contents.put(name(topic), scan(directory, topic, groups.offsets(name(topic)), queues));
     }
     boolean whole = options.only().isEmpty();
     boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
@@ -95,11 +102,38 @@ public final class Restore {
     }
     groups.restore(client, contents);
     console.print("restored " + wanted.size() + " topics");
+    int exitCode = queues.isEmpty() ? ExitCode.OK : new QueueRestore(console, client, contents).restore(queues);
     if (users) {
       // Restore users and quotas last, so that no restored user can produce to an incomplete topic and no quota
       // throttles the restore.
       restoreUsers(missing);
     }
+    return exitCode;
+  }
+
+  /**
+   * Restores only the queues and subscriptions of topics that an earlier restore of this backup has created, and
+   * returns the command's exit code.
+   *
+   * @param only the names of the topics; if empty, all topics of the backup
+   */
+  public int readQueues(Path path, List<String> only) throws IOException {
+    BackupDirectory directory = new BackupDirectory(path);
+    JsonNode cluster = directory.cluster();
+    List<JsonNode> wanted = wanted(cluster.path("topics"), only);
+    List<StoredQueue> queues = queuesOf(cluster, wanted);
+    Map<String, TopicContents> contents = new HashMap<>();
+    for (JsonNode topic : wanted) {
+      if (queues.stream().anyMatch(queue -> queue.topic().equals(name(topic)))) {
+        contents.put(name(topic), scan(directory, topic, Map.of(), queues));
+      }
+    }
+    return new QueueRestore(console, client, contents).restore(queues);
+  }
+
+  private static List<StoredQueue> queuesOf(JsonNode cluster, List<JsonNode> topics) {
+    Set<String> names = Set.copyOf(topics.stream().map(Restore::name).toList());
+    return StoredQueue.all(cluster).stream().filter(queue -> names.contains(queue.topic())).toList();
   }
 
   private static void restoreSchema(Schemas schemas, JsonNode topic) {
@@ -162,8 +196,8 @@ public final class Restore {
     return topic.path("name").asText();
   }
 
-  /** Returns the backup's topics that are selected for the restore. Fails if the cluster already has any of them. */
-  private static List<JsonNode> wanted(JsonNode all, List<String> only, List<Summary> existing) {
+  /** Returns the backup's topics that are selected for the restore. */
+  private static List<JsonNode> wanted(JsonNode all, List<String> only) {
     List<JsonNode> wanted = new ArrayList<>();
     all.forEach(wanted::add);
     Set<String> missing = new TreeSet<>(only);
@@ -173,6 +207,10 @@ public final class Restore {
           "the backup does not contain the topics " + String.join(", ", missing));
     }
     wanted.removeIf(topic -> !only.isEmpty() && !only.contains(name(topic)));
+    return wanted;
+  }
+
+  private static void requireAbsent(List<JsonNode> wanted, List<Summary> existing) {
     Set<String> taken = new TreeSet<>(existing.stream().map(Summary::name).toList());
     taken.retainAll(wanted.stream().map(Restore::name).toList());
     if (!taken.isEmpty()) {
@@ -181,7 +219,6 @@ public final class Restore {
           "restore into a new cluster, select other topics with --topic, or delete the "
               + "existing topics first");
     }
-    return wanted;
   }
 
   static Map<String, String> configs(JsonNode stored) {
@@ -190,9 +227,20 @@ public final class Restore {
     return configs;
   }
 
-  private static TopicContents scan(BackupDirectory directory, JsonNode topic, StoredGroups groups) {
+  private static TopicContents scan(BackupDirectory directory, JsonNode topic, Map<Integer, Set<Long>> groupOffsets,
+      List<StoredQueue> queues) {
+    int partitions = topic.path("partitions").asInt();
+    List<StoredQueue> own = queues.stream().filter(queue -> queue.topic().equals(name(topic))).toList();
+    Map<Integer, Set<Long>> offsets = new HashMap<>();
+    for (int partition = 0; partition < partitions; partition++) {
+      Set<Long> all = new HashSet<>(groupOffsets.getOrDefault(partition, Set.of()));
+      for (StoredQueue queue : own) {
+        all.add(queue.position(partition));
+      }
+      offsets.put(partition, all);
+    }
     try (InputStream records = directory.readRecords(name(topic))) {
-      return TopicContents.scan(records, topic.path("partitions").asInt(), groups.offsets(name(topic)));
+      return TopicContents.scan(records, partitions, offsets);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED,
           "cannot read the records of topic " + name(topic) + " in the backup (" + e + "); nothing was restored",

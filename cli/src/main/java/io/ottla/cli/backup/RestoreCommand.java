@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
         "Records keep their partition, order, key, headers and timestamp. Offsets restart at 0, and consumer groups "
             + "resume at the same records. Each topic keeps its effective settings, even if this cluster has other "
             + "defaults. ACLs are restored first and users last. Those that already exist are reported and left "
-            + "unchanged."})
+            + "unchanged.",
+        "",
+        "Queues and subscriptions resume at their first unsettled record. Each subscription is paused and gets a new "
+            + "secret, which is printed once. Do not produce to its topic until the restore has finished."})
 public final class RestoreCommand extends ClientCommand {
   @Parameters(paramLabel = "DIRECTORY")
   private Path directory = Path.of("");
@@ -37,24 +40,32 @@ public final class RestoreCommand extends ClientCommand {
   private boolean withoutUsers;
   @Option(names = "--only-users", description = "Restore only users, API keys, ACLs and quotas.")
   private boolean onlyUsers;
+  @Option(names = "--only-queues",
+      description = "Restore only the missing queues and subscriptions of topics that were restored from this backup.")
+  private boolean onlyQueues;
 
   @Override
   public Integer call() throws InterruptedException {
     if (onlyUsers && (withoutUsers || !topics.isEmpty())) {
       throw new IllegalArgumentException("--only-users cannot be combined with --topic or --without-users");
     }
+    if (onlyQueues && onlyUsers) {
+      throw new IllegalArgumentException("--only-queues cannot be combined with --only-users");
+    }
     Restore restore = new Restore(console(), client(), server.credentials(context()));
     try {
       if (onlyUsers) {
         restore.readUsers(directory);
-      } else {
-        restore.read(directory, new Restore.Options(topics,
-            replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
-            applyRetention));
+        return ExitCode.OK;
       }
+      if (onlyQueues) {
+        return restore.readQueues(directory, topics);
+      }
+      return restore.read(directory, new Restore.Options(topics,
+          replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
+          applyRetention));
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the restore failed: " + e.getMessage());
     }
-    return ExitCode.OK;
   }
 }

@@ -27,7 +27,7 @@ final class TopicContents {
   private final List<PartitionContents> partitions = new ArrayList<>();
 
   private static final class PartitionContents {
-    /** Maps each consumer group offset to the number of records below it, counted from the next lower key. */
+    /** Maps each group or queue offset to the number of records below it, counted from the next lower key. */
     private final NavigableMap<Long, Long> recordsBefore = new TreeMap<>();
     private long records;
     private long bytes;
@@ -50,13 +50,13 @@ final class TopicContents {
   private TopicContents() {
   }
 
-  /** @param groupOffsets by partition, the offsets that {@link #translate} will be called with */
-  static TopicContents scan(InputStream records, int partitionCount, Map<Integer, Set<Long>> groupOffsets)
+  /** @param offsets by partition, the offsets that {@link #translate} will be called with */
+  static TopicContents scan(InputStream records, int partitionCount, Map<Integer, Set<Long>> offsets)
       throws IOException {
     TopicContents contents = new TopicContents();
     for (int number = 0; number < partitionCount; number++) {
       PartitionContents partition = new PartitionContents();
-      groupOffsets.getOrDefault(number, Set.of()).forEach(offset -> partition.recordsBefore.put(offset, 0L));
+      offsets.getOrDefault(number, Set.of()).forEach(offset -> partition.recordsBefore.put(offset, 0L));
       contents.partitions.add(partition);
     }
     Lines lines = new Lines(records, false);

@@ -1,0 +1,88 @@
+package io.ottla.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The queues and subscriptions of a backup in progress. Their positions must be read before the records: the backup
+ * then contains the dead letter of every record below a position, and no position is beyond the copied records.
+ */
+final class QueueBackup {
+  private final Console console;
+  private final ClusterClient client;
+  private final List<StoredQueue> found = new ArrayList<>();
+  private boolean complete = true;
+
+  private QueueBackup(Console console, ClusterClient client) {
+    this.console = console;
+    this.client = client;
+  }
+
+  /** Reads the queues and subscriptions that the user may describe. Failures are reported, and are not thrown. */
+  static QueueBackup read(Console console, ClusterClient client) {
+    QueueBackup backup = new QueueBackup(console, client);
+    for (QueueKind kind : QueueKind.values()) {
+      backup.list(kind).forEach(description -> backup.add(kind, description));
+    }
+    return backup;
+  }
+
+  private JsonNode list(QueueKind kind) {
+    try {
+      return client.get("/" + kind.plural()).path(kind.plural());
+    } catch (CommandFailure failure) {
+      if (failure.exitCode() != ExitCode.NOT_FOUND) { // A broker of an earlier release lacks the endpoint.
+        console.printErr("the backup does not include " + kind.plural() + ": " + failure.text());
+        complete &= failure.exitCode() == ExitCode.DENIED;
+      }
+      return Json.array();
+    }
+  }
+
+  private void add(QueueKind kind, JsonNode description) {
+    String name = description.path("name").asText();
+    try {
+      found.add(StoredQueue.of(kind, description, client.get(kind.path(name) + "/positions").path("positions")));
+    } catch (CommandFailure failure) {
+      switch (failure.exitCode()) {
+        case ExitCode.NOT_FOUND -> console.printErr(kind.title(name) + " was deleted during the backup");
+        case ExitCode.DENIED ->
+            console.printErr("the backup does not include " + kind.title(name) + ": " + failure.text());
+        default -> {
+          console.printErr("the backup does not include the positions of " + kind.title(name)
+              + ", so a restore starts it at the first record: " + failure.text());
+          found.add(StoredQueue.of(kind, description, Json.array()));
+          complete = false;
+        }
+      }
+    }
+  }
+
+  /** Adds the queues and subscriptions whose topics are in {@code cluster.json} to that document, and returns them. */
+  List<StoredQueue> addTo(ObjectNode cluster) {
+    Set<String> topics =
+        Set.copyOf(cluster.path("topics").valueStream().map(one -> one.path("name").asText()).toList());
+    for (StoredQueue queue : found) {
+      if (topics.contains(queue.topic())) {
+        queue.addTo(cluster);
+      } else {
+        console.printErr("the backup does not include " + queue.title() + ", because it does not include topic "
+            + queue.topic());
+      }
+    }
+    return StoredQueue.all(cluster);
+  }
+
+  /** Returns false if a request failed for a reason other than a missing endpoint, queue or permission. */
+  boolean isComplete() {
+    return complete;
+  }
+}

@@ -1,0 +1,289 @@
+package io.ottla.cli;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.any;
+import static com.github.tomakehurst.wiremock.client.WireMock.delete;
+import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.get;
+import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
+import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.put;
+import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathMatching;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
+import com.github.tomakehurst.wiremock.http.Fault;
+import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up and restores the queue {@code q} and the subscription {@code s} of topic {@code t}. */
+class BackupQueuesTest {
+  private static final String C = StubbedServer.CLUSTER;
+  private static final String QUEUE = """
+      "topic":"t","lease_ms":9000,"max_deliveries":2,"retry_delay_ms":7,"dead_letter_topic":"dead","max_in_flight":3""";
+  private static final String SUBSCRIPTION = """
+      "topic":"t","url":"https://example.com/h","dead_letter_topic":null,"retry_ms":[100],"timeout_ms":2000,
+      "max_in_flight":4""";
+
+  @RegisterExtension
+  private static final StubbedServer SERVER = new StubbedServer();
+  @TempDir
+  private Path home;
+
+  private static ResponseDefinitionBuilder error(int status, int code) {
+    return jsonResponse("{\"error_code\":" + code + ",\"message\":\"the reason\"}", status);
+  }
+
+  private static List<String> requests() {
+    return SERVER.getAllServeEvents().reversed().stream()
+        .map(event -> event.getRequest().getMethod() + " " + event.getRequest().getUrl().replaceAll("[?].*", ""))
+        .toList();
+  }
+
+  @Nested
+  class Backup {
+    @BeforeEach
+    void cluster() {
+      for (String nothing : List.of("/broker-configs", "/consumer-groups", "/topics/t/configs")) {
+        SERVER.answer(C + nothing, "{\"data\":[]}");
+      }
+      SERVER.answer(C + "/topics", "{\"data\":[{\"topic_name\":\"t\",\"partitions_count\":1}]}");
+      SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":0}");
+      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"q\",\"counts\":null," + QUEUE + "}]}");
+      SERVER.answer("/queues/q/positions", "{\"positions\":[8]}");
+      SERVER.answer("/subscriptions",
+          "{\"subscriptions\":[{\"name\":\"s\",\"state\":\"disabled\"," + SUBSCRIPTION + "}]}");
+      SERVER.answer("/subscriptions/s/positions", "{\"positions\":[9]}");
+    }
+
+    private Outcome backup(int exitCode) {
+      Outcome outcome = SERVER.run(new Cli(home), "backup", home.resolve("b").toString(), "--without-users");
+      assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(exitCode);
+      return outcome;
+    }
+
+    private JsonNode stored(String field) throws IOException {
+      return Json.mapper().readTree(home.resolve("b/cluster.json").toFile()).path(field);
+    }
+
+    @Test
+    void positionsAreReadBeforeTheRecords() throws IOException {
+      assertThat(backup(ExitCode.OK).lines()).containsExactly("backed up 1 topics and 0 groups",
+          "the backup contains 1 queues and 1 subscriptions");
+      assertThat(stored("queues").toString()).isEqualTo("[{\"name\":\"q\"," + QUEUE + ",\"positions\":[8]}]");
+      assertThat(stored("subscriptions").get(0)).isEqualTo(
+          Json.mapper().readTree("{\"name\":\"s\",\"state\":\"disabled\",\"positions\":[9]," + SUBSCRIPTION + "}"));
+      assertThat(requests().stream().takeWhile(request -> !request.startsWith("GET /topics/t")))
+          .contains("GET /queues/q/positions", "GET /subscriptions/s/positions");
+    }
+
+    @Test
+    void anOlderClusterIsBackedUpAsBefore() {
+      SERVER.stubFor(get(urlPathMatching("/queues|/subscriptions")).willReturn(error(404, 404)));
+      Outcome outcome = backup(ExitCode.OK);
+      assertThat(outcome.lines()).containsExactly("backed up 1 topics and 0 groups");
+      assertThat(outcome.err()).doesNotContain("queue", "subscription");
+    }
+
+    @Test
+    void aMissingPermissionIsReportedButIsNotAFailure() {
+      SERVER.stubFor(get(urlPathMatching("/queues|/subscriptions/s/positions")).willReturn(error(403, 40301)));
+      Outcome outcome = backup(ExitCode.OK);
+      assertThat(outcome.lines()).containsExactly("backed up 1 topics and 0 groups");
+      assertThat(outcome.err()).contains("does not include queues", "does not include subscription s");
+    }
+
+    @Test
+    void aQueueWithoutACoordinatorKeepsItsSettings() throws IOException {
+      SERVER.stubFor(get("/queues/q/positions").willReturn(error(503, 50301)));
+      assertThat(backup(ExitCode.PARTLY_DONE).err()).contains("does not include the positions of queue q");
+      assertThat(stored("queues").toString()).isEqualTo("[{\"name\":\"q\"," + QUEUE + ",\"positions\":[]}]");
+    }
+
+    @Test
+    void aFailedListIsAPartialSuccess() throws IOException {
+      SERVER.stubFor(get("/subscriptions").willReturn(error(503, 50301)));
+      assertThat(backup(ExitCode.PARTLY_DONE).err()).contains("does not include subscriptions");
+      assertThat(stored("queues")).hasSize(1);
+    }
+
+    @Test
+    void deletedQueuesAndQueuesWithoutTheirTopicAreOmitted() {
+      SERVER.stubFor(get("/queues/q/positions").willReturn(error(404, 40410)));
+      SERVER.answer(C + "/topics", "{\"data\":[]}");
+      Outcome outcome = backup(ExitCode.OK);
+      assertThat(outcome.lines()).containsExactly("backed up 0 topics and 0 groups");
+      assertThat(outcome.err()).contains("queue q was deleted", "subscription s, because it does not include topic t");
+    }
+  }
+
+  @Nested
+  class Restore {
+    /** Partition 0 has the offsets 7, 9 and 12. Partition 1 is empty, and was added after the positions were read. */
+    @BeforeEach
+    void backupAndCluster() throws IOException {
+      Files.writeString(home.resolve("cluster.json"), """
+          {"format":1,"configs":{},"groups":[],
+           "topics":[{"name":"t","partitions":2,"replication_factor":1,"configs":{}},
+                     {"name":"dead","partitions":1,"replication_factor":1,"configs":{}}],
+           "queues":[{"name":"q",%s,"positions":[8]}],
+           "subscriptions":[{"name":"s",%s,"state":"active","positions":[12]}]}""".formatted(QUEUE, SUBSCRIPTION));
+      Files.createDirectory(home.resolve("topics"));
+      new GZIPOutputStream(Files.newOutputStream(home.resolve("topics/dead.ndjson.gz"))).close();
+      try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(home.resolve("topics/t.ndjson.gz")))) {
+        for (int offset : new int[] {7, 9, 12}) {
+          records.write(("{\"topic\":\"t\",\"partition\":0,\"offset\":" + offset + ",\"key\":null,\"value\":1}\n")
+              .getBytes(StandardCharsets.UTF_8));
+        }
+      }
+      SERVER.answer(C + "/topics", "{\"data\":[]}");
+      SERVER.stubFor(get(urlPathMatching(C + "/topics/.*/configs")).willReturn(okJson("{\"data\":[]}")));
+      SERVER.stubFor(post(urlPathMatching(C + "/topics.*")).willReturn(okJson("{}")));
+      SERVER.stubFor(get(urlPathMatching("/topics/(t|dead)"))
+          .willReturn(okJson("{\"partitions\":[{\"partition\":0},{\"partition\":1}]}")));
+      SERVER.stubFor(get(urlPathMatching("/topics/.*/offsets")).willReturn(okJson("{\"end_offset\":0}")));
+      SERVER.answer("/topics/t/partitions/0/offsets", "{\"end_offset\":3}");
+      SERVER.stubFor(post(urlPathEqualTo("/topics/t")).willReturn(okJson("""
+          {"offsets":[{"partition":0,"offset":0},{"partition":0,"offset":1},{"partition":0,"offset":2}]}""")));
+      SERVER.stubFor(any(urlPathMatching("/(queues|subscriptions)/.*")).willReturn(noContent()));
+      SERVER.stubFor(get(urlPathMatching("/(queues|subscriptions)/.*")).willReturn(error(404, 40410)));
+      SERVER.stubFor(put("/queues/q").willReturn(jsonResponse("{}", 201)));
+      SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"secret\":\"whsec_new\"}", 201)));
+    }
+
+    private Outcome restore(int exitCode, String... options) {
+      Outcome outcome = SERVER.run(new Cli(home),
+          Stream.concat(Stream.of("restore", home.toString()), Stream.of(options)).toArray(String[]::new));
+      assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(exitCode);
+      return outcome;
+    }
+
+    private void edit(String from, String to) throws IOException {
+      Path file = home.resolve("cluster.json");
+      Files.writeString(file, Files.readString(file).replace(from, to));
+    }
+
+    private List<String> changes() {
+      return requests().stream().filter(request -> !request.startsWith("GET")).toList();
+    }
+
+    private void verifySeek(String path, String positions) {
+      SERVER.verify(postRequestedFor(urlPathEqualTo(path + "/seek"))
+          .withRequestBody(equalToJson("{\"positions\":" + positions + "}")));
+    }
+
+    @Test
+    void positionsAreTranslatedAndASubscriptionIsPausedBeforeItIsMoved() {
+      Outcome outcome = restore(ExitCode.OK);
+      assertThat(outcome.lines()).containsExactly("restored 2 topics", "subscription s has the new secret whsec_new",
+          "restored 1 queues and 1 subscriptions");
+      assertThat(outcome.err()).contains("`ottla subscriptions resume s`").doesNotContain("whsec_");
+      assertThat(changes()).endsWith("PUT /subscriptions/s", "POST /subscriptions/s/pause",
+          "POST /subscriptions/s/seek", "PUT /queues/q", "POST /queues/q/seek");
+      SERVER.verify(putRequestedFor(urlPathEqualTo("/subscriptions/s"))
+          .withRequestBody(equalToJson("{\"start\":\"latest\"," + SUBSCRIPTION + "}")));
+      SERVER.verify(putRequestedFor(urlPathEqualTo("/queues/q"))
+          .withRequestBody(equalToJson("{\"start\":\"earliest\"," + QUEUE + "}")));
+      verifySeek("/queues/q", "[1,0]");
+      verifySeek("/subscriptions/s", "[2,0]");
+    }
+
+    @Test
+    void aDeniedDestinationStopsNothingElseAndCanBeRestoredLater() {
+      SERVER.stubFor(put("/subscriptions/s").willReturn(error(422, 42212)));
+      Outcome first = restore(ExitCode.PARTLY_DONE);
+      assertThat(first.lines()).containsExactly("restored 2 topics", "restored 1 queues and 0 subscriptions");
+      assertThat(first.err()).contains("subscription s was not restored: the reason", "--only-queues");
+
+      SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"secret\":\"whsec_later\"}", 201)));
+      SERVER.answer("/queues/q", "{\"topic\":\"t\"}");
+      SERVER.resetRequests();
+      Outcome second = restore(ExitCode.OK, "--only-queues");
+      assertThat(second.out()).contains("whsec_later");
+      assertThat(second.err()).contains("queue q already exists and is left unchanged");
+      assertThat(changes()).containsExactly("PUT /subscriptions/s", "POST /subscriptions/s/pause",
+          "POST /subscriptions/s/seek");
+      verifySeek("/subscriptions/s", "[2,0]");
+    }
+
+    @Test
+    void aSubscriptionThatCannotBePausedIsDeletedWithoutASeek() {
+      SERVER.stubFor(post("/subscriptions/s/pause").willReturn(error(503, 50301)));
+      assertThat(restore(ExitCode.PARTLY_DONE).out()).doesNotContain("whsec_");
+      assertThat(changes()).contains("DELETE /subscriptions/s").doesNotContain("POST /subscriptions/s/seek");
+    }
+
+    @Test
+    void aSubscriptionWhoseSecretWasLostIsDeleted() {
+      SERVER.stubFor(put("/subscriptions/s").willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
+      SERVER.stubFor(delete("/subscriptions/s").willReturn(error(503, 50301)));
+      assertThat(restore(ExitCode.PARTLY_DONE, "--only-queues").err()).contains("`ottla subscriptions delete s`");
+    }
+
+    @Test
+    void aQueueOfAnotherTopicOrClientIsNotMoved() {
+      SERVER.answer("/queues/q", "{\"topic\":\"other\"}");
+      SERVER.stubFor(put("/subscriptions/s").willReturn(okJson("{}")));
+      assertThat(restore(ExitCode.PARTLY_DONE, "--only-queues").err()).contains("in use for topic other",
+          "another client created it");
+      assertThat(changes()).containsExactly("PUT /subscriptions/s");
+    }
+
+    @Test
+    void anIncompleteTopicGetsNoQueues() {
+      SERVER.answer("/topics/t/partitions/0/offsets", "{\"end_offset\":2}");
+      assertThat(restore(ExitCode.PARTLY_DONE, "--only-queues").err()).contains("the backup has 3 records");
+      assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aMissingDeadLetterTopicIsNamed() {
+      SERVER.stubFor(get("/topics/dead").willReturn(error(404, 40401)));
+      assertThat(restore(ExitCode.PARTLY_DONE, "--topic", "t").err())
+          .contains("queue q was not restored: its dead-letter topic dead does not exist");
+    }
+
+    @Test
+    void onlyTheQueuesOfSelectedTopicsAreRestored() {
+      assertThat(restore(ExitCode.OK, "--topic", "dead").lines()).containsExactly("restored 1 topics");
+      restore(ExitCode.USAGE, "--only-queues", "--only-users");
+    }
+
+    @Test
+    void anOlderClusterGetsTheTopics() {
+      SERVER.stubFor(get(urlPathMatching("/(queues|subscriptions)/.*")).willReturn(error(404, 404)));
+      Outcome outcome = restore(ExitCode.PARTLY_DONE);
+      assertThat(outcome.lines()).contains("restored 2 topics");
+      assertThat(outcome.err()).contains("does not support queues", "does not support subscriptions");
+    }
+
+    @Test
+    void unknownPositionsAndAnInactiveStateAreReported() throws IOException {
+      edit("[8]", "[]");
+      edit("active", "disabled");
+      assertThat(restore(ExitCode.OK, "--only-queues").err()).contains("queue q starts at the first record",
+          "was disabled at the time of the backup");
+      verifySeek("/queues/q", "[0,0]");
+    }
+  }
+}
