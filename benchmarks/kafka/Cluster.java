@@ -96,6 +96,10 @@ final class Cluster {
     return bootstrapServers;
   }
 
+  Admin admin() {
+    return admin;
+  }
+
   void awaitBrokers() throws Exception {
     await("all brokers are available", () -> brokerPids().size() == bootstrapServers.split(",").length);
   }

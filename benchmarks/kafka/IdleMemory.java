@@ -69,7 +69,7 @@ final class IdleMemory {
   }
 
   /** A class histogram runs a full garbage collection first, and its last line has the total size. */
-  private static long liveHeapBytes(List<Long> pids) throws Exception {
+  static long liveHeapBytes(List<Long> pids) throws Exception {
     long bytes = 0;
     for (long pid : pids) {
       String histogram = Cluster.run(Cluster.JDK_BIN.resolve("jcmd").toString(), Long.toString(pid),

@@ -18,6 +18,10 @@ record Plan(List<Plan.Target> targets, int partitions, double seconds, int round
   /** A cluster and the settings of the topics in it. */
   record Target(String name, Cluster cluster, Map<String, String> topicSettings) {}
 
+  List<Cluster> clusters() {
+    return targets.stream().map(Target::cluster).distinct().toList();
+  }
+
   /** Returns one target for each cluster. */
   List<Target> withDefaultSettings() {
     return targets.stream().filter(target -> target.topicSettings().isEmpty()).toList();
@@ -46,7 +50,6 @@ record Plan(List<Plan.Target> targets, int partitions, double seconds, int round
   }
 
   private Duration cpuTime() {
-    return withDefaultSettings().stream().map(target -> target.cluster().cpuTime()).reduce(Duration.ZERO,
-        Duration::plus);
+    return clusters().stream().map(Cluster::cpuTime).reduce(Duration.ZERO, Duration::plus);
   }
 }

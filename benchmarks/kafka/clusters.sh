@@ -48,6 +48,8 @@ offsets.topic.replication.factor=3
 # Kafka deletes the files of a deleted topic promptly, instead of during a later measurement.
 log.segment.delete.delay.ms=500
 group.initial.rebalance.delay.ms=0
+# A share group may shorten its heartbeat interval, so that its members get their assignments sooner.
+group.share.min.heartbeat.interval.ms=200
 CONF
   cat >"$data/$1.args" <<ARGS
 -Xmx1g -Xms1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35
@@ -104,9 +106,9 @@ clean_up() {
   exit $status
 }
 
-# Splits the script's arguments at -- into options of `ottla up` and options of the load generator, and starts both
-# clusters. Sets $data to their directory.
-start_clusters() {
+# Splits the script's arguments at -- into options of `ottla up` and options of the load generator, and starts Ottla.
+# Sets $data to the directory for both clusters.
+start_ottla() {
   while [ $# -gt 0 ] && [ "$1" != -- ]; do cluster+=("$1") && shift; done
   if [ $# -gt 0 ]; then shift && load=("$@"); fi
   "$root/ottla" bench --help >/dev/null # This rebuilds outdated modules.
@@ -117,6 +119,10 @@ start_clusters() {
   trap clean_up EXIT
   trap 'exit 130' INT TERM
   attended "$root/ottla" up --data-dir "$data/ottla" --base-port "$base_port" "${cluster[@]}" >"$data/up.txt"
+}
+
+start_clusters() {
+  start_ottla "$@"
   start_kafka
 }
 
