@@ -288,3 +288,70 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="ClockWrong",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: QueueBacklogGrows
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_available_records{cluster="ill",instance="1",queue="jobs"}', values: '2000+100x60'}
+      - {series: 'ottla_queue_available_records{cluster="well",instance="1",queue="draining"}', values: '90000-1000x60'}
+      - {series: 'ottla_queue_available_records{cluster="well",instance="1",queue="small"}', values: '0+10x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueBacklogGrows",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: QueueRecordsOld
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_oldest_age_seconds{cluster="ill",instance="1",queue="jobs"}', values: '0+60x60'}
+      - {series: 'ottla_queue_oldest_age_seconds{cluster="well",instance="1",queue="jobs"}', values: '5x32 7200x3 5x25'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueRecordsOld",alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: QueueDeadLetters
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_dead_records{cluster="ill",instance="1",queue="jobs"}', values: '7x15 9x45'}
+      - {series: 'ottla_queue_dead_records{cluster="well",instance="1",queue="jobs"}', values: '7x15 stale'}
+      - {series: 'ottla_queue_dead_records{cluster="well",instance="2",queue="jobs"}', values: '_x15 7x45'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueDeadLetters",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: QueueDeadLettersStuck
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_pending_dead_letters{cluster="ill",instance="1",queue="jobs"}', values: '3x60'}
+      - {series: 'ottla_queue_pending_dead_letters{cluster="well",instance="1",queue="jobs"}', values: '0x12 3x3 0x45'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueDeadLettersStuck",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: QueueRecordsLost
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_lost_records_total{cluster="ill",instance="1"}', values: '0x5 40x55'}
+      - {series: 'ottla_queue_lost_records_total{cluster="well",instance="1"}', values: '40x5 0x55'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueRecordsLost",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: QueueMemoryFull
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_memory_used_bytes{cluster="ill",instance="1"}', values: '95x60'}
+      - {series: 'ottla_queue_memory_limit_bytes{cluster="ill",instance="1"}', values: '100x60'}
+      - {series: 'ottla_queue_memory_used_bytes{cluster="well",instance="1"}', values: '50x60'}
+      - {series: 'ottla_queue_memory_limit_bytes{cluster="well",instance="1"}', values: '100x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueMemoryFull",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: SubscriptionDisabled
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_disabled{cluster="ill",instance="1",queue="hook"}', values: '0x2 1x58'}
+      - {series: 'ottla_queue_disabled{cluster="well",instance="1",queue="hook"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="SubscriptionDisabled",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]

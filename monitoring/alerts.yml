@@ -210,3 +210,55 @@ groups:
         annotations:
           summary: A broker's clock differs from the clocks of most other brokers. The broker uses their time for record timestamps.
           remedy: Correct the clock of the broker's host, and check that time synchronization works (`timedatectl`, `chronyc tracking`).
+
+  - name: queues
+    rules:
+      - alert: QueueBacklogGrows
+        expr: >-
+          max by (cluster, queue) (ottla_queue_available_records) > 1000
+          and deriv(max by (cluster, queue) (ottla_queue_available_records)[15m:1m]) > 0
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: A queue or subscription has more than 1,000 available records, and their number is growing.
+          remedy: Add workers, or raise `max_in_flight`. See [Queue problems](troubleshooting.md#queue-and-subscription-problems).
+      - alert: QueueRecordsOld
+        expr: max by (cluster, queue) (ottla_queue_oldest_age_seconds) > 900
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: The oldest unsettled record of a queue or subscription has been due for more than 15 minutes.
+          remedy: Check that the workers are running, or that the subscription is active. See [Queue problems](troubleshooting.md#queue-and-subscription-problems).
+      - alert: QueueDeadLetters
+        # The total moves between brokers with the queue's coordinator, so each broker's series is compared with itself.
+        expr: max by (cluster, queue) (delta(ottla_queue_dead_records[15m])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: A queue or subscription has given up on records, because a worker rejected them or their last delivery failed.
+          remedy: Read the reasons in the [dead letters](../reference/queues.md#dead-letters), fix the cause, and redrive the records.
+      - alert: QueueDeadLettersStuck
+        expr: max by (cluster, queue) (ottla_queue_pending_dead_letters) > 0
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: A broker cannot write to a dead-letter topic. The dead records count toward `max_in_flight`, so deliveries eventually stop.
+          remedy: Search the brokers' logs for `event=dead_letter_not_written`. Re-create or repair the dead-letter topic.
+      - alert: QueueRecordsLost
+        expr: sum by (cluster, instance) (increase(ottla_queue_lost_records_total[10m])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: Records were deleted from their topic before a queue or subscription settled them.
+          remedy: Find the queue with the oldest records in the panel "Age of the oldest record". Raise its topic's `retention.ms` or `retention.bytes`, and add workers.
+      - alert: QueueMemoryFull
+        expr: ottla_queue_memory_used_bytes / ottla_queue_memory_limit_bytes > 0.9
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: The unsettled records of a broker's queues use more than 90% of their [memory limit](../reference/queues.md#limits). At the limit, queues stop reading new records.
+          remedy: Look for many delayed records or retries in the panel "Leased and delayed records". Repair failing receivers, or give all brokers a larger heap.
+      - alert: SubscriptionDisabled
+        expr: max by (cluster, queue) (ottla_queue_disabled) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: A push subscription is disabled because its receiver responded with status 410.
+          remedy: Correct the URL or the receiver, and then [resume the subscription](../reference/webhooks.md#responses-and-retries). Delete the subscription if it is no longer needed.

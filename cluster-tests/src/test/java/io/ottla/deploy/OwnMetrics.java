@@ -8,6 +8,10 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.boot.TestCertificate;
+import io.ottla.broker.dispatch.QueueCoordinators;
+import io.ottla.broker.dispatch.QueueServices;
+import io.ottla.broker.dispatch.WebhookSender;
+import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.kafka.ClientSoftware;
@@ -19,17 +23,21 @@ import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
+import io.ottla.broker.metrics.QueueMetrics;
 import io.ottla.broker.metrics.SchemaMetrics;
 import io.ottla.broker.metrics.TailMetrics;
+import io.ottla.broker.queue.QueueMemory;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.Authenticator;
 import io.ottla.broker.security.Throttle;
+import io.ottla.broker.state.Now;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.Tls;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.random.RandomSource;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.controller.metrics.QuorumMetrics;
 import io.ottla.controller.raft.ReplicaKey;
@@ -47,6 +55,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStore;
@@ -92,6 +102,7 @@ final class OwnMetrics {
     new TailMetrics(registry, new TailLimits(1));
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
+    bindQueues(registry);
     new KafkaMetrics(registry, List.of("KAFKA"), 1);
     new ClientSoftware(registry);
     bindSecurity(registry);
@@ -105,6 +116,14 @@ final class OwnMetrics {
       }
     }
     return all;
+  }
+
+  private static void bindQueues(MeterRegistry registry) {
+    QueueServices services = new QueueServices(unasked(BrokerView.class), unasked(RecordGateway.class),
+        unasked(AdminGateway.class), unasked(WebhookSender.class), new QueueMemory(1), MemoryBudget.unlimited(),
+        () -> new Now(0, 0), unasked(RandomSource.class), Runnable::run, new LongAdder(), new AtomicInteger());
+    new QueueMetrics(registry, new QueueCoordinators(services, _ -> null)).close();
+    var _ = QueueMetrics.attemptCounter(registry);
   }
 
   /** Registers the metrics of a broker that has TLS and every authentication mechanism enabled. */
