@@ -22,13 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The manual's console examples, word for word and in their order, on a machine that has the archive and a Java runtime
- * and nothing else. What a page shows below a command has to come out of it; "…" stands for anything.
+ * The manual's console examples, word for word and in their order, on a machine that has the archive, a Java runtime,
+ * curl and jq. What a page shows below a command has to come out of it; "…" stands for anything.
  */
 class FirstCommandsIT {
   private static final List<String> PAGES = List.of("README.md", "docs/reference/command-line.md",
       "docs/reference/rest-api.md", "docs/reference/settings.md", "docs/guides/operations.md",
-      "docs/guides/troubleshooting.md", "docs/reference/any-body.md", "docs/reference/safe-retries.md");
+      "docs/guides/troubleshooting.md", "docs/reference/any-body.md", "docs/reference/safe-retries.md",
+      "docs/reference/queues.md");
   private static final Pattern BLOCK = Pattern.compile("^```console\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
   private static final String PROMPT = "$ ";
   private static final int MINUTES = 6;
