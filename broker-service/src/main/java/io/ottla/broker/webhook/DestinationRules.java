@@ -3,6 +3,7 @@ package io.ottla.broker.webhook;
 import io.ottla.common.config.AddressRange;
 import io.ottla.common.config.AllowedDestination;
 import io.ottla.common.config.HostAndPort;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -28,24 +29,27 @@ public record DestinationRules(List<AllowedDestination> allowed) {
   public boolean allows(WebhookUrl url, InetAddress address) {
     InetAddress plain = fromBytes(address.getAddress()); // converts an IPv4-mapped address to IPv4
     return allowed.stream().anyMatch(entry -> switch (entry) {
-      case AllowedDestination.Public _ -> url.secure() && isPublic(plain);
+      case AllowedDestination.Public _ -> url.secure() && isPublic(unwrapped(address));
       case AllowedDestination.Range(AddressRange range) -> range.contains(plain);
       case AllowedDestination.Host(HostAndPort named) ->
           named.port() == url.port() && WebhookUrl.withoutBrackets(named.host()).equalsIgnoreCase(url.host());
     });
   }
 
-  private static boolean isPublic(InetAddress address) {
+  /** Returns the IPv4 address inside an IPv4-mapped, NAT64 or 6to4 address, and any other address unchanged. */
+  static InetAddress unwrapped(InetAddress address) {
     byte[] bytes = address.getAddress();
-    if (bytes.length == 4) {
+    if (NAT64.contains(address)) {
+      return fromBytes(Arrays.copyOfRange(bytes, 12, 16));
+    }
+    return fromBytes(SIX_TO_FOUR.contains(address) ? Arrays.copyOfRange(bytes, 2, 6) : bytes);
+  }
+
+  private static boolean isPublic(InetAddress address) {
+    if (address instanceof Inet4Address) {
       return RESERVED_V4.stream().noneMatch(range -> range.contains(address));
     }
-    if (NAT64.contains(address)) {
-      return isPublic(fromBytes(Arrays.copyOfRange(bytes, 12, 16)));
-    }
-    if (SIX_TO_FOUR.contains(address)) {
-      return isPublic(fromBytes(Arrays.copyOfRange(bytes, 2, 6)));
-    }
+
     return GLOBAL_UNICAST_V6.contains(address) && RESERVED_V6.stream().noneMatch(range -> range.contains(address));
   }
 

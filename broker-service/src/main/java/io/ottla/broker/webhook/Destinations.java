@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The guard against server-side request forgery. It resolves the host of a URL and checks every address, and the caller
@@ -25,6 +28,7 @@ public final class Destinations {
   private final DestinationRules rules;
   private final Supplier<List<HostAndPort>> ownListeners;
   private final Resolver resolver;
+  private final Predicate<InetAddress> hasInterface;
   /** A lookup blocks a platform thread, so concurrent lookups of one name share it. */
   private final Map<String, CompletableFuture<List<InetAddress>>> lookups = new ConcurrentHashMap<>();
   private final Executor threads = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-webhook-dns"));
@@ -36,6 +40,13 @@ public final class Destinations {
 
   /** @param ownListeners returns the known listeners of the cluster's nodes, which are never allowed */
   public Destinations(DestinationRules rules, Supplier<List<HostAndPort>> ownListeners, Resolver resolver) {
+    this(rules, ownListeners, resolver, Destinations::hasInterface);
+  }
+
+  /** @param hasInterface returns whether a network interface of this machine has an address */
+  Destinations(DestinationRules rules, Supplier<List<HostAndPort>> ownListeners, Resolver resolver,
+      Predicate<InetAddress> hasInterface) {
+    this.hasInterface = hasInterface;
     this.rules = rules;
     this.ownListeners = ownListeners;
     this.resolver = resolver;
@@ -50,7 +61,8 @@ public final class Destinations {
     if (rules.allowed().isEmpty()) {
       throw WebhookUrl.notAllowed("this broker allows no destinations");
     }
-    List<InetAddress> addresses = lookUp(url.host(), timeoutMs);
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    List<InetAddress> addresses = lookUp(url.host(), deadlineNanos);
     if (addresses.isEmpty()) {
       throw WebhookUrl.notAllowed("the host " + url.host() + " does not resolve");
     }
@@ -58,14 +70,16 @@ public final class Destinations {
       throw WebhookUrl.notAllowed("no entry allows " + (url.secure() ? "https://" : "http://") + url.authority());
     }
     for (HostAndPort own : ownListeners.get()) {
-      if (own.port() == url.port() && overlap(addresses, lookUp(WebhookUrl.withoutBrackets(own.host()), timeoutMs))) {
+      if (own.port() == url.port()
+          && overlap(addresses, lookUp(WebhookUrl.withoutBrackets(own.host()), deadlineNanos))) {
         throw WebhookUrl.notAllowed(url.authority() + " is a listener of this cluster");
       }
     }
     return addresses;
   }
 
-  private List<InetAddress> lookUp(String host, long timeoutMs) {
+  /** Returns no address for an unknown name. A timeout is an error, because the name may be one of a listener. */
+  private List<InetAddress> lookUp(String host, long deadlineNanos) {
     CompletableFuture<List<InetAddress>> created = new CompletableFuture<>();
     CompletableFuture<List<InetAddress>> running = lookups.putIfAbsent(host, created);
     if (running == null) {
@@ -73,7 +87,7 @@ public final class Destinations {
         List<InetAddress> found;
         try {
           found = List.of(resolver.resolve(host));
-        } catch (UnknownHostException | IllegalArgumentException e) {
+        } catch (UnknownHostException | RuntimeException e) {
           found = List.of();
         }
         lookups.remove(host);
@@ -81,19 +95,30 @@ public final class Destinations {
       });
     }
     CompletableFuture<List<InetAddress>> lookup = running == null ? created : running;
-    return Futures.await(lookup, timeoutMs) ? lookup.join() : List.of();
+    if (!Futures.await(lookup, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()))) {
+      throw WebhookUrl.notAllowed("the DNS lookup of " + host + " timed out");
+    }
+    return lookup.join();
   }
 
   /** Returns whether two lists share a host. All addresses of this machine count as one host. */
-  private static boolean overlap(List<InetAddress> one, List<InetAddress> other) {
-    return !Collections.disjoint(one, other)
-        || (one.stream().anyMatch(Destinations::isLocal) && other.stream().anyMatch(Destinations::isLocal));
+  private boolean overlap(List<InetAddress> one, List<InetAddress> other) {
+    return !Collections.disjoint(forms(one), forms(other))
+        || (forms(one).stream().anyMatch(this::isLocal) && forms(other).stream().anyMatch(this::isLocal));
   }
 
-  private static boolean isLocal(InetAddress address) {
+  /** Returns the addresses together with the IPv4 addresses that they embed. */
+  private static List<InetAddress> forms(List<InetAddress> addresses) {
+    return addresses.stream().flatMap(address -> Stream.of(address, DestinationRules.unwrapped(address))).toList();
+  }
+
+  private boolean isLocal(InetAddress address) {
+    return address.isLoopbackAddress() || address.isAnyLocalAddress() || hasInterface.test(address);
+  }
+
+  private static boolean hasInterface(InetAddress address) {
     try {
-      return address.isLoopbackAddress() || address.isAnyLocalAddress()
-          || NetworkInterface.getByInetAddress(address) != null;
+      return NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
       return true;
     }

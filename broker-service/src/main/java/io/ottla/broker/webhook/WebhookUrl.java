@@ -20,6 +20,10 @@ public record WebhookUrl(boolean secure, String host, int port, String authority
   /** {@link URI} rejects host names with underscores, which are common for containers. */
   private static final Pattern AUTHORITY = Pattern.compile("(\\[[\\p{XDigit}:.]+]|[\\w.-]+)(?::(\\d{1,5}))?");
 
+  /** A host that ends in a decimal or hexadecimal number is an IPv4 address, as in the WHATWG URL Standard. */
+  private static final Pattern NUMERIC_HOST = Pattern.compile("(?i)(.*\\.)?(\\d+|0x\\p{XDigit}*)\\.?");
+  private static final Pattern DOTTED_DECIMAL = Pattern.compile("(0|[1-9]\\d{0,2})(\\.(0|[1-9]\\d{0,2})){3}");
+
   /** @throws OttlaException DESTINATION_NOT_ALLOWED unless the text is an HTTP or HTTPS URL without credentials */
   public static WebhookUrl parse(String text) {
     if (text.length() > MAX_LENGTH) {
@@ -39,6 +43,10 @@ public record WebhookUrl(boolean secure, String host, int port, String authority
     Matcher parts = AUTHORITY.matcher(authority);
     if (!parts.matches()) {
       throw notAllowed(authority.contains("@") ? "it contains a user name" : "it has no valid host");
+    }
+    // Resolvers disagree about the other forms: 0177.0.0.1 is a loopback address to some, and public to others.
+    if (NUMERIC_HOST.matcher(parts.group(1)).matches() && !DOTTED_DECIMAL.matcher(parts.group(1)).matches()) {
+      throw notAllowed("an IPv4 address must be four decimal numbers without leading zeros");
     }
     int port = parts.group(2) != null ? Integer.parseInt(parts.group(2)) : secure ? 443 : 80;
     if (port < 1 || port > 65_535) {
