@@ -6,6 +6,7 @@ import io.ottla.broker.queue.Message;
 import io.ottla.broker.queue.PushFailure;
 import io.ottla.broker.queue.ReadAhead;
 import io.ottla.broker.queue.Settlement;
+import io.ottla.broker.webhook.RetrySchedule;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
@@ -33,7 +34,7 @@ final class PushWorker {
   private static final int BUDGET_FRACTION = 8;
   private static final int RECEIVE_BYTES = 1024 * 1024;
   private static final long RECEIVE_WAIT_MS = 60_000;
-  private static final long MAX_RETRY_AFTER_MS = 3_600_000;
+
   private static final int GONE = 410;
 
   private final QueueStore store;
@@ -116,9 +117,8 @@ final class PushWorker {
     if (status == GONE) {
       goneRevision = subscription.revision();
     }
-    long plannedMs = subscription.settings().retryDelayMs(message.deliveryCount());
-    long delayMs = Math.max(plannedMs + services.random().nextInt((int) (plannedMs / 10) + 1),
-        Math.min(result.retryAfterMs(), MAX_RETRY_AFTER_MS));
+    long delayMs = RetrySchedule.delayMs(subscription.settings(), message.deliveryCount(), result.retryAfterMs(),
+        services.random());
     store.change((state, now) -> {
       state.setLastFailure(new PushFailure(now.epochMs(), result.status(), result.error()));
       state.settle(message.lease(),

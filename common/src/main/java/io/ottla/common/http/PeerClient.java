@@ -290,7 +290,8 @@ public final class PeerClient implements AutoCloseable {
     return delayMs > 0 ? Mono.delay(Duration.ofMillis(delayMs)).then() : Mono.empty();
   }
 
-  static Context ignoreLateFailures(Context context) {
+  /** Logs failures that arrive after a cancellation at debug level instead of as errors. */
+  public static Context ignoreLateFailures(Context context) {
     return context.put(LATE_FAILURE_HOOK, (Consumer<Throwable>) PeerClient::late);
   }
 

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.webhook;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.resolver.NoopAddressResolverGroup;
 import io.ottla.broker.dispatch.WebhookSender;
@@ -10,6 +11,7 @@ import io.ottla.broker.http.api.v2.RawRecordHeaders;
 import io.ottla.broker.queue.Lease;
 import io.ottla.broker.queue.Message;
 import io.ottla.broker.webhook.Destinations;
+import io.ottla.broker.webhook.RetrySchedule;
 import io.ottla.broker.webhook.WebhookSignature;
 import io.ottla.broker.webhook.WebhookUrl;
 import io.ottla.common.error.OttlaException;
@@ -24,9 +26,6 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.time.format.DateTimeFormatter;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +46,7 @@ import reactor.netty.resources.LoopResources;
  */
 public final class WebhookClient implements WebhookSender, AutoCloseable {
   private static final int MAX_RESPONSE_BYTES = 64 * 1024;
+  private static final int MAX_HEADER_BYTES = 32 * 1024;
   /** Above the broker's limit for attempts, so that an attempt never waits for another subscription's connection. */
   private static final int MAX_CONNECTIONS = 4096;
   private static final Duration MAX_IDLE = Duration.ofSeconds(4);
@@ -73,7 +73,9 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
           .maxIdleTime(MAX_IDLE).evictInBackground(MAX_IDLE).lifo()
           .disposeInactivePoolsInBackground(Duration.ofMinutes(1), Duration.ofMinutes(1)).build();
       transport = new Transport(loops, pool,
-          HttpClient.create(pool).runOn(loops).resolver(NoopAddressResolverGroup.INSTANCE).followRedirect(false));
+          HttpClient.create(pool).runOn(loops).resolver(NoopAddressResolverGroup.INSTANCE).followRedirect(false)
+              .httpResponseDecoder(decoder -> decoder.maxHeaderSize(MAX_HEADER_BYTES))
+              .doOnRequest((_, connection) -> connection.addHandlerLast(new InterimResponseFilter())));
     }
     return transport.client();
   }
@@ -85,8 +87,11 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
     try {
       WebhookUrl url = WebhookUrl.parse(webhook.url());
       byte[] body = Objects.requireNonNullElse(message.record().value(), new byte[0]);
-      for (InetAddress address : destinations.resolve(url, webhook.timeoutMs())) {
-        HttpClient client = connectedTo(url, address)
+      List<InetAddress> addresses = destinations.resolve(url, webhook.timeoutMs());
+      // An address that drops packets must leave time for the next address.
+      int connectTimeoutMs = webhook.timeoutMs() / Math.min(addresses.size(), 3);
+      for (InetAddress address : addresses) {
+        HttpClient client = connectedTo(url, address).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
             .headers(headers -> addHeaders(headers.set("Host", url.authority()), subscription, webhook, topic, message,
                 body));
         Result answer = post(client, url, body, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
@@ -137,11 +142,12 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
         .response((response, content) -> {
           int status = response.status().code();
           head.complete(new Result(status, "The receiver responded with status " + status + ".",
-              retryAfterMs(response.responseHeaders().get("Retry-After"))));
+              RetrySchedule.retryAfterMs(response.responseHeaders().get("Retry-After"), wallClock.getAsLong())));
           // The body is read only so that the connection can be reused.
           return content.scan(0L, (bytes, chunk) -> bytes + chunk.readableBytes())
               .takeUntil(bytes -> bytes >= MAX_RESPONSE_BYTES);
-        }).then().timeout(timeout).toFuture().handle((_, error) -> error).join();
+        }).then().timeout(timeout).contextWrite(PeerClient::ignoreLateFailures).toFuture().handle((_, error) -> error)
+        .join();
     if (head.isDone()) {
       return head.join();
     }
@@ -157,19 +163,6 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
       }
     }
     return new Result(null, "The receiver closed the connection without a valid response.", 0);
-  }
-
-  private long retryAfterMs(@Nullable String header) {
-    if (header == null) {
-      return 0;
-    }
-    try {
-      return header.matches("\\d{1,15}") ? Long.parseLong(header) * 1000
-          : Math.max(0, ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME).toEpochSecond() * 1000
-              - wallClock.getAsLong());
-    } catch (DateTimeParseException e) {
-      return 0;
-    }
   }
 
   @Override
