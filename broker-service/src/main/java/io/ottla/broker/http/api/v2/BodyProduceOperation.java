@@ -42,12 +42,12 @@ import java.lang.annotation.RetentionPolicy;
         description = "Instead of `Record-Key`: the key of every record, in base64."),
     @Parameter(name = RecordFields.TIMESTAMP, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
         description = RecordSchemas.TIME + " The default is the time of arrival."),
+    @Parameter(name = RecordFields.TOMBSTONE, in = ParameterIn.HEADER, schema = @Schema(implementation = Boolean.class),
+        description = "If true, the request produces one record without a value, and the body must be empty."),
     @Parameter(name = RecordFields.DELAY, in = ParameterIn.HEADER, schema = @Schema(implementation = Long.class),
         description = "The milliseconds after which queues and subscriptions deliver the records."),
     @Parameter(name = RecordFields.DELIVER_AT, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
-        description = "Instead of `Record-Delay`: the delivery time. " + RecordSchemas.TIME),
-    @Parameter(name = RecordFields.TOMBSTONE, in = ParameterIn.HEADER, schema = @Schema(implementation = Boolean.class),
-        description = "If true, the request produces one record without a value, and the body must be empty.")})
+        description = "Instead of `Record-Delay`: the delivery time. " + RecordSchemas.TIME)})
 @RequestBody(description = "Any media type except `application/vnd.kafka.*`.", content = {
     @Content(mediaType = MediaTypes.JSON, schema = @Schema(description = "Any JSON. An array has one record for each "
         + "element."), examples = {
