@@ -60,20 +60,15 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
   public void alter(AlterQueueRequest request) {
     if (view.image().topic(InternalTopic.QUEUES).isEmpty()) {
       metadata.accept(List.of(new MetadataRecord.TopicRecord(STATE_TOPIC, InternalTopic.QUEUES.usualName()),
-          statePartition(), new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, InternalTopic.QUEUES.idSetting(),
+          new MetadataRecord.PartitionRecord(STATE_TOPIC, 0,
+              PartitionState.created(List.of(1), List.of(1), List.of(new UUID(1, 1)))),
+          new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, InternalTopic.QUEUES.idSetting(),
               STATE_TOPIC.toString())));
     }
     metadata.accept(List.of(request.action() == AlterQueueRequest.Action.DELETE
         ? new MetadataRecord.RemoveQueue(request.definition().name())
         : new MetadataRecord.QueueRecord(request.definition())));
     skip(0);
-  }
-
-  private MetadataRecord statePartition() {
-    PartitionState created = PartitionState.created(List.of(1), List.of(1), List.of(new UUID(1, 1)));
-    return new MetadataRecord.PartitionRecord(STATE_TOPIC, 0,
-        new PartitionState(List.of(1), List.of(1), List.of(), PartitionState.NO_LEADER, List.of(), List.of(), 1,
-            created.leaderRecoveryState(), leadership.epoch(), leadership.epoch(), List.of(new UUID(1, 1))));
   }
 
   /** Advances the coordinator's clock and runs its timers. */
@@ -85,7 +80,8 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
   /** Replaces the coordinator with one that knows only the stored state. */
   public synchronized void failOver() {
     leadership = leadership.next();
-    metadata.accept(List.of(statePartition()));
+    metadata.accept(
+        List.of(new MetadataRecord.PartitionChange(STATE_TOPIC, 0, null, null, null, null, null, null, 1, null, null)));
     skip(0);
   }
 

@@ -12,6 +12,9 @@ import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -93,6 +96,12 @@ public final class MetadataFixtures {
     records.addAll(oneOfEachOfScram());
     records.add(new MetadataRecord.SchemaRecord(new UUID(7, 1), 3, "{\"title\": \"ä\"}"));
     records.add(new MetadataRecord.SchemaRecord(new UUID(7, 1), 3, null));
+    QueueDefinition queue = new QueueDefinition("jobs", new UUID(5, 5), 1, TOPIC, 1_700_000_000_000L, "latest", 2,
+        List.of(0L, 1L << 40), new QueueSettings(30_000, 5, List.of(0L), "dead", 2000), null);
+    records.add(new MetadataRecord.QueueRecord(queue));
+    records.add(new MetadataRecord.QueueRecord(queue.with(new QueueSettings(20_000, 3, List.of(100L, 5_000L), null, 10),
+        new Webhook("https://example.com/hook", 15_000, Webhook.State.PAUSED, "whsec_new", "whsec_old", 7))));
+    records.add(new MetadataRecord.RemoveQueue("jobs"));
     return records;
   }
 

@@ -99,6 +99,9 @@ class ApiDescriptionTest {
   @Test
   void everyExampleWorksAsItIs() throws Exception {
     for (Operation operation : ApiServer.document().operations()) {
+      if (QueueDefinitionsApiTest.isAboutQueues(operation)) {
+        continue; // that test runs these examples
+      }
       if (operation.node().at("/responses/200/content").has(TailType.SSE)) {
         try (OpenTail tail = OpenTail.sse(operation.example(),
             "Last-Event-ID", operation.path().equals("/topics/{topic}/records/") ? "0:0@" + new UUID(7, 7) : "")) {

@@ -62,7 +62,7 @@ final class ApiServer {
       "" + MAX_BODY_BYTES, "http.max.records", "" + MAX_RECORDS, "message.max.bytes", "10000", "listeners",
       "CLIENT://127.0.0.1:8081,INTERNAL://127.0.0.1:19081,STRIMZI://127.0.0.1:" + PORTS.get(Dialect.STRIMZI)
           + ",REDPANDA://127.0.0.1:" + PORTS.get(Dialect.REDPANDA) + ",CONFLUENT://127.0.0.1:" + CONFLUENT_PORT,
-      "http.cors.allowed.origins", "STRIMZI=https://shop.example"));
+      "http.cors.allowed.origins", "STRIMZI=https://shop.example", "webhook.allowed.destinations", "127.0.0.1:8000"));
 
   private static @Nullable ApiDocument document;
 

@@ -1,0 +1,146 @@
+package io.ottla.broker.http.api;
+
+import static io.ottla.broker.http.api.QueueFixtures.JSON;
+import static io.ottla.broker.http.api.QueueFixtures.append;
+import static io.ottla.broker.http.api.QueueFixtures.json;
+import static io.ottla.broker.http.api.QueueFixtures.outcome;
+import static io.ottla.broker.http.api.QueueFixtures.prepare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Permission;
+import io.ottla.common.security.ResourceType;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The ACLs of queues and subscriptions. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class QueueAccessApiTest {
+  private static final String QUEUE = "{\"topic\":\"work\",\"dead_letter_topic\":\"dead\"}";
+  private static final String HOOK = "{\"topic\":\"work\",\"url\":\"http://127.0.0.1:8000/\"}";
+
+  private ClosedServer server;
+
+  @BeforeAll
+  void start() throws Exception {
+    server = new ClosedServer(Map.of("webhook.allowed.destinations", "127.0.0.1:8000"));
+  }
+
+  @AfterAll
+  void stop() {
+    server.close();
+  }
+
+  private void createQueues() throws Exception {
+    server.reset();
+    prepare(server.cluster);
+    json(as("admin", "PUT /queues/jobs", QUEUE));
+    json(as("admin", "PUT /subscriptions/hook", HOOK));
+  }
+
+  private HttpResponse<String> as(String user, String request, String body) throws Exception {
+    String[] parts = request.split(" ", -1);
+    return server.send(user, parts[0], parts[1], JSON, body);
+  }
+
+  /** Returns an ACL of bob from its operation, resource type and name. */
+  private static Acl acl(String text) {
+    String[] parts = text.split(":", -1);
+    return ClosedServer.acl("bob", AclOperation.valueOf(parts[0]), ResourceType.valueOf(parts[1]), parts[2],
+        Permission.ALLOW);
+  }
+
+  private void grant(Stream<String> acls) {
+    server.cluster.change(acls.<MetadataRecord>map(text -> new MetadataRecord.AclRecord(acl(text))).toList());
+  }
+
+  Stream<Arguments> requests() {
+    String worker = "READ:GROUP:jobs READ:TOPIC:work";
+    String reader = "READ:GROUP:hook READ:TOPIC:work";
+    String owner = reader + " ALTER:CLUSTER:kafka-cluster";
+    String receipts = "{\"receipts\":[\"a\"]}";
+    String seek = "{\"to\":\"latest\"}";
+    return Stream.of(arguments("PUT /queues/jobs", QUEUE, worker + " WRITE:TOPIC:dead", "200"),
+        arguments("GET /queues/jobs", "", "DESCRIBE:GROUP:jobs", "200"),
+        arguments("GET /queues/jobs/positions", "", "DESCRIBE:GROUP:jobs", "200"),
+        arguments("GET /queues/missing", "", "DESCRIBE:GROUP:missing", "404/40410"),
+        arguments("DELETE /queues/jobs", "", "DELETE:GROUP:jobs", "204"),
+        arguments("POST /queues/jobs/receive", "", worker, "200"),
+        arguments("POST /queues/jobs/ack", receipts, worker, "400/400"),
+        arguments("POST /queues/jobs/release", receipts, worker, "400/400"),
+        arguments("POST /queues/jobs/extend", receipts, worker, "400/400"),
+        arguments("POST /queues/jobs/reject", receipts, worker, "400/400"),
+        arguments("POST /queues/jobs/redrive", "{}", worker, "200"),
+        arguments("POST /queues/jobs/seek", seek, worker, "204"),
+        arguments("PUT /subscriptions/hook", HOOK, owner, "200"),
+        arguments("POST /subscriptions/hook/rotate-secret", "{}", owner, "200"),
+        arguments("POST /subscriptions/hook/pause", "", reader, "204"),
+        arguments("POST /subscriptions/hook/resume", "", reader, "204"),
+        arguments("POST /subscriptions/hook/seek", seek, reader, "204"),
+        arguments("GET /subscriptions/hook", "", "DESCRIBE:GROUP:hook", "200"),
+        arguments("DELETE /subscriptions/hook", "", "DELETE:GROUP:hook", "204"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("requests")
+  void aRequestNeedsEachOfItsPermissionsAndNoOther(String request, String body, String acls, String allowed)
+      throws Exception {
+    List<String> needed = List.of(acls.split(" "));
+    for (String missing : needed) {
+      createQueues();
+      grant(needed.stream().filter(acl -> !acl.equals(missing)));
+      Map<String, QueueDefinition> before = server.cluster.image().queues();
+      assertThat(outcome(as("bob", request, body))).as("without " + missing).isEqualTo("403/40301");
+      assertThat(server.cluster.image().queues()).isEqualTo(before);
+    }
+    grant(Stream.of(needed.getLast()));
+    assertThat(outcome(as("bob", request, body))).isEqualTo(allowed);
+  }
+
+  @Test
+  void aListContainsOnlyWhatTheUserMayDescribe() throws Exception {
+    createQueues();
+    json(as("admin", "PUT /queues/visible", QUEUE));
+    grant(Stream.of("DESCRIBE:GROUP:visible"));
+    assertThat(json(server.get("bob", "/queues")).findValuesAsText("name")).containsExactly("visible");
+    assertThat(json(server.get("bob", "/subscriptions")).path("subscriptions")).isEmpty();
+    assertThat(server.get("", "/queues").statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void aWaitingWorkerThatLosesItsPermissionGetsNoRecordAndUsesNoDelivery() throws Exception {
+    createQueues();
+    json(as("admin", "POST /queues/jobs/receive", ""));
+    as("admin", "DELETE /subscriptions/hook", "");
+    grant(Stream.of("READ:GROUP:jobs", "READ:TOPIC:work"));
+    server.cluster.reads.clear();
+    try (ExecutorService worker = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<HttpResponse<String>> waiting =
+          worker.submit(() -> as("bob", "POST /queues/jobs/receive?timeout=30000", ""));
+      await().until(() -> !server.cluster.reads.isEmpty());
+      server.cluster.change(List.of(new MetadataRecord.RemoveAcl(acl("READ:TOPIC:work"))));
+      append(server.cluster, 1);
+      assertThat(outcome(waiting.get())).isEqualTo("403/40301");
+    }
+    assertThat(json(as("admin", "POST /queues/jobs/receive?timeout=30000", "")).at("/0/delivery_count").asInt())
+        .isEqualTo(1);
+  }
+}

@@ -1,0 +1,118 @@
+package io.ottla.controller.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.InternalTopic;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class QueueControlTest {
+  private static final QueueSettings SETTINGS = new QueueSettings(30_000, 5, List.of(0L), null, 2000);
+
+  private final TestCluster cluster = TestCluster.withBrokers(1);
+  private final UUID topicId = cluster.topic("t", List.of(List.of(cluster.image().brokers().firstKey())));
+
+  private QueueDefinition queue(String name, long id) {
+    return new QueueDefinition(name, new UUID(5, id), 1, topicId, 0, "earliest", 0, List.of(), SETTINGS, null);
+  }
+
+  private Optional<ErrorCode> alter(AlterQueueRequest.Action action, QueueDefinition queue) {
+    return cluster.run(cluster.control.administer(new AlterQueueRequest(action, "t", queue))).error();
+  }
+
+  private Optional<ErrorCode> put(QueueDefinition queue) {
+    return alter(AlterQueueRequest.Action.PUT, queue);
+  }
+
+  @Test
+  void theFirstQueueCreatesTheStateTopicBesideAUserTopicWithItsName() {
+    UUID users = cluster.topic("__queue_state", List.of(List.of(cluster.image().brokers().firstKey())));
+    assertThat(put(queue("a", 1))).isEmpty();
+    TopicImage state = cluster.image().topic(InternalTopic.QUEUES).orElseThrow();
+    assertThat(state.id()).isNotEqualTo(users);
+    assertThat(cluster.image().settings(state).compacts()).isTrue();
+
+    put(queue("b", 2));
+    assertThat(cluster.image().topic(InternalTopic.QUEUES)).contains(state);
+    assertThat(cluster.run(cluster.control.administer(new DeleteTopicRequest(state.name()))).error()).isPresent();
+  }
+
+  @Test
+  void onlyTheNextRevisionIsAcceptedAndARetrySucceeds() {
+    QueueDefinition first = queue("a", 1);
+    QueueDefinition second = first.startingAt(List.of(7L));
+    assertThat(put(second)).contains(ErrorCode.INVALID_UPDATE_VERSION);
+    assertThat(List.of(put(first), put(first), put(second), put(second))).allMatch(Optional::isEmpty);
+    assertThat(List.of(put(first), put(first.startingAt(List.of(8L))), put(queue("a", 2))))
+        .containsOnly(Optional.of(ErrorCode.INVALID_UPDATE_VERSION));
+    assertThat(cluster.image().queues()).containsExactly(Map.entry("a", second));
+  }
+
+  @Test
+  void aLateDeletionSparesANewQueueWithTheSameName() {
+    put(queue("a", 1));
+    alter(AlterQueueRequest.Action.DELETE, queue("a", 1));
+    put(queue("a", 2));
+    assertThat(alter(AlterQueueRequest.Action.DELETE, queue("a", 1))).isEmpty();
+    assertThat(cluster.image().queues()).containsValue(queue("a", 2));
+  }
+
+  @Test
+  void aQueueIsDeletedWithItsTopicAndDoesNotAttachToANewOne() {
+    put(queue("a", 1));
+    cluster.run(cluster.control.administer(new DeleteTopicRequest("t")));
+    assertThat(cluster.image().queues()).isEmpty();
+    cluster.topic("t", List.of(List.of(cluster.image().brokers().firstKey())));
+    assertThat(put(queue("a", 2))).contains(ErrorCode.UNKNOWN_TOPIC);
+  }
+
+  @Test
+  void aSubscriptionSurvivesASnapshot() throws IOException {
+    put(queue("a", 1));
+    MetadataImage before = cluster.image();
+    put(queue("a", 1).with(SETTINGS,
+        new Webhook("https://example.com/", 1000, Webhook.State.DISABLED, "new", "old", 9)));
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    ImageSnapshot.write(cluster.image(), bytes);
+    MetadataImage loaded = ImageSnapshot.read(new ByteArrayInputStream(bytes.toByteArray()), cluster.image().index(),
+        cluster.image().term());
+
+    assertThat(loaded.queues()).isEqualTo(cluster.image().queues());
+    assertThat(loaded.digest()).isEqualTo(cluster.replayed().digest()).isNotEqualTo(before.digest());
+    assertThat(MetadataDelta.between(before, loaded).isEmpty()).isFalse();
+  }
+
+  @Test
+  void theStartOffsetsOfAllQueuesAreLimited() {
+    put(queue("a", 1));
+    put(queue("b", 2));
+    assertThat(put(queue("a", 1).startingAt(Collections.nCopies(QueueControl.MAX_START_OFFSETS, 1L)))).isEmpty();
+    assertThat(put(queue("b", 2).startingAt(List.of(1L)))).contains(ErrorCode.INCOMPLETE_REQUEST);
+  }
+
+  @Test
+  void queuesNeedLevelThree() {
+    assertThatThrownBy(
+        () -> MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(new MetadataRecord.QueueRecord(queue("a", 1)))))
+        .hasMessageContaining("not supported at metadata level");
+  }
+}
