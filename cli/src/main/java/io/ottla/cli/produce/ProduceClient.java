@@ -40,14 +40,16 @@ final class ProduceClient {
   private static final Duration MARGIN = Duration.ofSeconds(5);
   private final ClusterClient client;
   private final String path;
+  private final Duration delay;
   private final boolean usesKeys;
   private final AtomicLong requests = new AtomicLong();
 
   /** @param usesKeys whether every request has an {@code Idempotency-Key} */
-  ProduceClient(ClusterClient client, String topic, String acks, boolean usesKeys) {
+  ProduceClient(ClusterClient client, String topic, String acks, Duration delay, boolean usesKeys) {
     this.client = client;
     this.path = "/topics/" + ClusterClient.segment(topic) + "?acks=" + ClusterClient.segment(acks) + "&timeout="
         + client.timeout().toMillis();
+    this.delay = delay;
     this.usesKeys = usesKeys;
   }
 
@@ -172,7 +174,7 @@ final class ProduceClient {
     return status >= 500 || status == 408 ? Fate.UNKNOWN : Fate.REJECTED;
   }
 
-  private static byte[] body(List<InputRecord> batch) {
+  private byte[] body(List<InputRecord> batch) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(batch.stream().mapToInt(InputRecord::bytes).sum() * 3 / 2);
     try (JsonGenerator json = Json.mapper().createGenerator(bytes)) {
       json.writeStartObject();
@@ -188,7 +190,7 @@ final class ProduceClient {
     return bytes.toByteArray();
   }
 
-  private static void write(JsonGenerator json, InputRecord entry) throws IOException {
+  private void write(JsonGenerator json, InputRecord entry) throws IOException {
     json.writeStartObject();
     if (entry.key() != null)
       writeBytes(json, "key", entry.key());
@@ -199,6 +201,8 @@ final class ProduceClient {
     Long timestamp = entry.timestamp();
     if (timestamp != null)
       json.writeNumberField("timestamp", timestamp);
+    if (delay.isPositive())
+      json.writeNumberField("delay_ms", delay.toMillis());
     if (!entry.headers().isEmpty()) {
       json.writeArrayFieldStart("headers");
       for (InputRecord.Header header : entry.headers()) {

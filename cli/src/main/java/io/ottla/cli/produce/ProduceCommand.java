@@ -1,8 +1,10 @@
 package io.ottla.cli.produce;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.Durations;
 import io.ottla.cli.produce.InputOptions.LineEnds;
 import io.ottla.cli.produce.ProduceRun.Request;
 import io.ottla.cli.terminal.CommandFailure;
@@ -79,6 +81,10 @@ public final class ProduceCommand extends ClientCommand {
   private @Nullable Integer partition;
   @Option(names = "--keep-partitions", description = "With --input record: keep each record's partition.")
   private boolean keepPartitions;
+  @Option(names = "--delay", paramLabel = "DURATION", converter = Durations.class,
+      description = "Queues and subscriptions deliver each record only after this delay, such as 10s or 2h (up to 7d). "
+          + "Other consumers see the record immediately.")
+  private Duration delay = Duration.ZERO;
   @Option(names = "--acks", paramLabel = "all|1|0", defaultValue = "all",
       description = "The acknowledgments that a record requires (default: ${DEFAULT-VALUE}).")
   private String acks = "all";
@@ -112,11 +118,24 @@ public final class ProduceCommand extends ClientCommand {
     InputOptions input = new InputOptions(format, binary ? null : charset(), binary, lineEnds, keyField, keySeparator,
         textKeys ? KeyBytes.TEXT : keys, new CsvOptions(valueColumn, columns, header, allRows), keepPartitions,
         false);
-    Request request = new Request(topic, input, partition, acks, inFlight, batchRecords, batchBytes,
+    Request request = new Request(topic, input, partition, delay, acks, inFlight, batchRecords, batchBytes,
         Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
     ProduceRun.check(request);
     ClusterClient client = client();
-    return new ProduceRun(console(), client, request, new Topics(client).produceTarget(topic)).run();
+    Topics.ProduceTarget target = new Topics(client).produceTarget(topic);
+    if (delay.isPositive())
+      requireDelays(client, target);
+    return new ProduceRun(console(), client, request, target).run();
+  }
+
+  /** Fails unless every broker supports delays, because an older broker would write the records without them. */
+  private static void requireDelays(ClusterClient client, Topics.ProduceTarget target) {
+    // Idempotency keys and queues require the same metadata level, which no older broker can join.
+    if (!target.supportsKeys()) {
+      throw new CommandFailure(ExitCode.CONFLICT, "--delay requires metadata level 3; nothing was written",
+          "upgrade all nodes, then run `ottla features upgrade`");
+    }
+    new QueueClient(client, QueueClient.Kind.QUEUE).requireSupport();
   }
 
   private @Nullable Charset charset() {

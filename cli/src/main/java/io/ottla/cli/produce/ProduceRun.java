@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProduceRun {
   private static final long REDRAW_MS = 50;
   private static final Duration FINISH_AFTER_INTERRUPT = Duration.ofSeconds(10);
+  private static final Duration MAX_DELAY = Duration.ofDays(7);
   private final Console console;
   private final Request request;
   private final boolean usesKeys;
@@ -34,10 +35,12 @@ public final class ProduceRun {
   /**
    * The options of a run.
    *
+   * @param delay how long queues withhold each record, or zero
    * @param acks {@code all}, {@code 1} or {@code 0}
    * @param printOffsets whether to print the partition and offset of each acknowledged line to standard output
    */
-  public record Request(String topic, InputOptions input, @Nullable Integer partition, String acks, int inFlight,
+  public record Request(String topic, InputOptions input, @Nullable Integer partition, Duration delay, String acks,
+      int inFlight,
       int batchRecords, int batchBytes, Duration retryFor, boolean retryUnknown, boolean skipRejected,
       boolean printOffsets, boolean json) {}
 
@@ -53,7 +56,8 @@ public final class ProduceRun {
     Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
         new BatchSender.Policy(request.retryFor(), target.keyWindow(), target.maxKeys(), request.retryUnknown(),
             request.skipRejected()));
-    this.producer = new Producer(new ProduceClient(client, request.topic(), request.acks(), usesKeys), options, tally,
+    this.producer = new Producer(new ProduceClient(client, request.topic(), request.acks(), request.delay(), usesKeys),
+        options, tally,
         this::acknowledged);
   }
 
@@ -219,6 +223,9 @@ public final class ProduceRun {
     }
     if (!input.keySeparator().isEmpty() && input.format() != InputFormat.TEXT && input.format() != InputFormat.AUTO) {
       throw new CommandFailure(ExitCode.USAGE, "--key-separator needs --input text");
+    }
+    if (request.delay().compareTo(MAX_DELAY) > 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--delay must be at most 7d");
     }
     if (request.inFlight() < 1 || request.batchRecords() < 1 || request.batchBytes() < 1) {
       throw new CommandFailure(ExitCode.USAGE, "--in-flight, --batch and --batch-bytes must be at least 1");
