@@ -22,6 +22,8 @@ import io.ottla.cli.groups.GroupsCommand;
 import io.ottla.cli.local.Installation;
 import io.ottla.cli.partitions.PartitionsCommand;
 import io.ottla.cli.produce.ProduceCommand;
+import io.ottla.cli.queues.QueuesCommand;
+import io.ottla.cli.queues.SubscriptionsCommand;
 import io.ottla.cli.quorum.FeaturesCommand;
 import io.ottla.cli.quorum.MetadataCommand;
 import io.ottla.cli.quorum.QuorumCommand;
@@ -30,6 +32,7 @@ import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.topics.TopicsCommand;
+import io.ottla.cli.work.WorkCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -48,7 +51,7 @@ import picocli.CommandLine.ParameterException;
     versionProvider = Ottla.Version.class,
     subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
         DownCommand.class, TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
-        ConsumeCommand.class, TailCommand.class,
+        ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class, SubscriptionsCommand.class,
         GroupsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
         KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
         BenchCommand.class, BackupCommand.class, RestoreCommand.class, Ottla.Completion.class},

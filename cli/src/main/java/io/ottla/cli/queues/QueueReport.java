@@ -1,0 +1,89 @@
+package io.ottla.cli.queues;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.QueueClient;
+import io.ottla.cli.command.Durations;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the descriptions of queues and subscriptions as text. */
+final class QueueReport {
+  private static final List<String> COUNTS = List.of("available", "leased", "delayed", "dead");
+  private static final String UNKNOWN = "-";
+
+  private QueueReport() {
+  }
+
+  /** Returns a table with a row for each description: its name, the given fields, and its counts. */
+  static Table list(QueueClient.Kind kind, JsonNode descriptions, List<String> fields) {
+    Table table = new Table(Stream.of(List.of(kind.label()), fields, COUNTS).flatMap(List::stream)
+        .map(heading -> heading.toUpperCase(Locale.ROOT)).toArray(String[]::new));
+    for (JsonNode one : descriptions) {
+      List<String> row = new ArrayList<>(List.of(one.path("name").asText()));
+      fields.forEach(field -> row.add(one.path(field).asText()));
+      COUNTS.forEach(name -> row.add(count(one, name)));
+      table.row(row.toArray());
+    }
+    return table;
+  }
+
+  private static String count(JsonNode description, String name) {
+    JsonNode count = description.path("counts").path(name);
+    if (!count.isNumber())
+      return UNKNOWN;
+    return (name.equals("available") && !description.path("unavailable_partitions").isEmpty() ? ">=" : "")
+        + count.asLong();
+  }
+
+  /** Prints the state and the counts, and then each setting under the name of its option. */
+  static void describe(Console console, JsonNode description) {
+    console.print(description.path("name").asText() + ": "
+        + (description.has("state") ? description.path("state").asText() + ", " : "")
+        + COUNTS.stream().map(name -> count(description, name) + " " + name).collect(Collectors.joining(", ")));
+    JsonNode unavailable = description.path("unavailable_partitions");
+    if (!unavailable.isEmpty()) {
+      console.print("partitions without a leader: "
+          + unavailable.valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
+    }
+    JsonNode failure = description.path("last_failure");
+    if (failure.isObject()) {
+      // The text of an error can come from the receiver, whose control characters must not reach a terminal.
+      console.print("last failure at " + Instant.ofEpochMilli(failure.path("at").asLong()) + ": "
+          + failure.path("error").asText().replaceAll("\\p{Cc}", "?"));
+    }
+    console.print("");
+    settings(description).printTo(console);
+  }
+
+  private static Table settings(JsonNode description) {
+    Table table = new Table("SETTING", "VALUE");
+    for (Map.Entry<String, JsonNode> field : description.properties()) {
+      JsonNode value = field.getValue();
+      switch (field.getKey()) {
+        case "topic", "url", "dead_letter_topic", "max_deliveries", "max_in_flight" ->
+            table.row(field.getKey().replace('_', '-'), value.asText(UNKNOWN));
+        case "start" -> table.row("start", value.isNumber() ? Instant.ofEpochMilli(value.asLong()) : value.asText());
+        case "lease_ms" -> table.row("lease", duration(value));
+        case "retry_delay_ms" -> table.row("retry-delay", duration(value));
+        case "timeout_ms" -> table.row("attempt-timeout", duration(value));
+        case "retry_ms" -> table.row("retry-delays", value.isEmpty() ? UNKNOWN
+            : value.valueStream().map(QueueReport::duration).collect(Collectors.joining(",")));
+        default -> {
+          // The other fields are not settings.
+        }
+      }
+    }
+    return table;
+  }
+
+  private static String duration(JsonNode millis) {
+    return Durations.format(millis.asLong());
+  }
+}

@@ -1,0 +1,231 @@
+package io.ottla.cli.queues;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.QueueClient;
+import io.ottla.cli.client.QueueClient.Kind;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Confirmation;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The base classes of the subcommands that {@code queues} and {@code subscriptions} have in common. */
+final class SharedCommands {
+  private static final String POSITION = "earliest, latest, or a time such as 2026-12-31T08:00:00Z";
+
+  private SharedCommands() {
+  }
+
+  /** A command for one queue or subscription. */
+  abstract static class Named extends ClientCommand {
+    final Kind kind;
+    @Parameters(paramLabel = "NAME")
+    String name = "";
+
+    Named(Kind kind) {
+      this.kind = kind;
+    }
+
+    final QueueClient queues() {
+      return new QueueClient(client(), kind);
+    }
+
+    final String subject() {
+      return kind.label() + " " + name;
+    }
+  }
+
+  abstract static class Create extends Named {
+    @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to deliver.")
+    private String topic = "";
+    @Option(names = "--start", paramLabel = "POSITION", defaultValue = "earliest",
+        description = "The first records to deliver: " + POSITION + " (default: ${DEFAULT-VALUE}).")
+    private String start = "earliest";
+    @Option(names = "--if-not-exists",
+        description = "Succeed without a change if the name already exists for this topic.")
+    private boolean ifNotExists;
+    @Option(names = "--json", description = "Print the description as JSON.")
+    boolean json;
+
+    Create(Kind kind) {
+      super(kind);
+    }
+
+    abstract void addSettings(ObjectNode body);
+
+    void printCreated(JsonNode description) {
+      console().print(json ? Json.compact(description) : "created " + subject());
+    }
+
+    @Override
+    public final Integer call() {
+      ObjectNode body = Json.object().put("topic", topic).put("start", start);
+      addSettings(body);
+      QueueClient queues = queues();
+      // The request that creates a queue would also replace the settings of an existing one.
+      Optional<JsonNode> existing = queues.find(name);
+      if (existing.isPresent())
+        return keep(existing.get());
+      QueueClient.Stored stored = queues.put(name, body);
+      if (!stored.created()) {
+        throw new CommandFailure(ExitCode.CONFLICT,
+            "another client created " + subject() + " at the same time, and this command has replaced its settings",
+            "`ottla " + kind.plural() + " describe " + name + "` shows the settings");
+      }
+      printCreated(stored.description());
+      return ExitCode.OK;
+    }
+
+    private int keep(JsonNode existing) {
+      String itsTopic = existing.path("topic").asText();
+      if (!itsTopic.equals(topic))
+        throw new CommandFailure(ExitCode.CONFLICT, subject() + " already exists for topic " + itsTopic);
+      if (!ifNotExists) {
+        throw new CommandFailure(ExitCode.CONFLICT, subject() + " already exists; nothing was changed",
+            "add --if-not-exists to treat this as a success"
+                + (kind == Kind.QUEUE ? ", or change its settings with `ottla queues alter`" : ""));
+      }
+      console().print(json ? Json.compact(existing) : subject() + " already exists");
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class ListAll extends ClientCommand {
+    private final Kind kind;
+    private final List<String> fields;
+    @Option(names = "--json", description = "Print a JSON array.")
+    private boolean json;
+
+    /** @param fields the fields of a description that the table shows before the counts */
+    ListAll(Kind kind, String... fields) {
+      this.kind = kind;
+      this.fields = List.of(fields);
+    }
+
+    @Override
+    public final Integer call() {
+      JsonNode all = new QueueClient(client(), kind).list();
+      if (json) {
+        console().print(Json.compact(all));
+      } else {
+        QueueReport.list(kind, all, fields).printTo(console());
+      }
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class Describe extends Named {
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    Describe(Kind kind) {
+      super(kind);
+    }
+
+    @Override
+    public final Integer call() {
+      JsonNode description = queues().describe(name);
+      if (json) {
+        console().print(Json.pretty(description));
+      } else {
+        QueueReport.describe(console(), description);
+      }
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class Delete extends Named {
+    @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
+    private boolean yes;
+
+    Delete(Kind kind) {
+      super(kind);
+    }
+
+    @Override
+    public final Integer call() {
+      if (!yes) {
+        Confirmation.require(console(), name, "not deleting " + subject(),
+            "This permanently deletes " + subject() + " and its progress. The topic keeps its records.");
+      }
+      queues().delete(name);
+      console().print("deleted " + subject());
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class Seek extends Named {
+    @Option(names = "--to", required = true, paramLabel = "POSITION",
+        description = "The new position: " + POSITION + ".")
+    private String to = "";
+    @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
+    private boolean yes;
+
+    Seek(Kind kind) {
+      super(kind);
+    }
+
+    @Override
+    public final Integer call() {
+      if (!yes) {
+        Confirmation.require(console(), name, "not repositioning " + subject(), "This discards the progress of "
+            + subject() + ": it skips all records before the position, and delivers all later records again.");
+      }
+      queues().post(name, "seek", Json.object().put("to", to));
+      console().print("repositioned " + subject() + " to " + to);
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class Redrive extends Named {
+    private static final long RECORDS_PER_REQUEST = 10_000;
+    @Option(names = {"-n", "--max"}, paramLabel = "N", description = "Redrive at most N dead letters. Default: all.")
+    private @Nullable Long max;
+    @Option(names = "--json", description = "Print the result as JSON.")
+    private boolean json;
+
+    Redrive(Kind kind) {
+      super(kind);
+    }
+
+    @Override
+    public final Integer call() {
+      if (max != null && max < 1)
+        throw new CommandFailure(ExitCode.USAGE, "--max must be at least 1");
+      QueueClient queues = queues();
+      // Without a limit, the loop would not end while redriven records become dead letters again.
+      long limit = max != null ? max : Math.max(RECORDS_PER_REQUEST, queues.describe(name).at("/counts/dead").asLong());
+      long redriven = 0;
+      long missing = 0;
+      boolean more = true;
+      while (more && redriven + missing < limit) {
+        JsonNode result = next(queues, Math.min(RECORDS_PER_REQUEST, limit - redriven - missing), redriven);
+        redriven += result.path("redriven").asLong();
+        missing += result.path("missing").asLong();
+        more = result.path("more").asBoolean();
+      }
+      console()
+          .print(json ? Json.compact(Json.object().put("redriven", redriven).put("missing", missing).put("more", more))
+              : redriven + " redriven, " + missing + " no longer in the topic"
+                  + (more ? "; more dead letters may remain" : ""));
+      return ExitCode.OK;
+    }
+
+    private JsonNode next(QueueClient queues, long count, long redriven) {
+      try {
+        return queues.post(name, "redrive", Json.object().put("max_records", count));
+      } catch (CommandFailure failure) {
+        if (redriven == 0)
+          throw failure;
+        throw new CommandFailure(ExitCode.PARTLY_DONE, "stopped after " + redriven + " records: " + failure.text(),
+            "run the command again to redrive the remaining dead letters");
+      }
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.ottla.cli.work;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** A leased record, as a receive request in the binary format returns it. */
+record Delivery(JsonNode json) {
+  String topic() {
+    return json.path("topic").asText();
+  }
+
+  int partition() {
+    return json.path("partition").asInt();
+  }
+
+  long offset() {
+    return json.path("offset").asLong();
+  }
+
+  int count() {
+    return json.path("delivery_count").asInt();
+  }
+
+  String receipt() {
+    return json.path("receipt").asText();
+  }
+
+  byte @Nullable [] key() {
+    return json.hasNonNull("key") ? Base64.getDecoder().decode(json.path("key").asText()) : null;
+  }
+
+  /** Returns the value, which is empty for a tombstone. */
+  byte[] value() {
+    return Base64.getDecoder().decode(json.path("value").asText(""));
+  }
+
+  @Override
+  public String toString() {
+    return topic() + "-" + partition() + " offset " + offset();
+  }
+}

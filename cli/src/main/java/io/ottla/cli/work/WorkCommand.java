@@ -1,0 +1,66 @@
+package io.ottla.cli.work;
+
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "work", description = "Run a command for each record of a queue, with the value on its standard input.",
+    customSynopsis = "ottla work QUEUE [OPTIONS] -- COMMAND [ARGUMENT...]",
+    footer = {"", "Examples:", "  ottla work jobs -- ./send-email.sh",
+        "  ottla work jobs --concurrency 8 --until-empty -- python3 resize.py", "",
+        "If the command exits with code 0, the record is acknowledged. Code 65 rejects the record, which is then dead. "
+            + "Any other code releases the record for another delivery. The lease is extended while the command runs.",
+        "",
+        "The command runs without a shell. Its environment contains OTTLA_QUEUE, OTTLA_TOPIC, OTTLA_PARTITION, "
+            + "OTTLA_OFFSET and OTTLA_DELIVERY_COUNT. A key of up to 32 KiB is in OTTLA_KEY_BASE64 and, if it is text, "
+            + "in OTTLA_KEY.",
+        "", "Ctrl-C waits for the running commands. A second Ctrl-C terminates them and releases their records."})
+public final class WorkCommand extends ClientCommand {
+  /** The most records that one receive request returns. */
+  private static final int MAX_CONCURRENCY = 1000;
+  @Parameters(index = "0", paramLabel = "QUEUE")
+  private String queue = "";
+  @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "The program and its arguments.")
+  private List<String> command = new ArrayList<>();
+  @Option(names = "--concurrency", paramLabel = "N", defaultValue = "1",
+      description = "Maximum number of commands that run at the same time (default: ${DEFAULT-VALUE}).")
+  private int concurrency;
+  @Option(names = {"-n", "--max"}, paramLabel = "N", description = "Exit after N deliveries.")
+  private @Nullable Long max;
+  @Option(names = "--until-empty", description = "Exit when the queue has no available, leased or delayed records.")
+  private boolean untilEmpty;
+  @Option(names = "--retry-for", paramLabel = "SECONDS", defaultValue = "60",
+      description = "How long to retry a request that has failed (default: ${DEFAULT-VALUE}). Without --max and "
+          + "--until-empty, requests for new records are retried indefinitely.")
+  private int retrySeconds;
+
+  @Override
+
+  public Integer call() throws InterruptedException {
+    check();
+    return new WorkRun(console(), client(),
+        new WorkRun.Request(queue, command, concurrency, max, untilEmpty, Duration.ofSeconds(retrySeconds))).run();
+  }
+
+  private void check() {
+    List<String> arguments = spec().commandLine().getParseResult().originalArgs();
+    // Without the separator, an option of the command could be taken for an option of the worker.
+    if (!arguments.subList(0, arguments.size() - command.size()).contains("--")) {
+      throw new CommandFailure(ExitCode.USAGE, "the command must follow --",
+          "for example: ottla work " + queue + " -- ./job.sh");
+    }
+    if (concurrency < 1 || concurrency > MAX_CONCURRENCY)
+      throw new CommandFailure(ExitCode.USAGE, "--concurrency must be from 1 to " + MAX_CONCURRENCY);
+    if (max != null && max < 1)
+      throw new CommandFailure(ExitCode.USAGE, "--max must be at least 1");
+    if (retrySeconds < 0)
+      throw new CommandFailure(ExitCode.USAGE, "--retry-for must not be negative");
+  }
+}

@@ -1,0 +1,152 @@
+package io.ottla.cli;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.get;
+import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
+import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
+import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.put;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code queues}, {@code subscriptions} and {@code produce --delay}. */
+class QueueCommandsTest {
+  private static final String QUEUE = """
+      {"name":"q","topic":"t","start":"latest","lease_ms":90000,"max_deliveries":7,"retry_delay_ms":500,
+       "dead_letter_topic":"d","max_in_flight":9,"counts":{"available":1,"leased":2,"delayed":3,"dead":4},
+       "unavailable_partitions":[5]}""";
+  private static final String TOPIC = "{\"name\":\"t\",\"partitions\":[{\"partition\":0}]}";
+
+  @RegisterExtension
+  private static final StubbedServer SERVER = new StubbedServer();
+  @TempDir
+  private Path home;
+
+  @BeforeEach
+  void supportQueues() {
+    SERVER.answer("/queues", "{\"queues\":[" + QUEUE + ",{\"name\":\"r\",\"topic\":\"t\",\"counts\":null}]}");
+    SERVER.answer("/subscriptions", "{\"subscriptions\":[]}");
+    SERVER.answer("/queues/q", QUEUE);
+  }
+
+  private Outcome run(String line) {
+    return SERVER.run(new Cli(home).input("a\n"), line.split(" "));
+  }
+
+  /** Returns the bodies of all requests other than GET, in order. */
+  private static List<String> changes() {
+    return SERVER.getAllServeEvents().reversed().stream().map(event -> event.getRequest())
+        .filter(request -> !request.getMethod().getName().equals("GET")).map(request -> request.getBodyAsString())
+        .toList();
+  }
+
+  @Test
+  void createSendsOnlyTheGivenSettings() {
+    SERVER.stubFor(put("/queues/new").willReturn(jsonResponse(QUEUE, 201)));
+    assertThat(run("queues create new --topic t --lease 1m30s").out()).isEqualTo("created queue new\n");
+    assertThat(changes()).containsExactly("{\"topic\":\"t\",\"start\":\"earliest\",\"lease_ms\":90000}");
+  }
+
+  @Test
+  void createLeavesAnExistingQueueUnchanged() {
+    assertThat(run("queues create q --topic t").exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(run("queues create q --topic t --if-not-exists").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(run("queues create q --topic other --if-not-exists").exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(changes()).isEmpty();
+  }
+
+  @Test
+  void createReportsThatItReplacedAConcurrentlyCreatedQueue() {
+    SERVER.stubFor(put("/queues/new").willReturn(okJson(QUEUE)));
+    Outcome outcome = run("queues create new --topic t");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(outcome.err()).contains("replaced its settings");
+  }
+
+  @Test
+  void alterKeepsTheSettingsThatAreNotNamed() {
+    SERVER.stubFor(put("/queues/q").willReturn(okJson(QUEUE)));
+    assertThat(run("queues alter q --max-deliveries 2 --no-dead-letter-topic").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(run("queues alter missing --max-deliveries 2").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(changes()).containsExactly("""
+        {"topic":"t","start":"latest","lease_ms":90000,"max_deliveries":2,"retry_delay_ms":500,\
+        "dead_letter_topic":null,"max_in_flight":9}""");
+  }
+
+  @Test
+  void incompleteCountsAreMarked() {
+    assertThat(run("queues list").lines()).map(line -> line.replaceAll(" +", " "))
+        .containsExactly("QUEUE TOPIC AVAILABLE LEASED DELAYED DEAD", "q t >=1 2 3 4", "r t - - - -");
+    assertThat(run("queues describe q").out()).contains("without a leader: 5").containsPattern("lease +1m30s");
+  }
+
+  @Test
+  void redriveContinuesUntilNoDeadLettersRemain() {
+    SERVER.stubFor(post("/queues/q/redrive").willReturn(okJson("{\"redriven\":2,\"missing\":0}")));
+    SERVER.stubFor(post("/queues/q/redrive").withRequestBody(matchingJsonPath("$[?(@.max_records == 10000)]"))
+        .willReturn(okJson("{\"redriven\":5,\"missing\":1,\"more\":true}")));
+    assertThat(run("queues redrive q --json").out()).isEqualTo("{\"redriven\":7,\"missing\":1,\"more\":false}\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queues delete q", "queues seek q --to latest", "queues alter q", "queues alter q --lease 30",
+      "queues alter q --dead-letter-topic d --no-dead-letter-topic", "queues redrive q -n 0", "subscriptions delete s",
+      "produce t --delay 8d", "produce t --delay -1s"})
+  void aUsageErrorSendsNoRequest(String line) {
+    assertThat(run(line).exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(SERVER.getAllServeEvents()).isEmpty();
+  }
+
+  @Test
+  void onlyAGeneratedSecretIsPrinted() throws IOException {
+    SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"name\":\"s\",\"secret\":\"whsec_a\"}", 201)));
+    String create = "subscriptions create s --topic t --url " + SERVER.baseUrl();
+    assertThat(run(create).out()).isEqualTo("whsec_a\n");
+    Path file = Files.writeString(home.resolve("secret"), "whsec_a\r\n");
+    assertThat(run(create + " --json --secret-file " + file).out()).isEqualTo("{\"name\":\"s\"}\n");
+    assertThat(changes().getLast()).contains("\"secret\":\"whsec_a\"");
+  }
+
+  @Test
+  void aSubscriptionIsPausedAndItsSecretRotated() {
+    SERVER.stubFor(post("/subscriptions/s/pause").willReturn(noContent()));
+    SERVER.stubFor(post("/subscriptions/s/rotate-secret").willReturn(okJson("{\"secret\":\"whsec_b\"}")));
+    assertThat(run("subscriptions pause s").out()).isEqualTo("paused subscription s\n");
+    assertThat(run("subscriptions rotate-secret s --keep-old 1h").out()).isEqualTo("whsec_b\n");
+    assertThat(changes().getLast()).isEqualTo("{\"keep_old_ms\":3600000}");
+  }
+
+  @Test
+  void aDelayIsSentWithEachRecord() {
+    SERVER.stubFor(get("/topics/t").willReturn(okJson(TOPIC).withHeader("Metadata-Level", "3")));
+    SERVER.stubFor(
+        post(urlPathEqualTo("/topics/t")).willReturn(okJson("{\"offsets\":[{\"partition\":0,\"offset\":0}]}")));
+    assertThat(run("produce t --delay 10s").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(changes()).containsExactly("{\"records\":[{\"value\":\"YQ==\",\"delay_ms\":10000}]}");
+  }
+
+  @Test
+  void anOlderBrokerIsReportedBeforeAnythingIsWritten() {
+    SERVER.stubFor(get("/queues").willReturn(jsonResponse("{\"error_code\":404}", 404)));
+    SERVER.answer("/topics/t", TOPIC);
+    assertThat(run("produce t --delay 10s").err()).contains("--delay requires metadata level 3");
+    SERVER.stubFor(get("/topics/t").willReturn(okJson(TOPIC).withHeader("Metadata-Level", "3")));
+    assertThat(run("produce t --delay 10s").exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(run("queues create new --topic t").err()).contains("does not support queues");
+    assertThat(changes()).isEmpty();
+  }
+}
