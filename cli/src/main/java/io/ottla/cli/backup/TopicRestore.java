@@ -77,8 +77,8 @@ final class TopicRestore {
   }
 
   private void load(String topic) throws IOException, InterruptedException {
-    ProduceRun.Request request = new ProduceRun.Request(topic, InputOptions.BACKUP, null, "all", IN_FLIGHT,
-        BATCH_RECORDS, BATCH_BYTES, RETRY_FOR, false, false, false, false);
+    ProduceRun.Request request = new ProduceRun.Request(topic, InputOptions.BACKUP, null, Duration.ZERO, "all",
+        IN_FLIGHT, BATCH_RECORDS, BATCH_BYTES, RETRY_FOR, false, false, false, false);
     try (InputStream records = directory.readRecords(topic)) {
       Console in = new Console(records, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
           console.err(), Terminals.NONE, false);
