@@ -162,9 +162,9 @@ class SecurityCasesTest {
     }
     assertThat(open).containsExactlyInAnyOrder("root", "listBrokers", "listClusters", "describeCluster",
         "listBrokerResources", "describeBroker",
-        // These lists contain only the topics and groups that the caller may describe.
+        // These lists contain only the topics, groups and queues that the caller may describe.
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
-        "listConsumerGroups",
+        "listConsumerGroups", "listQueues", "listSubscriptions",
         // Without the Accept header of a tail, the response is 406. TailAccessApiTest covers the ACLs of this route.
         "tailGroup");
     for (String undocumented : List.of("PUT configs/nope", "DELETE configs/node.id", "POST configs:alter")) {
