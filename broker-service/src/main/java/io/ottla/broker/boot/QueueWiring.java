@@ -43,7 +43,8 @@ class QueueWiring {
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
         webhooks, QueueMemory.forHeap(Runtime.getRuntime().maxMemory()), budget, node::now, random,
         task -> NodeThreads.startVirtual("ottla-queue", task), new LongAdder(), new AtomicInteger()), node::leadership);
-    node.addRoutes(new QueueEndpoint(coordinators, view, new ForwardedAuthorizer(node.aclEnforcer(), view))::addTo);
+    node.addRoutes(
+        new QueueEndpoint(coordinators, view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)::addTo);
     return coordinators;
   }
 

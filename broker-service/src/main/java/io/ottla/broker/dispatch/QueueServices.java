@@ -45,6 +45,14 @@ public record QueueServices(BrokerView view, RecordGateway records, AdminGateway
         .orElseThrow(() -> ErrorCode.QUEUE_NOT_FOUND.exception("The topic of " + queue.name() + " was deleted."));
   }
 
+  /**
+  * Opens the reservation for one read of a topic. Waiting workers can fill the share of client reads, so the read that
+  * serves them must not depend on that share.
+  */
+  HeldMemory openRead() {
+    return budget.open(MemoryUse.FORWARDED_READ);
+  }
+
   /** Returns the record at an offset, or null if the topic no longer has it. */
   @Nullable
   Record read(TopicImage topic, int partition, long offset, HeldMemory held) {
@@ -63,7 +71,7 @@ public record QueueServices(BrokerView view, RecordGateway records, AdminGateway
 
   /** Returns the offset range of each partition whose leader responds. */
   Map<Integer, PartitionOffsets> ranges(TopicImage topic) {
-    try (HeldMemory held = budget.open(MemoryUse.READ)) {
+    try (HeldMemory held = openRead()) {
       return records.ranges(topic.name(), IntStream.range(0, topic.partitions().size()).boxed().toList(), held);
     }
   }

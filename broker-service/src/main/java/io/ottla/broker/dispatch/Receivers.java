@@ -258,7 +258,7 @@ final class Receivers {
     if (plan.offsets().isEmpty()) {
       return;
     }
-    try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
+    try (HeldMemory held = services.openRead()) {
       TopicReadResult result;
       try {
         result = services.records().readNow(command(topic, plan), held);

@@ -8,7 +8,6 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.queue.RedriveCursor;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Record;
@@ -88,7 +87,7 @@ final class Redrive {
     PartitionOffsets range = services.records().offsets(letters.name(), partition);
     long offset = Math.clamp(from, range.beginning(), range.end());
     while (offset < range.end()) {
-      try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
+      try (HeldMemory held = services.openRead()) {
         ReadResult page = services.records().read(new ReadCommand(letters.name(), partition, new OffsetSpec.At(offset),
             READ_BYTES, 1, Integer.MAX_VALUE, 0, letters.id()), held);
         for (Record record : page.records()) {
@@ -115,7 +114,7 @@ final class Redrive {
 
   private boolean exists(DeadLetter.Origin origin) {
     if (services.view().image().settings(topic).compacts()) {
-      try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
+      try (HeldMemory held = services.openRead()) {
         return services.read(topic, origin.partition(), origin.offset(), held) != null;
       }
     }

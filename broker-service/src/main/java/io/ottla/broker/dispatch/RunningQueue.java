@@ -10,7 +10,6 @@ import io.ottla.broker.queue.QueueCounts;
 import io.ottla.broker.queue.QueueState;
 import io.ottla.broker.queue.Settlement;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -157,7 +156,7 @@ public final class RunningQueue {
   }
 
   private long ageMs(TopicImage topic, int partition, long offset) {
-    try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
+    try (HeldMemory held = services.openRead()) {
       return services.records()
           .read(new ReadCommand(topic.name(), partition, new OffsetSpec.At(offset), 1, 1, 1, 0, topic.id()), held)
           .records().stream().filter(record -> record.timestamp() >= 0)

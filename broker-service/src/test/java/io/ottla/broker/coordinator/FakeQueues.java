@@ -13,6 +13,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.state.Now;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataRecord;
@@ -38,6 +39,7 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
   private final Consumer<List<MetadataRecord>> metadata;
   private final AtomicLong skippedMs = new AtomicLong();
   private final RandomSource random = new SecureRandomSource();
+  private final MemoryBudget budget = new MemoryBudget(256L << 20);
   private final QueueCoordinators coordinators;
   private volatile FakeLeadership leadership = new FakeLeadership(0, List.of());
 
@@ -48,7 +50,7 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
     this.metadata = metadata;
     coordinators = new QueueCoordinators(new QueueServices(view, records, admin,
         (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
-        QueueMemory.forHeap(1L << 30), MemoryBudget.unlimited(), this::now, random, Thread::startVirtualThread,
+        QueueMemory.forHeap(1L << 30), budget, this::now, random, Thread::startVirtualThread,
         new LongAdder(), new AtomicInteger()), _ -> leadership);
   }
 
@@ -69,6 +71,14 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
         ? new MetadataRecord.RemoveQueue(request.definition().name())
         : new MetadataRecord.QueueRecord(request.definition())));
     skip(0);
+  }
+
+  /** Takes all memory that clients' reads can get, as waiting workers do, until the result is closed. */
+  public HeldMemory exhaustClientReads() {
+    HeldMemory held = budget.open(MemoryUse.READ);
+    held.hold(held.available());
+    held.holdAnyway(held.bytes() + budget.limit() / 32); // the part that only small reservations get
+    return held;
   }
 
   /** Advances the coordinator's clock and runs its timers. */

@@ -8,7 +8,7 @@ public enum MemoryUse {
   READ(false),
   /** Batches that other brokers forward, until they are acknowledged. */
   FORWARDED_PRODUCE(true),
-  /** Reads that other brokers forward. */
+  /** Reads that other brokers forward, and the reads of queue coordinators. */
   FORWARDED_READ(false),
   /** Replica fetches, as leader and as follower. When memory is low, they return less data but are never rejected. */
   REPLICATION(false);

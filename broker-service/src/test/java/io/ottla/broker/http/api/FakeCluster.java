@@ -338,6 +338,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   /** Partition 0 has the records, the others no leader. */
   @Override
   public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
+    memory.expect(1);
     List<ReadPosition> next = new ArrayList<>();
     List<PartitionRecords> found = new ArrayList<>();
     List<Integer> unavailable = new ArrayList<>();

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import java.net.http.HttpRequest;
@@ -88,6 +89,15 @@ class QueueMessagesApiTest {
     assertThat(outcome(settle("extend", first, ""))).isEqualTo("409/40912");
     assertThat(counts()).isEqualTo("{available:1,leased:2,delayed:0,dead:0}");
     assertThat(json(ApiServer.get(QUEUE + "/positions")).toString()).isEqualTo("{\"positions\":[1]}");
+  }
+
+  @Test
+  void theCoordinatorReadsWhileWaitingWorkersHoldAllMemoryForClientReads() throws Exception {
+    append(cluster, 1);
+    try (HeldMemory held = cluster.queues.exhaustClientReads()) {
+      assertThat(held.tryHold(held.bytes() + 1)).isFalse();
+      assertThat(receiveAll()).containsExactly("0#1");
+    }
   }
 
   @Test

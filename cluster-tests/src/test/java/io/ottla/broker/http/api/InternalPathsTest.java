@@ -31,7 +31,7 @@ class InternalPathsTest {
     try (InternalServer server = InternalServer.start("127.0.0.1", 0)) {
       FaultEndpoints.install(true, server);
       new ReplicaEndpoints(null, null, null, 1,
-          MemoryBudget.unlimited(), null, null).addTo(server, new QueueEndpoint(null, null, null)::addTo);
+          MemoryBudget.unlimited(), null, null).addTo(server, new QueueEndpoint(null, null, null, null)::addTo);
       new AppliedEndpoint(new MetadataCatalog()).addTo(server);
       ControllerRoutes.addTo(server, null, MonotonicClock.system(), null);
       Set<String> routes = new TreeSet<>(server.routes());
