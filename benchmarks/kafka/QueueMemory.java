@@ -1,5 +1,6 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.bench.Machine;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,21 +53,21 @@ final class QueueMemory {
       queue.receive(workers.getLast(), "timeout=60000" + LONG_LEASE);
       Thread.sleep(2); // A burst of connections would overflow the listen backlog.
     }
-    report(String.format(Locale.ROOT, "The same with %,d waiting workers", waiting));
-    for (HttpConnection worker : workers) {
-      if (worker.hasResponse()) {
-        throw new IllegalStateException("A worker stopped waiting early and received " + queue.received(worker));
-      }
-    }
+    Thread.sleep(SETTLE_MS);
+    removeRejected(workers);
+    report(String.format(Locale.ROOT, "The same with %,d waiting workers; %,d more were rejected", workers.size(),
+        waiting - workers.size()));
 
     acknowledge(leased);
     acknowledge(collect(workers));
     JsonNode counts = queue.describe().get("counts");
-    if (counts.get("leased").intValue() != 0 || counts.get("available").intValue() != messages - inFlight - waiting) {
+    if (counts.get("leased").intValue() != 0
+        || counts.get("available").intValue() != messages - backlog.acknowledged()) {
       throw new IllegalStateException(
           "After " + backlog.acknowledged() + " acknowledgements, the counts are " + counts);
     }
-    report("After each worker has received a message and disconnected");
+    report(String.format(Locale.ROOT, "After %,d workers have received a message and all have disconnected",
+        backlog.acknowledged() - inFlight));
   }
 
   private List<HttpQueue.Message> lease(int count) throws Exception {
@@ -81,13 +82,38 @@ final class QueueMemory {
     return leased;
   }
 
-  /** Reads the response of each waiting worker, and closes its connection. */
+  /** Removes the workers that a broker has rejected because its memory budget is full. */
+  private void removeRejected(List<HttpConnection> workers) throws Exception {
+    for (HttpConnection worker : List.copyOf(workers)) {
+      if (worker.hasResponse()) {
+        if (response(worker) != null) {
+          throw new IllegalStateException("A worker stopped waiting early.");
+        }
+        workers.remove(worker);
+      }
+    }
+  }
+
+  /** Reads a worker's response and closes its connection. Returns null if the broker had no memory for the request. */
+  private List<HttpQueue.Message> response(HttpConnection worker) throws IOException {
+    try (worker) {
+      return queue.received(worker);
+    } catch (IOException e) {
+      if (String.valueOf(e.getMessage()).contains("\"error_code\":50302")) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
   private List<HttpQueue.Message> collect(List<HttpConnection> workers) throws Exception {
     List<HttpQueue.Message> received = new ArrayList<>();
     for (HttpConnection worker : workers) {
-      try (worker) {
-        received.addAll(queue.received(worker));
+      List<HttpQueue.Message> messages = response(worker);
+      if (messages != null && messages.isEmpty()) {
+        throw new IllegalStateException("A worker timed out although messages were available.");
       }
+      received.addAll(messages == null ? List.of() : messages);
     }
     return received;
   }
