@@ -60,6 +60,9 @@
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.2.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <!-- cluster-tests/console/package.json must name the same versions, for the type check. -->
+    <lit.version>3.3.3</lit.version>
+    <uplot.version>1.6.30</uplot.version>
     <jmh.version>1.37</jmh.version>
     <!-- These are the libraries and versions that kafka-clients depends on. -->
     <zstd.version>1.5.7-17</zstd.version>
@@ -119,6 +122,12 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <!-- Lit's modules declare version ranges, so each is pinned. Browsers do not need the type declarations. -->
+      <dependency><groupId>org.mvnpm</groupId><artifactId>lit</artifactId><version>${lit.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>${lit.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.mvnpm</groupId><artifactId>lit-element</artifactId><version>4.2.2</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.mvnpm.at.lit</groupId><artifactId>reactive-element</artifactId><version>2.1.2</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>

@@ -34,6 +34,12 @@
     <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springdoc</groupId><artifactId>springdoc-openapi-starter-webmvc-ui</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <!-- The libraries of the web console. -->
+    <dependency><groupId>org.mvnpm</groupId><artifactId>lit</artifactId></dependency>
+    <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId></dependency>
+    <dependency><groupId>org.mvnpm</groupId><artifactId>lit-element</artifactId></dependency>
+    <dependency><groupId>org.mvnpm.at.lit</groupId><artifactId>reactive-element</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><scope>test</scope></dependency>

@@ -1,0 +1,4 @@
+import { applyTheme } from './core/preferences.js';
+import './ui/app.js';
+
+applyTheme();
