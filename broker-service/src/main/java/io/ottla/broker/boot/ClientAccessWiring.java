@@ -6,6 +6,7 @@ import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.RequestFilter;
+import io.ottla.broker.http.api.SessionCookies;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessTokens;
@@ -87,8 +88,9 @@ class ClientAccessWiring {
   }
 
   @Bean
-  RequestFilter authenticationFilter(NodeConfig config, Authenticator authenticator, Admission admission) {
-    return new AuthenticationFilter(config.security().mechanisms(), authenticator, admission,
+  RequestFilter authenticationFilter(NodeConfig config, Authenticator authenticator, SessionCookies sessions,
+      Admission admission) {
+    return new AuthenticationFilter(config.security().mechanisms(), authenticator, sessions, admission,
         ClientApiWiring.byPort(config, (at, _) -> at.name()));
   }
 

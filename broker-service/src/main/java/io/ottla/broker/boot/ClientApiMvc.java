@@ -32,8 +32,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",
       "/admin/**", "/queues/**", "/subscriptions/**",
-      "/v3/**");
-
+      "/v3/**", "/ottla/**");
   private final StartedInterceptor started;
   private final BrokerView view;
 
@@ -56,12 +55,13 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(check(CrossOriginFilter::rejectForeignPage)).addPathPatterns("/queues/**",
-        "/subscriptions/**");
+        "/subscriptions/**", "/ottla/**");
     registry.addInterceptor(started).addPathPatterns(API);
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)
         .excludePathPatterns("/topics/*/partitions/*/records", "/topics/*/records", "/topics/*/partitions/*/records/*",
-            "/topics/*/schema", "/consumers/*/records", "/consumers/*/instances/*/records");
+            "/topics/*/schema", "/consumers/*/records", "/consumers/*/instances/*/records", "/ottla/v1/events",
+            "/ottla/v1/topics/*/search");
     registry.addInterceptor(new ClusterInterceptor(view)).addPathPatterns("/v3/**");
   }
 

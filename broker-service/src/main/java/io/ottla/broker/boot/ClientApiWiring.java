@@ -26,6 +26,7 @@ import io.ottla.broker.http.api.v2.RecordsController;
 import io.ottla.broker.http.api.v2.SchemaController;
 import io.ottla.broker.http.api.v2.TopicRecordsController;
 import io.ottla.broker.http.api.v3.produce.ProduceRecordsController;
+import io.ottla.broker.http.console.ConsolePages;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
@@ -58,7 +59,8 @@ import org.springframework.util.function.SingletonSupplier;
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
     SchemaController.class,
-    AdminApiWiring.class, QueueApiWiring.class, TailWiring.class, ErrorAdvice.class, MetadataController.class,
+    AdminApiWiring.class, QueueApiWiring.class, TailWiring.class, ConsoleWiring.class, ErrorAdvice.class,
+    MetadataController.class,
     AdminController.class,
     ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
@@ -98,7 +100,7 @@ public class ClientApiWiring {
     SingletonSupplier<ErrorCounters> counters = SingletonSupplier.of(errors::getObject);
     FilterRegistrationBean<ApiFilter> registration = new FilterRegistrationBean<>(
         new ApiFilter(new AdmissionFilter(config.http().maxBodyBytes(), memory),
-            SingletonSupplier.of(authenticationFilter::getObject),
+            new ConsolePages(config.console()), SingletonSupplier.of(authenticationFilter::getObject),
             SingletonSupplier.of(direct::getObject),
             listeners(config),
             code -> counters.obtain().accept(code)));

@@ -49,7 +49,7 @@ public final class Access {
   }
 
   /** Returns whether there is a topic name, existing or not, on which the ACLs allow the operation. */
-  boolean allowsOnAnyTopic(RequestContext context, AclOperation operation) {
+  public boolean allowsOnAnyTopic(RequestContext context, AclOperation operation) {
     // No topic has this character in its name, so no ACL for a longer prefix or for a real topic matches the result.
     String rest = "?";
     return allows(context, operation, ResourceType.TOPIC, rest) || image.get().acls().stream()

@@ -170,7 +170,7 @@ public final class Authenticator implements AutoCloseable {
   }
 
   /** Returns the cached result, or verifies the credentials and updates the cache, the metrics and the audit log. */
-  private VerifiedIdentity identity(Credentials credentials, String host, Object connection) {
+  VerifiedIdentity identity(Credentials credentials, String host, Object connection) {
     Claim claim = Claim.of(credentials);
     ByteBuffer fingerprint = fingerprint(claim);
     VerifiedIdentity identity = cache.get(fingerprint);

@@ -93,6 +93,9 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     ClusterSpec spec = cluster.spec();
     URI first = spec.clientUrls().getFirst();
     console.print("  clients     " + String.join("  ", spec.clientUrls().stream().map(URI::toString).toList()));
+    if (!"false".equalsIgnoreCase(spec.settings().get("console.enabled"))) {
+      console.print("  console     " + first + "/console");
+    }
     console.print("  swagger ui  " + first + "/swagger-ui.html");
     console.print("  data, logs  " + cluster.directory().root());
     new KafkaSummary(cluster).usage().forEach(console::print);

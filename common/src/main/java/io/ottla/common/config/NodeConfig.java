@@ -90,6 +90,8 @@ public record NodeConfig(
     @Valid @Name("") @DefaultValue ProxySettings proxies,
     @Valid @Name("") @DefaultValue KafkaSettings kafka,
     @Valid @Name("") @DefaultValue WebhookSettings webhooks,
+    @Name("console.enabled") @DefaultValue("true")
+    @Doc("Whether a broker serves the web console at `/console` and accepts its session cookies.") boolean console,
     @Name("http.api.dialect")
     @Doc("Which REST proxy the CLIENT listener imitates where the proxies differ: `confluent`, `strimzi` or "
         + "`redpanda`. If unset, the listener follows `confluent` with the exceptions listed under Dialects in the "

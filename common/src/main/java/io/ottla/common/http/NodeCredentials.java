@@ -208,6 +208,11 @@ public final class NodeCredentials implements AutoCloseable {
     return secrets;
   }
 
+  /** Returns the secrets that all brokers share. */
+  public List<NodeSecret> brokerSecrets() {
+    return secrets.brokers();
+  }
+
   /** Returns whether this node has secrets. */
   public boolean present() {
     return brokerFile != null;

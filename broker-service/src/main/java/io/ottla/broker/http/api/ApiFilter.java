@@ -45,6 +45,7 @@ public final class ApiFilter implements Filter {
       + "frame-ancestors 'none'";
 
   private final AdmissionFilter admission;
+  private final DirectHandler pages;
   private final Supplier<RequestFilter> authenticationFilter;
   private final Supplier<DirectHandler> direct;
   private final IntFunction<ClientListener> listeners;
@@ -52,17 +53,19 @@ public final class ApiFilter implements Filter {
   private volatile boolean stopping;
 
   /**
+   * @param pages serves the static pages that need no authentication
    * @param authenticationFilter authenticates all requests except health probes and reads of the API documentation
    * @param direct the fast path, which is offered each authenticated request before the rest of the filter chain
    * @param listeners returns the listener on a port
    * @param errors counts each {@code error_code} that is returned to a client
    */
-  public ApiFilter(AdmissionFilter admission, Supplier<RequestFilter> authenticationFilter,
+  public ApiFilter(AdmissionFilter admission, DirectHandler pages, Supplier<RequestFilter> authenticationFilter,
       Supplier<DirectHandler> direct,
       IntFunction<ClientListener> listeners, IntConsumer errors) {
     this.listeners = listeners;
     this.errors = errors;
     this.admission = admission;
+    this.pages = pages;
     this.authenticationFilter = authenticationFilter;
     this.direct = direct;
   }
@@ -112,6 +115,10 @@ public final class ApiFilter implements Filter {
 
   private void dispatch(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
       throws IOException, ServletException {
+    if (pages.handle(request, response)) {
+      request.setAttribute(DISPATCHED, true);
+      return;
+    }
     if (ApiPath.hasForbiddenSlash(path)) {
       ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer "
           + "group names may contain a slash (%2F)."));

@@ -31,17 +31,20 @@ public final class AuthenticationFilter implements RequestFilter {
 
   private final Set<Mechanism> mechanisms;
   private final Authenticator authenticator;
+  private final SessionCookies sessions;
   private final Admission admission;
   private final IntFunction<String> listeners;
 
   /**
    * @param listeners returns the name of the listener on a port
    */
-  public AuthenticationFilter(Set<Mechanism> mechanisms, Authenticator authenticator, Admission admission,
+  public AuthenticationFilter(Set<Mechanism> mechanisms, Authenticator authenticator, SessionCookies sessions,
+      Admission admission,
       IntFunction<String> listeners) {
     this.listeners = listeners;
     this.mechanisms = mechanisms;
     this.authenticator = authenticator;
+    this.sessions = sessions;
     this.admission = admission;
   }
 
@@ -51,8 +54,11 @@ public final class AuthenticationFilter implements RequestFilter {
     request.setAttribute(FILTER, this);
     RequestContext context;
     try {
-      Authentication authentication = authenticator.authenticate(credentials(request), request.getRemoteAddr(),
-          request.getServletConnection());
+      Authentication authentication = sessions.authenticate(request, response);
+      if (authentication == null) {
+        authentication =
+            authenticator.authenticate(credentials(request), request.getRemoteAddr(), request.getServletConnection());
+      }
       context = admission.admit(authentication, listeners.apply(request.getLocalPort()), HttpTransport.of(request));
     } catch (OttlaException e) {
       reject(request, response, e);
@@ -119,7 +125,10 @@ public final class AuthenticationFilter implements RequestFilter {
       throws IOException {
     if (rejection.code() == ErrorCode.AUTHENTICATION_FAILED
         && request.getAttribute(FILTER) instanceof AuthenticationFilter authenticationFilter) {
-      authenticationFilter.mechanisms.stream().filter(mechanism -> mechanism != Mechanism.MTLS)
+      // A Basic challenge would make the browser show its own dialog in place of the console's.
+      boolean console = request.getHeader(SessionCookies.CSRF_HEADER) != null;
+      authenticationFilter.mechanisms.stream()
+          .filter(mechanism -> mechanism != Mechanism.MTLS && !(console && mechanism == Mechanism.BASIC))
           .forEach(mechanism -> response
               .addHeader("WWW-Authenticate", challenge(mechanism, request.getHeader("Authorization"))));
     }

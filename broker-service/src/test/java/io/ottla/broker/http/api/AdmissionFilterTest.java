@@ -55,7 +55,8 @@ final class AdmissionFilterTest {
   private void send(Runnable handler, Supplier<MockHttpServletRequest> requests,
       List<MockHttpServletResponse> responses) {
     ApiFilter filter =
-        new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), () -> (_, _, chain) -> chain.proceed(),
+        new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), (_, _) -> false,
+            () -> (_, _, chain) -> chain.proceed(),
             () -> (_, _) -> {
               handler.run();
               return true;

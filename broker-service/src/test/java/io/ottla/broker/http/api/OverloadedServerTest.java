@@ -51,7 +51,8 @@ final class OverloadedServerTest {
 
     @Override
     public void service(ServletRequest request, ServletResponse response) throws IOException, ServletException {
-      new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), () -> (_, _, chain) -> chain.proceed(),
+      new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), (_, _) -> false,
+          () -> (_, _, chain) -> chain.proceed(),
           () -> (in, _) -> in.getInputStream().readAllBytes().length > 0,
           _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {}).doFilter(request, response, (_, _) -> {});
     }

@@ -1,0 +1,85 @@
+package io.ottla.broker.http.console;
+
+import io.ottla.broker.http.api.SessionCookies;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.ResourceType;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Tells the console who its user is and what the user may do, and starts and ends sessions. */
+@RestController
+@RequestMapping("/ottla/v1")
+public final class SessionController {
+  private final Access access;
+  private final SessionCookies cookies;
+  private final BrokerView view;
+  private final NodeConfig config;
+
+  /** @param login the authentication mechanisms */
+  record Me(String principal, List<String> login, String clusterId, boolean acls, Map<String, Boolean> may) {}
+
+  SessionController(Access access, SessionCookies cookies, BrokerView view, NodeConfig config) {
+    this.access = access;
+    this.cookies = cookies;
+    this.view = view;
+    this.config = config;
+  }
+
+  @GetMapping("/me")
+  Me me(RequestContext context, @RequestParam(required = false) @Nullable String topic,
+      @RequestParam(required = false) @Nullable String group) {
+    Map<String, Boolean> may = new LinkedHashMap<>();
+    Predicate<AclOperation> onCluster =
+        operation -> access.allows(context, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+    may.put("create_topic",
+        onCluster.test(AclOperation.CREATE) || access.allowsOnAnyTopic(context, AclOperation.CREATE));
+    may.put("alter_cluster", onCluster.test(AclOperation.ALTER));
+    may.put("describe_cluster", onCluster.test(AclOperation.DESCRIBE));
+    if (topic != null) {
+      for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE,
+          AclOperation.ALTER, AclOperation.ALTER_CONFIGS, AclOperation.DESCRIBE_CONFIGS)) {
+        may.put(operation.name().toLowerCase(Locale.ROOT),
+            access.allows(context, operation, ResourceType.TOPIC, topic));
+      }
+    }
+    if (group != null) {
+      may.put("read_group", access.allows(context, AclOperation.READ, ResourceType.GROUP, group));
+      may.put("delete_group", access.allows(context, AclOperation.DELETE, ResourceType.GROUP, group));
+    }
+    return new Me(context.caller().principal(),
+        config.security().mechanisms().stream().sorted().map(one -> one.name().toLowerCase(Locale.ROOT)).toList(),
+        view.clusterId(), access.enforcesAcls(), may);
+  }
+
+  @PostMapping("/login")
+  ResponseEntity<Void> signIn(HttpServletRequest request, HttpServletResponse response) {
+    ConsolePages.requireEnabled(config.console());
+    cookies.signIn(request, response);
+    return ResponseEntity.noContent().build();
+  }
+
+  @DeleteMapping("/login")
+  ResponseEntity<Void> signOut(HttpServletRequest request, HttpServletResponse response) {
+    ConsolePages.requireEnabled(config.console());
+    cookies.signOut(request, response);
+    return ResponseEntity.noContent().build();
+  }
+}
