@@ -25,7 +25,7 @@ function runTests(name) {
 await ottla('down').catch(() => {}); // An interrupted run may have left its cluster running.
 rmSync(dataDir, { recursive: true, force: true });
 try {
-  await up();
+  await up('--set', 'webhook.allowed.destinations=127.0.0.1/32');
   for (const name of process.argv.length > 2 ? process.argv.slice(2) : ['empty', 'open', 'faults', 'secured']) {
     if (name === 'secured') {
       await v3('POST', '/users', { user_name: 'admin', password: PASSWORD });

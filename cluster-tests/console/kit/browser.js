@@ -14,6 +14,13 @@ const DESKTOP = { width: 1280, height: 800 };
 const NARROW = { width: 320, height: 700 };
 const TIMEOUT_MS = 30_000;
 
+function findChromium() {
+  const found = process.env.PATH.split(':')
+    .map((directory) => join(directory, 'chromium'))
+    .find(existsSync);
+  return found ?? assert.fail('The browser tests need chromium on the PATH.');
+}
+
 let launched;
 after(async () => (await launched)?.close());
 
@@ -25,7 +32,7 @@ after(async () => (await launched)?.close());
  * @param options `server` is the URL of a broker or a proxy; `user` signs in with the tests' password
  */
 export async function openConsole(t, path = '', { server = brokerUrl(), user } = {}) {
-  launched ??= chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox'] });
+  launched ??= chromium.launch({ executablePath: findChromium(), args: ['--no-sandbox'] });
   const context = await (await launched).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', timezoneId: 'UTC' });
   context.setDefaultTimeout(TIMEOUT_MS);
   const problems = [];
