@@ -94,6 +94,11 @@ public record GroupDescription(String group, State state, List<MemberDescription
       return client == null ? id : client.clientId();
     }
 
+    /** Returns the client's address, without the slash that Kafka puts before it, or null if it is unknown. */
+    public @Nullable String address() {
+      return client == null ? settings.host() : client.host().replaceFirst("^/", "");
+    }
+
     public @Nullable String instanceId() {
       return client == null ? null : client.instanceId();
     }

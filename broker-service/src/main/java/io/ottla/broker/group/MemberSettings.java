@@ -17,6 +17,9 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
   /** The property with the session timeout that the member requested. */
   public static final String SESSION_TIMEOUT_MS = "session.timeout.ms";
 
+  /** The property with the address from which an HTTP consumer was created. */
+  private static final String HOST = "client.host";
+
   public MemberSettings {
     properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
   }
@@ -25,6 +28,19 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
   @Nullable
   String user() {
     return properties.get("principal");
+  }
+
+  /** Returns these settings with the address of the client that creates the member. */
+  public MemberSettings withHost(String host) {
+    SortedMap<String, String> changed = new TreeMap<>(properties);
+    changed.put(HOST, host);
+    return new MemberSettings(autoCommit, changed);
+  }
+
+  /** Returns the address from which the member was created, or null if a broker of an earlier release created it. */
+  @Nullable
+  String host() {
+    return properties.get(HOST);
   }
 
   long weight() {

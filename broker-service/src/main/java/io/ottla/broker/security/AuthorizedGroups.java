@@ -9,6 +9,7 @@ import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
+import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
@@ -110,11 +111,9 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   private GroupCall.CreateMember owned(GroupCall.CreateMember create) {
-    if (!access.isAuthenticationEnabled()) {
-      return create;
-    }
+    MemberSettings settings = create.settings().withHost(context.caller().host());
     return new GroupCall.CreateMember(create.group(), create.member(),
-        MemberOwner.set(create.settings(), context.caller()));
+        access.isAuthenticationEnabled() ? MemberOwner.set(settings, context.caller()) : settings);
   }
 
   /**

@@ -299,7 +299,10 @@ class KafkaGroupsIT {
 
     assertThat(rest("GET", groups, "").findValuesAsText("consumer_group_id")).contains(group);
     assertThat(rest("GET", described, "").path("partition_assignor").asText()).isEqualTo("uniform");
-    assertThat(rest("GET", described + "/consumers", "").findValuesAsText("instance_id")).containsExactly("one");
+    JsonNode consumers = rest("GET", described + "/consumers", "");
+    assertThat(consumers.findValuesAsText("instance_id")).containsExactly("one");
+    assertThat(consumers.findValuesAsText("protocol")).containsExactly("KAFKA");
+    assertThat(consumers.findValuesAsText("host")).containsExactly("127.0.0.1");
     assertThat(rest("GET", described + "/consumers/" + member + "/assignments", "").path("data")).hasSize(PARTITIONS);
     assertThat(rest("GET", described + "/offsets", "").findValuesAsText("offset")).containsExactly("1", "1", "1", "1");
     JsonNode summary = rest("GET", described + "/lag-summary", "");

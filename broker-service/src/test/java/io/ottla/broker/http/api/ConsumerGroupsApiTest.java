@@ -54,6 +54,12 @@ class ConsumerGroupsApiTest {
   }
 
   @Test
+  void aConsumerHasItsProtocolItsHostAndItsPartitions() throws Exception {
+    assertThat(get("/g/consumers")).contains("\"protocol\":\"HTTP\",\"host\":\"127.0.0.1\",\"is_expired\":false,"
+        + "\"assigned_partitions\":{\"orders\":[0]}");
+  }
+
+  @Test
   void aReaderThatChoseItsPartitionsIsShown() throws Exception {
     assertThat(get("")).contains("\"consumer_group_id\":\"g\",\"is_simple\":true,\"partition_assignor\":\"\","
         + "\"state\":\"EMPTY\",\"type\":\"CONSUMER\"");

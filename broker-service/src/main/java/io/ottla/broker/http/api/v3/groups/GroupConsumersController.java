@@ -20,6 +20,11 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -73,11 +78,16 @@ public final class GroupConsumersController {
   @ApiDoc(example = """
       {'kind':'KafkaConsumer','metadata':{'self':'/consumer-groups/readers/consumers/reader-1',
       'resource_name':'/consumer-group=readers/consumer=reader-1'},'cluster_id':'c1','consumer_group_id':'readers',
-      'consumer_id':'reader-1','instance_id':null,'client_id':'reader-1',
+      'consumer_id':'reader-1','instance_id':null,'client_id':'reader-1','protocol':'HTTP','host':'10.0.0.7',
+      'is_expired':false,'assigned_partitions':{'orders':[0]},
       'assignments':{'related':'/consumer-groups/readers/consumers/reader-1/assignments'}}""")
   record ConsumerResource(String kind, Metadata metadata, String clusterId, String consumerGroupId, String consumerId,
       @Schema(description = "The group.instance.id of a Kafka client, or null.") @Nullable String instanceId,
-      String clientId, Link assignments) {}
+      String clientId, @Schema(allowableValues = {"HTTP", "KAFKA"}) String protocol,
+      @Schema(description = "The address from which the consumer joined; empty if it is unknown.") String host,
+      @Schema(description = "The consumer's session has expired, so it has lost its partitions.") boolean isExpired,
+      @Schema(description = "The assigned partitions, by topic.") Map<String, List<Integer>> assignedPartitions,
+      Link assignments){}
 
   @ApiDoc(example = """
       {'kind':'KafkaConsumerAssignment',
@@ -92,8 +102,12 @@ public final class GroupConsumersController {
   private static ConsumerResource resource(Resources at, String group, GroupDescription.MemberDescription member) {
     String consumer = member.id();
     Metadata metadata = metadata(at, group, consumerPath(consumer), "/consumer=" + consumer);
+    Map<String, List<Integer>> assigned = member.assigned().stream().collect(Collectors
+        .groupingBy(TopicPartition::topic, TreeMap::new,
+            Collectors.mapping(TopicPartition::partition, Collectors.toList())));
     return new ConsumerResource("KafkaConsumer", metadata, at.clusterId(), group, consumer, member.instanceId(),
-        member.clientId(),
+        member.clientId(), member.client() == null ? "HTTP" : "KAFKA", Objects.requireNonNullElse(member.address(), ""),
+        member.fenced(), assigned,
         new Link(metadata.self() + "/assignments"));
   }
 
