@@ -48,14 +48,14 @@ public final class Access {
     return !enforcesAcls() || enforcer.allow(image.get(), context.caller(), operation, type, name);
   }
 
-  /** Returns whether there is a topic name, existing or not, on which the ACLs allow the operation. */
-  public boolean allowsOnAnyTopic(RequestContext context, AclOperation operation) {
-    // No topic has this character in its name, so no ACL for a longer prefix or for a real topic matches the result.
+  /** Returns whether there is a resource name, existing or not, on which the ACLs allow the operation. */
+  public boolean allowsOnAny(RequestContext context, AclOperation operation, ResourceType type) {
+    // No topic or queue has this character in its name, so no ACL for a longer prefix or for a real one matches.
     String rest = "?";
-    return allows(context, operation, ResourceType.TOPIC, rest) || image.get().acls().stream()
-        .filter(acl -> acl.type() == ResourceType.TOPIC && acl.permission() == Permission.ALLOW)
+    return allows(context, operation, type, rest) || image.get().acls().stream()
+        .filter(acl -> acl.type() == type && acl.permission() == Permission.ALLOW)
         .map(acl -> acl.pattern() == PatternType.PREFIXED ? acl.name() + rest : acl.name()).distinct()
-        .anyMatch(name -> allows(context, operation, ResourceType.TOPIC, name));
+        .anyMatch(name -> allows(context, operation, type, name));
   }
 
   /**

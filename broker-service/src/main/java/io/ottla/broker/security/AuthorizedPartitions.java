@@ -67,7 +67,7 @@ public final class AuthorizedPartitions {
   /** As in Kafka, a producer id requires WRITE on any topic or IDEMPOTENT_WRITE on the cluster. */
   public OptionalLong newProducerId() {
     context.authentication().revalidate();
-    if (!access.allowsOnAnyTopic(context, WRITE)) {
+    if (!access.allowsOnAny(context, WRITE, ResourceType.TOPIC)) {
       access.requireOnCluster(context, IDEMPOTENT_WRITE);
     }
     return direct.newProducerId();

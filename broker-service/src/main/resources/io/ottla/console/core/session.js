@@ -1,8 +1,9 @@
 import { get, queryString } from './api.js';
 
 /**
- * The response of GET /ottla/v1/me. `may` has `create_topic`, `alter_cluster` and `describe_cluster`; for a topic also
- * `read`, `write`, `delete`, `alter` and `alter_configs`; and for a group also `read_group` and `delete_group`.
+ * The response of GET /ottla/v1/me. `may` has `create_topic`, `create_queue`, `alter_cluster` and `describe_cluster`;
+ * for a topic also `read`, `write`, `delete`, `alter` and `alter_configs`; and for a group also `read_group` and
+ * `delete_group`.
  *
  * @typedef {object} Me
  * @property {string} principal

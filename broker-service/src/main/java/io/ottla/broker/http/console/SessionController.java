@@ -50,9 +50,11 @@ public final class SessionController {
     Predicate<AclOperation> onCluster =
         operation -> access.allows(context, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
     may.put("create_topic",
-        onCluster.test(AclOperation.CREATE) || access.allowsOnAnyTopic(context, AclOperation.CREATE));
+        onCluster.test(AclOperation.CREATE) || access.allowsOnAny(context, AclOperation.CREATE, ResourceType.TOPIC));
     may.put("alter_cluster", onCluster.test(AclOperation.ALTER));
     may.put("describe_cluster", onCluster.test(AclOperation.DESCRIBE));
+    may.put("create_queue", access.allowsOnAny(context, AclOperation.READ, ResourceType.GROUP)
+        && access.allowsOnAny(context, AclOperation.READ, ResourceType.TOPIC));
     if (topic != null) {
       for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE,
           AclOperation.ALTER, AclOperation.ALTER_CONFIGS, AclOperation.DESCRIBE_CONFIGS)) {

@@ -68,8 +68,9 @@ class ConsoleSessionApiTest {
         "SameSite=Strict");
     assertThat(server.send(with(cookies, "/ottla/v1/me?topic=b1&group=ga").build()).body()).isEqualTo("""
         {"principal":"User:bob","login":["basic"],"cluster_id":"c1","acls":true,"may":{"create_topic":false,\
-        "alter_cluster":false,"describe_cluster":false,"read":true,"write":false,"delete":false,"alter":false,\
-        "alter_configs":false,"describe_configs":false,"read_group":false,"delete_group":false}}""");
+        "alter_cluster":false,"describe_cluster":false,"create_queue":false,"read":true,"write":false,\
+        "delete":false,"alter":false,"alter_configs":false,"describe_configs":false,"read_group":false,\
+        "delete_group":false}}""");
     assertThat(server.send(with(cookies, "/topics").build()).body()).isEqualTo("[\"b1\"]");
   }
 
