@@ -1,0 +1,102 @@
+import { html, nothing } from 'lit';
+import { get, path } from '../../core/api.js';
+import { count } from '../../core/format.js';
+import { liveQuery } from '../../core/live-query.js';
+import { Query } from '../../core/query.js';
+import { withQuery } from '../../core/router.js';
+import { v3 } from '../../core/session.js';
+import { applyPartitionEvent, brokersInService, partitionMap } from '../../ui/partition-map.js';
+import { PartitionTrace } from '../../ui/partition-trace.js';
+import { empty, loaded } from '../../ui/parts.js';
+import { pageNumber, pager } from '../../ui/table.js';
+import { TopicPage } from './topic-page.js';
+
+/**
+ * @typedef {object} Offsets
+ * @property {number | null} log_start_offset
+ * @property {number | null} high_watermark
+ * @property {number[]} elr
+ *
+ * @typedef {import('../../ui/partition-map.js').Partition & Offsets} Row
+ * @typedef {{partition_id: number, adding_replicas: number[], removing_replicas: number[]}} Reassignment
+ */
+
+const PAGE_SIZE = 100;
+const POLL_MS = 2000;
+
+/** The replicas of a topic. The query parameter `p` selects one partition. */
+export default class TopicPartitionsPage extends TopicPage {
+  #inService = brokersInService(this);
+
+  #rows = liveQuery(this, (signal) => this.#load(signal), applyPartitionEvent, {
+    pollMs: POLL_MS,
+    on: (event) => this.concerns(event),
+  });
+
+  /** @type {Query<{data: Reassignment[]}>} */
+  #reassignments = new Query(this, (signal) => get(v3(path`/topics/${this.topic}/partitions/-/reassignment`), signal), {
+    on: (event) => this.concerns(event),
+  });
+
+  #trace = new PartitionTrace(
+    this,
+    () => this.#rows.value,
+    (row) => `Partition ${row.partition}`,
+  );
+
+  /**
+   * @param {AbortSignal} signal
+   * @returns {Promise<Row[]>}
+   */
+  async #load(signal) {
+    /** @type {{partitions: (Omit<Row, 'replicas'> & {replicas: {broker_id: number, log_end_offset: number | null}[]})[]}} */
+    const { partitions } = await get(path`/ottla/v1/topics/${this.topic}/replicas`, signal);
+    return partitions.map((one) => ({
+      ...one,
+      topic: this.topic,
+      replicas: one.replicas.map((replica) => replica.broker_id),
+      ends: new Map(one.replicas.map((replica) => [replica.broker_id, replica.log_end_offset])),
+    }));
+  }
+
+  /** @param {Row} row */
+  #withReassignment(row) {
+    const found = this.#reassignments.value?.data.find((one) => one.partition_id === row.partition);
+    return { ...row, adding: found?.adding_replicas, removing: found?.removing_replicas };
+  }
+
+  /** @param {Row[]} all */
+  #map(all) {
+    const selected = this.param('p');
+    const matching = selected ? all.filter((row) => String(row.partition) === selected) : all;
+    const rows = matching.slice((pageNumber() - 1) * PAGE_SIZE, pageNumber() * PAGE_SIZE);
+    const showAll = html`<a href=${withQuery({ p: null, page: null })}>Show all partitions</a>`;
+    if (rows.length === 0) {
+      return empty('No such partition', `The highest partition of this topic is ${all.length - 1}.`, showAll);
+    }
+    /** @type {import('../../ui/table.js').Column<Row>[]} */
+    const columns = [
+      { title: 'Log start', numeric: true, cell: (row) => count(row.log_start_offset) },
+      { title: 'High watermark', numeric: true, cell: (row) => count(row.high_watermark) },
+    ];
+    if (rows.some((row) => row.elr.length > 0)) {
+      columns.push({ title: 'Eligible leaders', numeric: true, cell: (row) => row.elr.join(', ') });
+    }
+    const name = (/** @type {Row} */ row) =>
+      this.may.value?.read
+        ? html`<a href="${this.topicPath}/messages?p=${row.partition}" aria-label="Messages of partition ${row.partition}">${row.partition}</a>`
+        : row.partition;
+    return html`${selected ? html`<p>${showAll}</p>` : nothing}
+    ${partitionMap(
+      rows.map((row) => this.#withReassignment(row)),
+      this.#inService.value,
+      name,
+      columns,
+    )}
+    ${pager(matching.length, PAGE_SIZE)}`;
+  }
+
+  render() {
+    return this.frame('partitions', html`${loaded(this.#rows, (rows) => this.#map(rows))}${this.#trace.render()}`);
+  }
+}
