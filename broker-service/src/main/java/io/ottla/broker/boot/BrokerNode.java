@@ -2,10 +2,12 @@ package io.ottla.broker.boot;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
+import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
+import io.ottla.broker.http.internal.UsageEndpoint;
 import io.ottla.broker.http.outbound.ActiveController;
 import io.ottla.broker.http.outbound.ControllerClient;
 import io.ottla.broker.http.outbound.ControllerResilience;
@@ -51,6 +53,7 @@ import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import java.io.IOException;
 import java.util.List;
@@ -102,6 +105,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private final Object startLock = new Object();
   private final List<Consumer<StreamServer>> otherRoutes = new CopyOnWriteArrayList<>();
 
+  private final List<MetadataListener> metadataListeners = new CopyOnWriteArrayList<>();
   private volatile BrokerState state = BrokerState.RECOVERING;
   private volatile int logsFound;
   private volatile int logsRecovered;
@@ -200,6 +204,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
           new ForwardedAuthorizer(aclEnforcer, view()), peers)
           .addTo(server, routes -> otherRoutes.forEach(add -> add.accept(routes)));
+      UsageEndpoint.addTo(server, manager, session);
       new AppliedEndpoint(catalog).addTo(server);
       HeartbeatLoop beat = new HeartbeatLoop(session, controllers, time, config.broker().heartbeatMs(),
           () -> catalog.image().index(), manager.metadata()::isReconciled, manager::storageReport, this::fail);
@@ -211,6 +216,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
         manager.metadata().onDelta(delta);
         coordinators.onDelta(delta);
         streams.onDelta(delta);
+        metadataListeners.forEach(listener -> listener.onDelta(delta));
         if (!before && manager.metadata().isReconciled()) {
           beat.sendNow();
         }
@@ -283,6 +289,16 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   /** Adds routes for requests from other brokers. Must be called before {@link #start}. */
   public void addRoutes(Consumer<StreamServer> routes) {
     otherRoutes.add(routes);
+  }
+
+  /** Adds a listener that runs after the replicas have processed a change. Must be called before {@link #start}. */
+  public void addMetadataListener(MetadataListener listener) {
+    metadataListeners.add(listener);
+  }
+
+  /** Sets the callback for the Raft leaders that the controllers name in their responses. */
+  public void observeLeaders(Consumer<LeaderAddress> observer) {
+    activeController.observe(observer);
   }
 
   /** Returns this broker's leadership of a partition, or null if the broker is not the leader. */

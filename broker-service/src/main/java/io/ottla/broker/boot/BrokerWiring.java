@@ -45,7 +45,8 @@ import org.springframework.core.env.Environment;
  * top of the gateways. Requires a {@link NodeConfig} bean.
  */
 @Configuration(proxyBeanMethods = false)
-@Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class, KafkaWiring.class, QueueWiring.class})
+@Import({ClientApiWiring.class, MonitorWiring.class, BrokerHealthWiring.class, ResilienceWiring.class,
+    KafkaWiring.class, QueueWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {

@@ -64,7 +64,7 @@ public final class ClientGateways {
   public TailAccess tail(RequestContext request, ClientTransport transport, TailLimits limits, List<String> topics,
       @Nullable String group) {
     return new AuthorizedTail(gateways, access,
-        new RequestContext(request.authentication(), request.listener(), transport, request.usage().ofTail(transport)),
+        request.detached(transport),
         limits, topics, group);
   }
 

@@ -15,4 +15,13 @@ public record RequestContext(Authentication authentication, String listener, Cli
   public Caller caller() {
     return authentication.caller();
   }
+
+  /**
+   * Returns the context of a stream that outlives this request.
+   *
+   * @param stream the stream's connection, which must not reference the request
+   */
+  public RequestContext detached(ClientTransport stream) {
+    return new RequestContext(authentication, listener, stream, usage.ofTail(stream));
+  }
 }

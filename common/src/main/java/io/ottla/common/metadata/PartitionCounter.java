@@ -32,7 +32,8 @@ public final class PartitionCounter {
     /** The partition still has a replica on a broker that is being decommissioned. */
     DRAINING;
 
-    boolean holds(PartitionState partition, int minIsr, Set<Integer> leaving) {
+    /** @param leaving the brokers that are being decommissioned */
+    public boolean holds(PartitionState partition, int minIsr, Set<Integer> leaving) {
       return switch (this) {
         case TOTAL -> true;
         case OFFLINE -> !partition.hasLeader();

@@ -12,6 +12,9 @@ public enum TailType {
 
   public static final String SSE = "text/event-stream";
   public static final String LINES = "application/x-ndjson";
+  /** The path of the console's stream of cluster events, which has the limits and errors of a tail. */
+  public static final String CLUSTER_EVENTS = "/ottla/v1/events";
+
   private static final Pattern PATH = Pattern
       .compile("/(?:topics/[^/]+(?<partition>/partitions/[^/]+)?|(?<group>consumers)/[^/]+)/records");
 
@@ -30,7 +33,11 @@ public enum TailType {
     if (!request.getMethod().equals("GET")) {
       return null;
     }
-    Matcher path = PATH.matcher(ApiPath.normalise(request.getRequestURI()));
+    String normal = ApiPath.normalise(request.getRequestURI());
+    if (normal.equals(CLUSTER_EVENTS)) {
+      return Accept.namedTail(request);
+    }
+    Matcher path = PATH.matcher(normal);
     if (!path.matches()) {
       return null;
     }

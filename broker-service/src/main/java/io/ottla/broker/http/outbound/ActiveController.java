@@ -3,6 +3,7 @@ package io.ottla.broker.http.outbound;
 import io.ottla.common.wire.LeaderAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class ActiveController {
   private long term;
   private @Nullable Address lastFailed;
   private long changes;
+  private volatile Consumer<LeaderAddress> observer = _ -> {};
   private CompletableFuture<Void> nextChange = new CompletableFuture<>();
 
   /** The address of a controller's INTERNAL listener. */
@@ -51,6 +53,7 @@ public final class ActiveController {
     if (hint == null) {
       return;
     }
+    observer.accept(hint);
     Address hinted = new Address(hint.host(), hint.port());
     CompletableFuture<Void> waiters = null;
     synchronized (this) {
@@ -61,6 +64,11 @@ public final class ActiveController {
       }
     }
     notifyWaiters(waiters);
+  }
+
+  /** Sets the callback for every leader hint, including outdated and repeated ones. It must not block. */
+  public void observe(Consumer<LeaderAddress> hints) {
+    observer = hints;
   }
 
   /** Records the active controller's term, so that leader hints from older terms are ignored. */

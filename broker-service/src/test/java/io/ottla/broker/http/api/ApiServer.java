@@ -2,6 +2,8 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.admin.monitor.ChangeLog;
+import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.broker.boot.BrokerAutoConfiguration;
 import io.ottla.broker.boot.BrokerHealthWiring;
 import io.ottla.broker.boot.ClientApiWiring;
@@ -82,6 +84,12 @@ final class ApiServer {
     @Bean
     QueueGatewayFactory queues(FakeCluster cluster) {
       return callers -> cluster.queues.queues(callers);
+    }
+
+    @Bean
+    NodeQueries nodes(FakeCluster cluster, ChangeLog changes) {
+      cluster.listener = changes;
+      return cluster.nodes;
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.FakeQueues;
 import io.ottla.broker.coordinator.GroupCall;
@@ -121,6 +122,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   volatile @Nullable RecordGateway producer;
   /** Receives all record operations and their callers instead of this fake, if it is set. */
   volatile @Nullable ClusterRecordGateway gateway;
+  final FakeNodes nodes = new FakeNodes();
+  volatile MetadataListener listener = _ -> {};
   volatile long logStart;
   volatile boolean stopping;
   /** Whether a read with a timeout waits while the log is empty. */
@@ -148,6 +151,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   private long lastIndex;
 
   void reset() {
+    nodes.reset();
     produced.clear();
     reads.clear();
     topicReads.clear();
@@ -174,6 +178,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   void change(List<MetadataRecord> records) {
     lastIndex = Math.max(lastIndex, image.index()) + 1;
     MetadataDelta delta = MetadataDelta.of(image, lastIndex, 1, records);
+    listener.onDelta(delta);
     image = delta.image();
     groups.learn(delta);
   }

@@ -1,0 +1,82 @@
+package io.ottla.broker.admin.monitor;
+
+import io.ottla.broker.catalog.MetadataListener;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A ring buffer of the events of the latest metadata entries, from which all event streams read. Thread-safe. */
+public final class ChangeLog implements MetadataListener {
+  static final int MAX_ENTRIES = 1_000;
+  /** An entry with more changes is reported as a reset. */
+  static final int MAX_CHANGES_PER_ENTRY = 1_000;
+  /** Bounds the memory of the buffer to about a megabyte. */
+  static final int MAX_EVENTS = 20_000;
+
+  private final Deque<Change> changes = new ArrayDeque<>();
+  private int events;
+
+  /** The events of the metadata entry at an index. */
+  public record Change(long index, List<ClusterEvent> events) {
+    static Change reset(long index) {
+      return new Change(index, List.of(new ClusterEvent.Reset()));
+    }
+  }
+
+  @Override
+  public void onDelta(MetadataDelta delta) {
+    long index = delta.image().index();
+    boolean snapshot = index != delta.before().index() + 1;
+    int topics = delta.deletedTopics().size() + delta.changedConfigs().size();
+    add(snapshot || Math.max(topics, delta.changedPartitions().size()) > MAX_CHANGES_PER_ENTRY ? Change.reset(index)
+        : new Change(index, eventsOf(delta)));
+  }
+
+  private static List<ClusterEvent> eventsOf(MetadataDelta delta) {
+    MetadataImage image = delta.image();
+    Set<ClusterEvent> found = new LinkedHashSet<>();
+    for (int id : delta.changedBrokers()) {
+      ServiceState state = ServiceState.of(image, id);
+      if (state != ServiceState.of(delta.before(), id)) {
+        found.add(new ClusterEvent.BrokerChanged(id, state));
+      }
+    }
+    delta.deletedTopics().values().forEach(topic -> found.add(new ClusterEvent.TopicChanged(topic.name(), true)));
+    delta.createdTopics().values().forEach(topic -> found.add(new ClusterEvent.TopicChanged(topic.name(), false)));
+    for (ConfigResource resource : delta.changedConfigs()) {
+      if (resource.type() == ConfigResource.Type.TOPIC && image.topic(resource.name()).isPresent()) {
+        found.add(new ClusterEvent.TopicChanged(resource.name(), false));
+      }
+    }
+    delta.changedPartitions().forEach((id, state) -> image.topic(id.topicId())
+        .ifPresent(topic -> found.add(PartitionSummary.of(topic.name(), id.partition(), state))));
+    return List.copyOf(found);
+  }
+
+  private synchronized void add(Change change) {
+    changes.addLast(change);
+    events += change.events().size();
+    while (changes.size() > MAX_ENTRIES || events > MAX_EVENTS) {
+      events -= changes.removeFirst().events().size();
+    }
+  }
+
+  /** Returns the changes after one index and up to another, or a single reset if the buffer lacks any of them. */
+  synchronized List<Change> between(long after, long upTo) {
+    Deque<Change> found = new ArrayDeque<>();
+    for (Change change : changes.reversed()) {
+      if (change.index() <= after) {
+        break;
+      }
+      if (change.index() <= upTo) {
+        found.addFirst(change);
+      }
+    }
+    return found.size() == upTo - after ? List.copyOf(found) : List.of(Change.reset(upTo));
+  }
+}

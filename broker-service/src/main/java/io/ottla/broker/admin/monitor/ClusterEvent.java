@@ -1,0 +1,25 @@
+package io.ottla.broker.admin.monitor;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A change in the cluster. An event has the whole new state of its subject, so it may be applied more than once. */
+public sealed interface ClusterEvent permits ClusterEvent.TopicChanged, PartitionSummary, ClusterEvent.BrokerChanged,
+    ClusterEvent.QuorumChanged, ClusterEvent.Reset {
+  /** A topic was created or deleted, or its settings or its schema have changed. */
+  record TopicChanged(String name, boolean deleted) implements ClusterEvent {}
+
+  record BrokerChanged(int brokerId, ServiceState state) implements ClusterEvent {}
+
+  /**
+   * The term, the leader or the set of responding controllers has changed.
+   *
+   * @param term null if no running controller responds
+   * @param unreachable the node ids of the controllers that do not respond
+   */
+  record QuorumChanged(@Nullable Long term, @Nullable Integer leaderId,
+      List<Integer> unreachable) implements ClusterEvent {}
+
+  /** Events were skipped, so the client must load its data again. */
+  record Reset() implements ClusterEvent {}
+}

@@ -1,0 +1,74 @@
+package io.ottla.broker.admin.monitor;
+
+import io.ottla.broker.admin.BrokerAdmin;
+import io.ottla.broker.admin.BrokerLoad;
+import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.wire.replica.UsageMessages.Detail;
+import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The health of the cluster and of its brokers, for one request. */
+public final class ClusterMonitor {
+  private final AuthorizedAdmin cluster;
+  private final NodeQueries nodes;
+
+  /** @param topics excludes internal topics, whose partitions the other counts include */
+  public record Overview(String clusterId, int brokerId, long metadataIndex, int topics, int partitions,
+      int underReplicated, int underMinIsr, int offline, int brokersInService, int brokersFenced) {}
+
+  /** @param reachable whether the broker has reported its usage */
+  public record BrokerSummary(int brokerId, ServiceState state, @Nullable String host, @Nullable Integer port,
+      @Nullable String rack, long epoch, int leaders, int replicas, boolean reachable, @Nullable Long logBytes,
+      @Nullable Long diskTotalBytes, @Nullable Long diskUsableBytes, @Nullable Long heapUsedBytes,
+      @Nullable Long heapMaxBytes) {}
+
+  public ClusterMonitor(AuthorizedAdmin cluster, NodeQueries nodes) {
+    this.cluster = cluster;
+    this.nodes = nodes;
+  }
+
+  /** Counts the brokers, and the topics and partitions that the caller may describe. */
+  public Overview overview() {
+    MetadataImage image = cluster.visibleImage();
+    List<TopicImage> topics = image.topics();
+    ToIntFunction<Problem> affected = problem -> topics.stream().mapToInt(topic -> problem.count(image, topic)).sum();
+    int fenced = (int) image.brokers().values().stream().filter(BrokerRegistration::fenced).count();
+    return new Overview(cluster.clusterId(), cluster.brokerId(), image.index(),
+        (int) topics.stream().filter(topic -> !image.isInternal(topic)).count(),
+        topics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
+        affected.applyAsInt(Problem.UNDER_REPLICATED),
+        affected.applyAsInt(Problem.UNDER_MIN_ISR), affected.applyAsInt(Problem.OFFLINE),
+        image.brokers().size() - fenced, fenced);
+  }
+
+  /** Returns all registered brokers, sorted by id. */
+  public List<BrokerSummary> brokers() {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    Map<Integer, UsageResponse> reports =
+        UsageCollector.collect(nodes, cluster.clusterId(), cluster.image().brokers().values().stream(), Detail.NONE,
+            null);
+    return new BrokerAdmin(cluster).statuses().stream()
+        .map(load -> summary(load, Optional.ofNullable(reports.get(load.broker().brokerId())))).toList();
+  }
+
+  private static BrokerSummary summary(BrokerLoad load, Optional<UsageResponse> usage) {
+    BrokerRegistration broker = load.broker();
+    Optional<Endpoint> client = broker.endpoint(Endpoint.CLIENT);
+    Optional<UsageResponse> measured = usage.filter(report -> report.diskTotalBytes() > 0);
+    return new BrokerSummary(broker.brokerId(), ServiceState.of(broker), client.map(Endpoint::host).orElse(null),
+        client.map(Endpoint::port).orElse(null), broker.rack(), broker.brokerEpoch(), load.leaders(), load.replicas(),
+        usage.isPresent(), usage.map(UsageResponse::logBytes).orElse(null),
+        measured.map(UsageResponse::diskTotalBytes).orElse(null),
+        measured.map(UsageResponse::diskUsableBytes).orElse(null),
+        usage.map(UsageResponse::heapUsedBytes).orElse(null), usage.map(UsageResponse::heapMaxBytes).orElse(null));
+  }
+}

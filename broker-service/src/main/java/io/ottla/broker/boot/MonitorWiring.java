@@ -1,0 +1,27 @@
+package io.ottla.broker.boot;
+
+import io.ottla.broker.admin.monitor.ChangeLog;
+import io.ottla.broker.admin.monitor.TermHistory;
+import io.ottla.broker.http.outbound.HttpNodeQueries;
+import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.http.InternalServer;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Connects the console's views of the cluster to this broker and to the other nodes. */
+@Configuration(proxyBeanMethods = false)
+class MonitorWiring {
+  @Bean
+  HttpNodeQueries nodeQueries(NodeFaults faults, InternalServer server) {
+    return new HttpNodeQueries(faults, server.credentials());
+  }
+
+  @Bean
+  InitializingBean monitorListeners(BrokerNode node, ChangeLog changes, TermHistory history) {
+    return () -> {
+      node.addMetadataListener(changes);
+      node.observeLeaders(leader -> history.add(leader.term(), leader.nodeId()));
+    };
+  }
+}

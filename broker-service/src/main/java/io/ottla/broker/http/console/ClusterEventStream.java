@@ -1,0 +1,103 @@
+package io.ottla.broker.http.console;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.admin.monitor.ClusterEvent;
+import io.ottla.broker.admin.monitor.EventFeed;
+import io.ottla.broker.admin.monitor.PartitionSummary;
+import io.ottla.broker.gateway.Futures;
+import io.ottla.broker.security.Authentication;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.tomcat.DetachedResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes an {@link EventFeed} as server-sent events, on one virtual thread. The thread polls the feed, so the metadata
+ * thread does no work for a stream, and a slow client has no queue: it falls behind until it receives a reset.
+ */
+final class ClusterEventStream {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterEventStream.class);
+  private static final long POLL_MS = 100;
+
+  private final EventFeed feed;
+  private final Authentication authentication;
+  private final DetachedResponse body;
+  private final ObjectMapper json;
+  private final Function<OttlaException, String> errors;
+  private final MonotonicClock clock;
+
+  /** @param errors formats an error body */
+  ClusterEventStream(EventFeed feed, Authentication authentication, DetachedResponse body, ObjectMapper json,
+      Function<OttlaException, String> errors, MonotonicClock clock) {
+    this.feed = feed;
+    this.authentication = authentication;
+    this.body = body;
+    this.json = json;
+    this.errors = errors;
+    this.clock = clock;
+  }
+
+  /** Streams until the client disconnects, its credentials become invalid, or {@code mustEnd} holds. Never throws. */
+  void run(long keepAliveMs, BooleanSupplier mustEnd) {
+    try {
+      try {
+        stream(keepAliveMs, mustEnd);
+      } catch (OttlaException e) {
+        write("event: failure\ndata: " + errors.apply(e) + "\n\n");
+      }
+    } catch (IOException e) {
+      LOG.debug("event=event_stream_closed reason=\"{}\"", e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("event=event_stream_failed", e);
+    }
+  }
+
+  private void stream(long keepAliveMs, BooleanSupplier mustEnd) throws IOException {
+    write("retry: 1000\nid: " + feed.index() + "\n\n");
+    long flushedBytes = 0;
+    long flushedMs = clock.millis();
+    while (!body.isClientGone() && !mustEnd.getAsBoolean()) {
+      authentication.revalidate();
+      feed.poll(this::send);
+      if (clock.millis() - flushedMs >= keepAliveMs) {
+        write(":\n\n");
+      }
+      if (body.bytesWritten() > flushedBytes) {
+        body.flush();
+        flushedBytes = body.bytesWritten();
+        flushedMs = clock.millis();
+      }
+      Futures.sleep(POLL_MS);
+    }
+  }
+
+  private void send(ClusterEvent event, @Nullable Long id) throws IOException {
+    String name = switch (event) {
+      case ClusterEvent.TopicChanged _ -> "topic";
+      case PartitionSummary _ -> "partition";
+      case ClusterEvent.BrokerChanged _ -> "broker";
+      case ClusterEvent.QuorumChanged _ -> "quorum";
+      case ClusterEvent.Reset _ -> "reset";
+    };
+    write("event: " + name + (id == null ? "" : "\nid: " + id) + "\ndata: " + json.writeValueAsString(event) + "\n\n");
+  }
+
+  private void write(String text) throws IOException {
+    body.write(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Closes the connection. Never throws, because an uncaught exception would stop the node. */
+  void close() {
+    try {
+      body.close();
+    } catch (RuntimeException e) {
+      LOG.error("event=event_stream_failed", e);
+    }
+  }
+}

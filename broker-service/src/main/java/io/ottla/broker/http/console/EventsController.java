@@ -1,0 +1,130 @@
+package io.ottla.broker.http.console;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.admin.monitor.ChangeLog;
+import io.ottla.broker.admin.monitor.EventFeed;
+import io.ottla.broker.admin.monitor.QuorumMonitor;
+import io.ottla.broker.admission.TailLimits;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.ClientTransport;
+import io.ottla.broker.admission.UserLimits.Connection;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.tomcat.DetachedResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Opens streams of cluster events, which count against the limits of live tails. */
+@RestController
+public final class EventsController {
+  private static final int WRITE_TIMEOUT_MS = 60_000;
+  /** The heap of a stream's thread and objects. The listener accounts for the socket. */
+  private static final int STREAM_BYTES = 8 * 1024;
+
+  private final ClientGateways gateways;
+  private final TailLimits limits;
+  private final MemoryBudget budget;
+  private final ChangeLog changes;
+  private final QuorumMonitor quorum;
+  private final ObjectMapper json;
+  private final MonotonicClock clock;
+  private final long maxAgeMs;
+
+  private record Transport(Connection connection, DetachedResponse body) implements ClientTransport {
+    @Override
+    public boolean isClientGone() {
+      return body.isClientGone();
+    }
+
+    @Override
+    public long requestBytes() {
+      return 0;
+    }
+
+    @Override
+    public long responseBytes() {
+      return body.bytesWritten();
+    }
+  }
+
+  EventsController(ClientGateways gateways, TailLimits limits, MemoryBudget budget, ChangeLog changes,
+      QuorumMonitor quorum, ObjectMapper json, MonotonicClock clock, NodeConfig config) {
+    this.gateways = gateways;
+    this.limits = limits;
+    this.budget = budget;
+    this.changes = changes;
+    this.quorum = quorum;
+    this.json = json;
+    this.clock = clock;
+    this.maxAgeMs = config.http().maxTailAgeMs();
+  }
+
+  @GetMapping(TailType.CLUSTER_EVENTS)
+  void events(RequestContext opening, HttpServletRequest request, HttpServletResponse response) throws IOException {
+    int keepAliveMs = QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000);
+    DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
+    RequestContext context = opening.detached(new Transport(opening.transport().connection(), body));
+    RecordGateway records = gateways.records(context);
+    if (records.pollsEnded()) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("This broker is stopping. Open the stream on another broker.");
+    }
+    long expiresMs = clock.millis() + maxAgeMs;
+    ClusterEventStream stream =
+        new ClusterEventStream(new EventFeed(gateways.admin(context), changes, quorum, lastEventId(request)),
+            context.authentication(), body, json, ErrorResponseWriter.detached(request), clock);
+    limits.acquire(context.caller());
+    HeldMemory memory = budget.open(MemoryUse.READ);
+    Runnable release = () -> {
+      memory.close();
+      limits.release(context.caller());
+    };
+    boolean started = false;
+    try {
+      memory.hold(STREAM_BYTES);
+      response.setContentType(TailType.SSE);
+      response.setHeader("X-Accel-Buffering", "no");
+      if (request.getMethod().equals("HEAD")) {
+        response.flushBuffer();
+        return;
+      }
+      NodeThreads.startVirtual("ottla-events", () -> {
+        stream.run(keepAliveMs, () -> records.pollsEnded() || clock.millis() >= expiresMs);
+        release.run();
+        stream.close();
+      });
+      started = true;
+      body.detach(request, response); // if this fails, the stream's thread finds the connection closed
+    } finally {
+      if (!started) {
+        release.run();
+      }
+    }
+  }
+
+  private static @Nullable Long lastEventId(HttpServletRequest request) {
+    String header = request.getHeader("Last-Event-ID");
+    String id = header == null || header.isEmpty() ? QueryParameters.text(request, "last_event_id") : header;
+    if (id == null || id.isEmpty()) {
+      return null;
+    }
+    if (!id.matches("\\d{1,18}")) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER
+          .exception("Last-Event-ID and 'last_event_id' must be the id of an event of this stream, such as 58.");
+    }
+    return Long.valueOf(id);
+  }
+}

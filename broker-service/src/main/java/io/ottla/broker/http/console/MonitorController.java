@@ -1,0 +1,131 @@
+package io.ottla.broker.http.console;
+
+import io.ottla.broker.admin.monitor.ClusterMonitor;
+import io.ottla.broker.admin.monitor.MetadataBrowser;
+import io.ottla.broker.admin.monitor.NodeQueries;
+import io.ottla.broker.admin.monitor.Paging;
+import io.ottla.broker.admin.monitor.PartitionMonitor;
+import io.ottla.broker.admin.monitor.Problem;
+import io.ottla.broker.admin.monitor.QuorumMonitor;
+import io.ottla.broker.admin.monitor.QuorumView;
+import io.ottla.broker.admin.monitor.TopicMonitor;
+import io.ottla.broker.admin.monitor.TopicMonitor.SortKey;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The console's views of the cluster, its topics and its metadata log. */
+@RestController
+@RequestMapping("/ottla/v1")
+public final class MonitorController {
+  private static final int PAGE_SIZE = 50;
+  private static final int MAX_TOPICS = 500;
+  private static final int MAX_PARTITIONS = 2_000;
+  private static final int ENTRIES = 100;
+  private static final int MAX_ENTRIES = 1_000;
+
+  private final ClientGateways gateways;
+  private final NodeQueries nodes;
+  private final QuorumMonitor quorum;
+  private final MetadataBrowser metadata;
+  private final NodeConfig config;
+
+  record Brokers(List<ClusterMonitor.BrokerSummary> brokers) {}
+
+  record Replicas(List<PartitionMonitor.PartitionLogs> partitions) {}
+
+  MonitorController(ClientGateways gateways, NodeQueries nodes, QuorumMonitor quorum, MetadataBrowser metadata,
+      NodeConfig config) {
+    this.gateways = gateways;
+    this.nodes = nodes;
+    this.quorum = quorum;
+    this.metadata = metadata;
+    this.config = config;
+  }
+
+  @GetMapping("/overview")
+  ClusterMonitor.Overview overview(RequestContext context) {
+    ConsolePages.requireEnabled(config.console());
+    return new ClusterMonitor(gateways.admin(context), nodes).overview();
+  }
+
+  @GetMapping("/brokers")
+  Brokers brokers(RequestContext context) {
+    return new Brokers(new ClusterMonitor(gateways.admin(context), nodes).brokers());
+  }
+
+  @GetMapping("/quorum")
+  QuorumView quorum(RequestContext context) {
+    return quorum.describe(gateways.admin(context));
+  }
+
+  @GetMapping("/topics")
+  TopicMonitor.TopicList topics(RequestContext context, HttpServletRequest request, HeldMemory memory) {
+    String sort = text(request, "sort");
+    boolean descending = sort.startsWith("-");
+    TopicMonitor.Query query = new TopicMonitor.Query(text(request, "q"), problem(request),
+        QueryParameters.flag(request, "internal", false),
+        sort.isEmpty() ? SortKey.NAME : choice("sort", sort.substring(descending ? 1 : 0), SortKey.values()),
+        descending);
+    return new TopicMonitor(gateways.admin(context), nodes).list(query, paging(request, MAX_TOPICS), memory);
+  }
+
+  @GetMapping("/partitions")
+  PartitionMonitor.PartitionPage partitions(RequestContext context, HttpServletRequest request) {
+    Integer broker =
+        text(request, "broker").isEmpty() ? null : QueryParameters.number(request, "broker", 0, 0, Integer.MAX_VALUE);
+    return new PartitionMonitor(gateways.admin(context), nodes).list(text(request, "q"), problem(request), broker,
+        paging(request, MAX_PARTITIONS));
+  }
+
+  @GetMapping("/topics/{topic}/replicas")
+  Replicas replicas(RequestContext context, @PathVariable String topic, HeldMemory memory) {
+    return new Replicas(new PartitionMonitor(gateways.admin(context), nodes).replicas(topic, memory));
+  }
+
+  @GetMapping("/metadata")
+  MetadataBrowser.LogPage metadata(RequestContext context, HttpServletRequest request, HeldMemory memory) {
+    String from = text(request, "from");
+    if (!from.matches("|[1-9]\\d{0,17}")) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'from' must be a whole number of at least 1.");
+    }
+    return metadata.read(gateways.admin(context), context, from.isEmpty() ? null : Long.valueOf(from),
+        QueryParameters.number(request, "max", ENTRIES, 1, MAX_ENTRIES), memory);
+  }
+
+  private static String text(HttpServletRequest request, String name) {
+    return Objects.requireNonNullElse(QueryParameters.text(request, name), "");
+  }
+
+  private static Paging paging(HttpServletRequest request, int maxSize) {
+    return new Paging(QueryParameters.number(request, "page", 1, 1, Integer.MAX_VALUE),
+        QueryParameters.number(request, "page_size", PAGE_SIZE, 1, maxSize));
+  }
+
+  private static @Nullable Problem problem(HttpServletRequest request) {
+    String problem = text(request, "problem");
+    return problem.isEmpty() ? null : choice("problem", problem, Problem.values());
+  }
+
+  private static <E extends Enum<E>> E choice(String parameter, String text, E[] choices) {
+    List<String> names = Arrays.stream(choices).map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+    if (!names.contains(text)) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER
+          .exception("Query parameter '" + parameter + "' must be one of " + String.join(", ", names) + ".");
+    }
+    return choices[names.indexOf(text)];
+  }
+}

@@ -1,0 +1,56 @@
+package io.ottla.broker.http.api;
+
+import io.ottla.broker.admin.monitor.NodeQueries;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
+import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The other nodes of a {@link FakeCluster}. A node is down unless a test sets its response. */
+final class FakeNodes implements NodeQueries {
+  final List<UsageRequest> usageRequests = new CopyOnWriteArrayList<>();
+  /** By broker id. */
+  final Map<Integer, CompletableFuture<UsageResponse>> usage = new ConcurrentHashMap<>();
+  /** By the controller's port. */
+  final Map<Integer, CompletableFuture<QuorumStatusResponse>> status = new ConcurrentHashMap<>();
+  /** The whole log of a controller, by its port. */
+  final Map<Integer, CompletableFuture<MetadataPage>> logs = new ConcurrentHashMap<>();
+
+  void reset() {
+    usageRequests.clear();
+    usage.clear();
+    status.clear();
+    logs.clear();
+  }
+
+  private static <T> CompletableFuture<T> down() {
+    return CompletableFuture.failedFuture(new IOException("connection refused"));
+  }
+
+  @Override
+  public CompletableFuture<UsageResponse> usage(BrokerRegistration broker, UsageRequest request) {
+    usageRequests.add(request);
+    return usage.getOrDefault(broker.brokerId(), down());
+  }
+
+  @Override
+  public CompletableFuture<QuorumStatusResponse> status(Address controller) {
+    return status.getOrDefault(controller.port(), down());
+  }
+
+  @Override
+  public CompletableFuture<MetadataPage> metadata(Address controller, long fromIndex, int maxBytes) {
+    return logs.getOrDefault(controller.port(), down())
+        .thenApply(log -> new MetadataPage(log.clusterId(), log.term(), log.commitIndex(), log.logStartIndex(),
+            log.hearsLeader(),
+            log.entries().stream().filter(entry -> fromIndex >= log.logStartIndex() && entry.index() >= fromIndex)
+                .toList()));
+  }
+}
