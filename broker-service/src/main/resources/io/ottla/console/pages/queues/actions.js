@@ -1,0 +1,163 @@
+// The dialogs that change the state of a queue or a subscription.
+import { html, nothing } from 'lit';
+import { count, plural } from '../../core/format.js';
+import { act } from '../../ui/action.js';
+import { field } from '../../ui/parts.js';
+import { parseTime, timeField } from '../groups/parts.js';
+import { pathOf, SUBSCRIPTION } from './kinds.js';
+import { parseDuration, secretNotice } from './settings.js';
+
+const MAX_REDRIVEN = 10_000;
+
+/** @typedef {import('./kinds.js').Kind} Kind */
+/** @typedef {import('./kinds.js').Queue} Queue */
+
+/** @type {Record<string, {text: string, effect: string}>} */
+const SEEK_TARGETS = {
+  earliest: { text: 'Earliest offset (replay)', effect: 'Every record in the topic is delivered again.' },
+  latest: { text: 'Latest offset (purge)', effect: 'The records that are not yet settled are skipped.' },
+  time: { text: 'A time', effect: 'Earlier records are skipped, and all later records are delivered.' },
+  positions: { text: 'Offsets', effect: 'Earlier records are skipped, and all later records are delivered.' },
+};
+
+/** @param {string} text */
+function parsePositions(text = '') {
+  if (!/^\s*\d{1,15}(\s*,\s*\d{1,15})*\s*$/.test(text)) {
+    throw new Error('Enter one offset for each partition, separated by commas.');
+  }
+  return text.split(',').map(Number);
+}
+
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ * @param {number[]} positions the lowest unsettled offset of each partition
+ */
+export function seek(kind, queue, positions) {
+  const offsets = field(
+    'Offsets',
+    html`<input name="positions" value=${positions.join(', ')} required autocomplete="off" />`,
+    'One for each partition, starting with partition 0',
+  );
+  return act({
+    title: `Seek ${queue.name}`,
+    submit: 'Seek',
+    confirm: queue.name,
+    form: ({ to = 'earliest' }) => html`<div class="fields">
+        ${field(
+          'Continue at',
+          html`<select name="to">
+            ${Object.entries(SEEK_TARGETS).map(([value, { text }]) => html`<option value=${value}>${text}</option>`)}
+          </select>`,
+        )}
+        ${to === 'time' ? timeField() : nothing} ${to === 'positions' ? offsets : nothing}
+      </div>
+      <p>
+        ${SEEK_TARGETS[to].effect} A seek also resets the delivery counts, invalidates the deliveries in progress, and
+        discards the dead letters that are not yet copied.
+      </p>`,
+    call: (values) => ({
+      method: 'POST',
+      path: `/${pathOf(kind, queue.name)}/seek`,
+      json:
+        values.to === 'positions'
+          ? { positions: parsePositions(values.positions) }
+          : { to: values.to === 'time' ? parseTime(values.time) : values.to },
+    }),
+    done: () => `Moved the ${kind.noun} ${queue.name} to the new position.`,
+  });
+}
+
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ */
+export function redrive(kind, queue) {
+  return act({
+    title: `Redrive ${queue.name}`,
+    submit: 'Redrive',
+    form: () => html`<p>
+        The ${kind.noun} delivers the originals of its dead letters again, with new delivery counts. Each dead letter is
+        redriven only once, and stays in ${queue.dead_letter_topic}.
+      </p>
+      ${field(
+        'Maximum number of dead letters',
+        html`<input name="max_records" type="number" min="1" max=${MAX_REDRIVEN} value="1000" required />`,
+      )}`,
+    call: (values) => ({
+      method: 'POST',
+      path: `/${pathOf(kind, queue.name)}/redrive`,
+      json: { max_records: Number(values.max_records) },
+    }),
+    done: ({ redriven, missing, more }) =>
+      [
+        `Redrove ${plural(redriven, 'record')} of ${queue.name}.`,
+        missing > 0 ? `Originals that are no longer in the topic: ${count(missing)}.` : '',
+        more ? 'More dead letters may remain. Redrive again to continue.' : '',
+      ].join(' '),
+  });
+}
+
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ */
+export function remove(kind, queue) {
+  return act({
+    title: `Delete ${queue.name}`,
+    submit: `Delete ${kind.noun}`,
+    confirm: queue.name,
+    form: () => html`<p>
+      Deliveries stop, and the ${kind.noun} loses its settings and the state of each record. The records stay in the topic
+      ${queue.topic}.
+    </p>`,
+    call: () => ({ method: 'DELETE', path: `/${pathOf(kind, queue.name)}` }),
+    done: () => `Deleted the ${kind.noun} ${queue.name}.`,
+  });
+}
+
+/** @param {Queue} subscription */
+export function pause({ name }) {
+  return act({
+    title: `Pause ${name}`,
+    submit: 'Pause',
+    form: () => html`<p>
+      The broker starts no further attempts, and completes those in progress. New records wait in the topic, whose
+      retention continues to apply.
+    </p>`,
+    call: () => ({ method: 'POST', path: `/${pathOf(SUBSCRIPTION, name)}/pause` }),
+    done: () => `Paused the subscription ${name}.`,
+  });
+}
+
+/** @param {Queue} subscription */
+export function resume({ name }) {
+  return act({
+    title: `Resume ${name}`,
+    submit: 'Resume',
+    form: () => html`<p>The broker posts the records that have waited, and then each new record.</p>`,
+    call: () => ({ method: 'POST', path: `/${pathOf(SUBSCRIPTION, name)}/resume` }),
+    done: () => `Resumed the subscription ${name}.`,
+  });
+}
+
+/** @param {Queue} subscription */
+export function rotateSecret({ name }) {
+  return act({
+    title: `Rotate the secret of ${name}`,
+    submit: 'Rotate secret',
+    form: () => html`<p>While the old secret is kept, each request has a signature for both secrets.</p>
+      ${field(
+        'Keep the old secret for',
+        html`<input name="keep_old_ms" value="1 d" required autocomplete="off" />`,
+        'Up to 7 d. If the old secret has leaked, enter 0.',
+      )}`,
+    call: (values) => ({
+      method: 'POST',
+      path: `/${pathOf(SUBSCRIPTION, name)}/rotate-secret`,
+      json: { keep_old_ms: parseDuration(values.keep_old_ms ?? '') },
+    }),
+    fieldOf: () => 'keep_old_ms',
+    done: ({ secret }) => html`Rotated the secret of ${name}. ${secretNotice(secret)}`,
+  });
+}

@@ -1,0 +1,125 @@
+// What distinguishes a queue from a push subscription. The pages and dialogs of both are built from these values.
+import { path } from '../../core/api.js';
+import { badge } from '../../ui/parts.js';
+
+/**
+ * A queue or a subscription, as the REST API describes it. The other properties are its settings.
+ *
+ * @typedef {object} Fields
+ * @property {string} name
+ * @property {string} topic
+ * @property {string | number} start
+ * @property {string | null} dead_letter_topic
+ * @property {{available: number, leased: number, delayed: number, dead: number} | null} counts
+ * @property {number[]} [unavailable_partitions]
+ * @property {string} [state]
+ * @property {{at: number, status: number | null, error: string} | null} [last_failure]
+ *
+ * @typedef {Fields & Record<string, any>} Queue
+ *
+ * @typedef {object} Setting
+ * @property {string} name the field in the REST API
+ * @property {string} label
+ * @property {'number' | 'duration' | 'durations' | 'url'} type
+ * @property {string} placeholder the default, or an example
+ * @property {string} hint
+ *
+ * @typedef {object} Kind
+ * @property {string} noun
+ * @property {string} title of the list
+ * @property {string} path of the list, in the console and in the REST API
+ * @property {string} purpose
+ * @property {string} leased the name for records whose delivery is in progress
+ * @property {boolean} needsAlter whether creating one or changing its settings requires ALTER on the cluster
+ * @property {Setting[]} settings in addition to the topic, the start and the dead-letter topic
+ * @property {Record<string, string>} example the body of a request that creates one
+ */
+
+/** @type {Kind} */
+export const QUEUE = {
+  noun: 'queue',
+  title: 'Queues',
+  path: 'queues',
+  purpose: 'A queue distributes the records of a topic among workers, which acknowledge each record.',
+  leased: 'Leased',
+  needsAlter: false,
+  settings: [
+    { name: 'lease_ms', label: 'Lease', type: 'duration', placeholder: '30 s', hint: "A worker's time for a record" },
+    {
+      name: 'retry_delay_ms',
+      label: 'Retry delay',
+      type: 'duration',
+      placeholder: '0 s',
+      hint: 'The wait after a failed delivery',
+    },
+    {
+      name: 'max_deliveries',
+      label: 'Maximum deliveries',
+      type: 'number',
+      placeholder: '5',
+      hint: 'Failures until a record is dead',
+    },
+    {
+      name: 'max_in_flight',
+      label: 'Maximum in flight',
+      type: 'number',
+      placeholder: '2000',
+      hint: 'Leased records in each partition',
+    },
+  ],
+  example: { topic: 'TOPIC' },
+};
+
+/** @type {Kind} */
+export const SUBSCRIPTION = {
+  noun: 'subscription',
+  title: 'Subscriptions',
+  path: 'subscriptions',
+  purpose: 'A push subscription posts each record of a topic to a URL, as a signed webhook.',
+  leased: 'In flight',
+  needsAlter: true,
+  settings: [
+    {
+      name: 'url',
+      label: 'URL',
+      type: 'url',
+      placeholder: 'https://example.com/hook',
+      hint: 'The broker setting webhook.allowed.destinations must allow it.',
+    },
+    {
+      name: 'retry_ms',
+      label: 'Retry delays',
+      type: 'durations',
+      placeholder: '5 s, 5 min, 30 min, 2 h, 5 h, 10 h, 14 h, 20 h, 1 d',
+      hint: 'The waits between attempts. Enter "none" for a single attempt.',
+    },
+    { name: 'timeout_ms', label: 'Timeout', type: 'duration', placeholder: '15 s', hint: 'The limit for one attempt' },
+    {
+      name: 'max_in_flight',
+      label: 'Maximum in flight',
+      type: 'number',
+      placeholder: '10',
+      hint: 'Concurrent attempts in each partition',
+    },
+  ],
+  example: { topic: 'TOPIC', url: 'https://example.com/hook' },
+};
+
+/**
+ * Returns the link to a queue's page. With a slash before it, it is the queue's path in the REST API.
+ *
+ * @param {Kind} kind
+ * @param {string} name
+ */
+export function pathOf(kind, name) {
+  return kind.path + path`/${name}`;
+}
+
+/** @param {Queue} subscription */
+export function stateBadge({ state }) {
+  return state === 'active'
+    ? badge('ok', 'Active')
+    : state === 'paused'
+      ? badge('neutral', 'Paused')
+      : badge('bad', 'Disabled');
+}

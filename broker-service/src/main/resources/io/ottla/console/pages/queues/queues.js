@@ -1,0 +1,8 @@
+import { QUEUE } from './kinds.js';
+import { ListPage } from './list-page.js';
+
+export default class QueuesPage extends ListPage {
+  constructor() {
+    super(QUEUE, []);
+  }
+}

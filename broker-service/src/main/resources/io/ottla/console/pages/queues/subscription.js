@@ -1,0 +1,40 @@
+import { html, nothing } from 'lit';
+import { visible } from '../../core/format.js';
+import { callout, time } from '../../ui/parts.js';
+import { pause, resume, rotateSecret } from './actions.js';
+import { DetailPage } from './detail-page.js';
+import { stateBadge, SUBSCRIPTION } from './kinds.js';
+
+/** @typedef {import('./kinds.js').Queue} Queue */
+
+/** @param {Queue} subscription */
+function status({ state, last_failure: failure }) {
+  const disabled = 'The receiver returned status 410, so the broker posts nothing until the subscription is resumed.';
+  return html`${state === 'disabled' ? callout('bad', disabled) : nothing}
+  ${
+    failure
+      ? callout(
+          'warn',
+          html`Last failure: ${visible(failure.error)}
+            <small>At ${time(failure.at)}. Later attempts may have succeeded.</small>`,
+        )
+      : nothing
+  }`;
+}
+
+export default class SubscriptionPage extends DetailPage {
+  constructor() {
+    super(SUBSCRIPTION);
+  }
+
+  ownParts = (/** @type {Queue} */ subscription) => {
+    const isActive = subscription.state === 'active';
+    const toggle = this.button(isActive ? 'Pause' : 'Resume', () => (isActive ? pause : resume)(subscription));
+    return {
+      badge: stateBadge(subscription),
+      status: status(subscription),
+      actions: html`${this.mayControl ? toggle : nothing}
+      ${this.mayConfigure ? this.button('Rotate secret', () => rotateSecret(subscription)) : nothing}`,
+    };
+  };
+}
