@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.ottla.broker.http.api.SessionCookies;
+import io.ottla.broker.http.console.SearchController;
 import io.ottla.broker.http.console.SessionController;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Authenticator;
@@ -15,7 +16,7 @@ import org.springframework.context.annotation.Import;
 
 /** Spring configuration of the web console's sessions. */
 @Configuration(proxyBeanMethods = false)
-@Import({SessionController.class, MonitorApiWiring.class})
+@Import({SessionController.class, MonitorApiWiring.class, SearchController.class})
 class ConsoleWiring {
   @Bean
   SessionCookies sessionCookies(NodeConfig config, Authenticator authenticator, BrokerView view,

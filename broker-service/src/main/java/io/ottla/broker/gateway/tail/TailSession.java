@@ -37,7 +37,7 @@ public final class TailSession {
   private final HeldMemory memory;
   private final long expiresMs;
   private volatile List<TopicImage> topics;
-  private volatile @Nullable TailOutput output;
+  private volatile @Nullable TailConnection output;
   private volatile @Nullable CompletableFuture<Object> waiting;
   private long lastWriteMs;
   private long reportedBytes;
@@ -89,7 +89,7 @@ public final class TailSession {
     return tails.clock().millis();
   }
 
-  private TailOutput output() {
+  private TailConnection output() {
     return Objects.requireNonNull(output);
   }
 
@@ -114,7 +114,7 @@ public final class TailSession {
    *
    * @param cleanUp runs after the last event, however the tail ends
    */
-  void start(Tails.Kind kind, TailOutput client, Runnable tail, Runnable cleanUp) {
+  void start(Tails.Kind kind, TailConnection client, Runnable tail, Runnable cleanUp) {
     output = client;
     lastWriteMs = nowMs();
     tails.add(this);

@@ -28,7 +28,8 @@ public final class Tails {
   public enum Kind {
     PARTITION,
     TOPIC,
-    GROUP
+    GROUP,
+    SEARCH
   }
 
   /** The reason why a tail has ended. */

@@ -14,7 +14,6 @@ import io.ottla.common.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,6 @@ public final class TopicTail {
   private final TailSession session;
   private final RecordGateway records;
   private final String topic;
-  private final UUID topicId;
   private final boolean wholeTopic;
   private final TailCursor cursor;
   private final TailWaits waits;
@@ -49,10 +47,9 @@ public final class TopicTail {
     this.session = session;
     this.records = session.access().records();
     this.topic = image.name();
-    this.topicId = image.id();
     this.wholeTopic = wholeTopic;
     this.cursor = new TailCursor(topic, start, session.options());
-    this.waits = new TailWaits(positions -> session.access().awaitRecords(command(positions, 1), WAIT_MS));
+    this.waits = new TailWaits(positions -> session.access().awaitRecords(command(session, positions, 1), WAIT_MS));
   }
 
   public TailCursor cursor() {
@@ -143,7 +140,7 @@ public final class TopicTail {
     }
     TopicReadResult result;
     try {
-      result = records.readNow(command(positions, cursor.recordsLeft()), session.memory());
+      result = records.readNow(command(session, positions, cursor.recordsLeft()), session.memory());
     } catch (OttlaException e) {
       return new Round(false, List.of(), e);
     }
@@ -174,7 +171,7 @@ public final class TopicTail {
       cursor.locate(ranges);
     }
     for (List<ReadPosition> times = cursor.timestamps(); !times.isEmpty(); times = cursor.timestamps()) {
-      Map<Integer, Long> offsets = offsetsAt(times);
+      Map<Integer, Long> offsets = offsetsAt(session, times);
       session.memory().hold(before);
       if (offsets.isEmpty()) {
         break;
@@ -183,11 +180,12 @@ public final class TopicTail {
     }
   }
 
-  private Map<Integer, Long> offsetsAt(List<ReadPosition> times) {
+  /** Resolves timestamps to offsets. A partition whose leader does not respond is left out. */
+  static Map<Integer, Long> offsetsAt(TailSession session, List<ReadPosition> times) {
     Map<Integer, Long> offsets = new HashMap<>();
     try {
       // One record is enough, because the result also has the offsets of the other partitions.
-      TopicReadResult result = records.readNow(command(times, 1), session.memory());
+      TopicReadResult result = session.access().records().readNow(command(session, times, 1), session.memory());
       for (ReadPosition at : result.next()) {
         if (result.lost() == null && at.from() instanceof OffsetSpec.At(long offset)) {
           offsets.put(at.partition(), offset);
@@ -200,8 +198,9 @@ public final class TopicTail {
     return offsets;
   }
 
-  private TopicReadCommand command(List<ReadPosition> positions, int maxRecords) {
-    return new TopicReadCommand(topic, positions, OffsetSpec.latest(), PAGE_BYTES, 1, maxRecords, 1, topicId,
+  private static TopicReadCommand command(TailSession session, List<ReadPosition> positions, int maxRecords) {
+    TopicImage image = session.topics().getFirst();
+    return new TopicReadCommand(image.name(), positions, OffsetSpec.latest(), PAGE_BYTES, 1, maxRecords, 1, image.id(),
         AccessCheck.NONE, PAGE_HEAP_BYTES);
   }
 }

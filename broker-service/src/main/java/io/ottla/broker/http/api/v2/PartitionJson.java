@@ -119,7 +119,7 @@ public final class PartitionJson {
   }
 
   /** Writes one record without any line break, and without the closing brace so that the caller can add members. */
-  void writeOpenLine(JsonBytes out, int i) {
+  public void writeOpenLine(JsonBytes out, int i) {
     write(out, i, true);
   }
 

@@ -134,7 +134,7 @@ public final class RecordsController {
   }
 
   /** Parses a number, {@code earliest}, {@code latest} (the default), or {@code -N} for N records before the end. */
-  private static OffsetSpec offset(@Nullable String text) {
+  public static OffsetSpec offset(@Nullable String text) {
     if (text == null || text.equals("latest")) {
       return OffsetSpec.latest();
     }

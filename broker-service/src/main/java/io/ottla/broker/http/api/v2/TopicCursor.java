@@ -18,12 +18,12 @@ import java.util.UUID;
  * header. The partition listed first is read first. If an offset is not known yet, the position is {@code t} followed
  * by a timestamp, and means the first record at or after that time. An unlisted partition starts at its first record.
  */
-record TopicCursor(List<ReadPosition> positions, UUID topicId) {
+public record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   static final String PARAMETER = "cursor";
   /** The maximum length of a cursor, which must fit twice into the header buffer that every response reserves. */
   private static final int MAX_LENGTH = 7_500;
 
-  static TopicCursor parse(String text) {
+  public static TopicCursor parse(String text) {
     int at = text.indexOf('@');
     List<ReadPosition> positions = new ArrayList<>();
     Set<Integer> named = new HashSet<>();

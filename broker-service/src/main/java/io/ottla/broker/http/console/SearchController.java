@@ -1,0 +1,129 @@
+package io.ottla.broker.http.console;
+
+import io.ottla.broker.admission.TailLimits;
+import io.ottla.broker.admission.ThrottledException;
+import io.ottla.broker.admission.UserLimits.Connection;
+import io.ottla.broker.gateway.tail.SearchScan;
+import io.ottla.broker.gateway.tail.TailAccess;
+import io.ottla.broker.gateway.tail.TailSession;
+import io.ottla.broker.gateway.tail.Tails;
+import io.ottla.broker.gateway.tail.TopicSearch;
+import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.search.RecordFilter;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.ClientTransport;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.tomcat.DetachedResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * The REST controller for searches. A search runs as a live tail does: the request's thread validates it, so that an
+ * error is an ordinary response, and then passes the connection to the search's own thread.
+ */
+@RestController
+public final class SearchController {
+  private static final int MAX_SEARCHES = 4;
+  private static final int WRITE_TIMEOUT_MS = 60_000;
+  private static final long RETRY_MS = 1_000;
+  /** With the filter and the headers, a cursor must fit into the 16 KB of a request's head. */
+  private static final int MAX_CURSOR_LENGTH = 12_000;
+
+  private final Semaphore permits = new Semaphore(MAX_SEARCHES);
+  private final ClientGateways gateways;
+  private final Tails tails;
+  private final TailLimits limits;
+
+  /** Reports the scanned bytes as part of the response, so that the quota also limits a search without hits. */
+  private record Transport(Connection connection, DetachedResponse body,
+      AtomicLong scannedBytes) implements ClientTransport {
+    @Override
+    public boolean isClientGone() {
+      return body.isClientGone();
+    }
+
+    @Override
+    public long requestBytes() {
+      return 0;
+    }
+
+    @Override
+    public long responseBytes() {
+      return body.bytesWritten() + scannedBytes.get();
+    }
+  }
+
+  SearchController(ClientGateways gateways, Tails tails, TailLimits limits) {
+    this.gateways = gateways;
+    this.tails = tails;
+    this.limits = limits;
+  }
+
+  @GetMapping("/ottla/v1/topics/{topic}/search")
+  void search(RequestContext context, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    RecordFilter filter = RecordFilter.parse(Objects.requireNonNullElse(QueryParameters.text(request, "q"), ""));
+    TailType type = Objects.requireNonNullElse(Accept.namedTail(request), TailType.NDJSON);
+    EmbeddedFormat format = Objects.requireNonNullElse(QueryParameters.format(request), EmbeddedFormat.AUTO);
+    int maxHits = QueryParameters.number(request, "max_hits", 100, 1, 10_000);
+    int timeoutMs = QueryParameters.number(request, "timeout", 30_000, 0, 60_000);
+
+    DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
+    AtomicLong scannedBytes = new AtomicLong();
+    TailAccess access = gateways.tail(context, new Transport(context.transport().connection(), body, scannedBytes),
+        limits, List.of(topic), null);
+    Runnable release = access::close;
+    try {
+      TailSession session = tails.session(List.of(topic), TopicSearch.OPTIONS, access);
+      release = session::release;
+      TopicImage image = session.topics().getFirst();
+      SearchScan scan = new SearchScan(SearchStart.of(request, image), filter, maxHits);
+      acquire();
+      release = () -> {
+        permits.release();
+        session.release();
+      };
+      TopicSearch search = new TopicSearch(session, scan, timeoutMs, scannedBytes::addAndGet);
+      search.locateStart();
+      if (scan.cursor().text().length() > MAX_CURSOR_LENGTH) {
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
+            "This topic has too many partitions for one search. Select some of them with the query parameter "
+                + "'partition'.");
+      }
+      response.setContentType(type.mediaType());
+      response.setHeader("Topic-Id", image.id().toString());
+      response.setHeader("X-Accel-Buffering", "no");
+      if (request.getMethod().equals("HEAD")) {
+        response.flushBuffer();
+        return;
+      }
+      search.start(new SearchWriter(body, type, topic, format, scan, ErrorResponseWriter.detached(request)),
+          permits::release);
+      release = () -> {};
+      body.detach(request, response); // if this fails, the search's thread finds the connection closed
+    } finally {
+      release.run();
+    }
+  }
+
+  private void acquire() {
+    if (!permits.tryAcquire()) {
+      throw new ThrottledException("This broker is already running " + MAX_SEARCHES + " searches, which is its limit.",
+          RETRY_MS);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.ottla.broker.http.console;
+
+import io.ottla.broker.gateway.fetch.PartitionRecords;
+import io.ottla.broker.gateway.tail.SearchOutput;
+import io.ottla.broker.gateway.tail.SearchScan;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.v2.PartitionJson;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.tomcat.DetachedResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Writes a search's events as server-sent events or as NDJSON. Not thread-safe. */
+final class SearchWriter implements SearchOutput {
+  private static final int MAX_BUFFER_BYTES = 16 * 1024;
+  private static final int FRAME_BYTES = 32;
+
+  private final DetachedResponse body;
+  private final boolean sse;
+  private final String topic;
+  private final EmbeddedFormat format;
+  private final SearchScan scan;
+  private final Function<OttlaException, String> errors;
+
+  /** @param errors formats an error body */
+  SearchWriter(DetachedResponse body, TailType type, String topic, EmbeddedFormat format, SearchScan scan,
+      Function<OttlaException, String> errors) {
+    this.body = body;
+    this.sse = type == TailType.EVENT_STREAM;
+    this.topic = topic;
+    this.format = format;
+    this.scan = scan;
+    this.errors = errors;
+  }
+
+  @Override
+  public void begin() {
+    // The first progress event follows immediately.
+  }
+
+  @Override
+  public void hit(PartitionRecords hit) {
+    PartitionJson json = new PartitionJson(topic, hit, format);
+    if (json.shown() == 0) {
+      long offset = hit.records().offset(0);
+      throw new OttlaException(ErrorCode.UNDECODABLE_RECORD,
+          "The record at offset " + offset + " of partition " + hit.partition() + " matches, but format="
+              + format.shortName()
+              + " cannot represent it. Continue at the cursor with format=auto.",
+          Map.of("topic", topic, "partition", hit.partition(), "offset", offset));
+    }
+    JsonBytes out = new JsonBytes((int) Math.min(MAX_BUFFER_BYTES, json.length() + FRAME_BYTES), body);
+    out.raw(JsonBytes.ascii(sse ? "event: hit\ndata: " : ""));
+    json.writeOpenLine(out, 0);
+    out.raw(JsonBytes.ascii(sse ? "}\n\n" : ",\"event\":\"hit\"}\n"));
+    try {
+      out.writeTo(body);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void progress() {
+    event("progress", "{" + counts() + ",\"cursor\":\"" + scan.cursor().text() + "\"}");
+  }
+
+  @Override
+  public void done(List<Integer> unavailable) {
+    event("done", "{" + counts() + ",\"complete\":" + scan.isComplete() + ",\"unavailable\":"
+        + unavailable.stream().map(String::valueOf).collect(Collectors.joining(",", "[", "]")) + ",\"cursor\":\""
+        + scan.cursor().text() + "\"}");
+  }
+
+  private String counts() {
+    return "\"scanned\":" + scan.scanned() + ",\"total\":" + scan.total() + ",\"hits\":" + scan.hits();
+  }
+
+  @Override
+  public void failure(OttlaException failure) {
+    Map<String, Object> details = new TreeMap<>(failure.details());
+    details.put("cursor", scan.cursor().text());
+    event("failure", errors.apply(new OttlaException(failure.code(), failure.getMessage(), details)));
+  }
+
+  @Override
+  public void interrupted(OttlaException reason) {
+    failure(reason.code().exception(
+        "The broker has ended the search early, usually because it is stopping. Continue at the cursor on any "
+            + "broker."));
+  }
+
+  @Override
+  public void keepAlive() {
+    write(sse ? ":\n\n" : "\n");
+  }
+
+  /** @param data a JSON object on one line, with at least one member */
+  private void event(String name, String data) {
+    write(sse ? "event: " + name + "\ndata: " + data + "\n\n"
+        : "{\"event\":\"" + name + "\"," + data.substring(1) + "\n");
+  }
+
+  private void write(String text) {
+    try {
+      body.write(text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void flush() {
+    try {
+      body.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public long bytesWritten() {
+    return body.bytesWritten();
+  }
+
+  @Override
+  public long recordsWritten() {
+    return scan.hits();
+  }
+
+  @Override
+  public boolean isClientGone() {
+    return body.isClientGone();
+  }
+
+  @Override
+  public void close() {
+    body.close();
+  }
+}
