@@ -17,6 +17,8 @@ import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.metrics.SchemaMetrics;
+import io.ottla.broker.metrics.TrafficRecorder;
+import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.config.Listener;
@@ -82,8 +84,8 @@ public class BrokerWiring {
   }
 
   @Bean
-  PartitionMetrics partitionMetrics(MeterRegistry registry, NodeConfig config) {
-    return new PartitionMetrics(registry, config.logDirs());
+  PartitionMetrics partitionMetrics(MeterRegistry registry, NodeConfig config, TrafficRecorder traffic) {
+    return new PartitionMetrics(registry, config.logDirs(), config.console() ? traffic : PartitionObserver.NONE);
   }
 
   @Bean

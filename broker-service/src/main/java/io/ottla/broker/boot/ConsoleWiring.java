@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Import;
 
 /** Spring configuration of the web console's sessions. */
 @Configuration(proxyBeanMethods = false)
-@Import({SessionController.class, MonitorApiWiring.class, SearchController.class})
+@Import({SessionController.class, MonitorApiWiring.class, SearchController.class, StatsWiring.class})
 class ConsoleWiring {
   @Bean
   SessionCookies sessionCookies(NodeConfig config, Authenticator authenticator, BrokerView view,

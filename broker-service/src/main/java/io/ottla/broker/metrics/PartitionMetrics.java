@@ -25,6 +25,7 @@ public final class PartitionMetrics implements PartitionObserver {
       .map(Duration::ofMillis).toArray(Duration[]::new);
 
   private final MeterRegistry registry;
+  private final PartitionObserver history;
   private final Map<String, Timer> flushTimers = new ConcurrentHashMap<>();
   private final Map<ReplicaAlarms.Kind, Counter> alarms = new EnumMap<>(ReplicaAlarms.Kind.class);
   private final Counter shrunk;
@@ -38,8 +39,17 @@ public final class PartitionMetrics implements PartitionObserver {
 
   private record Traffic(Counter records, Counter bytesIn, Counter bytesOut) {}
 
-  /** Registers all meters at zero, except for the per-topic counters. */
   public PartitionMetrics(MeterRegistry registry, List<Path> logDirs) {
+    this(registry, logDirs, NONE);
+  }
+
+  /**
+   * Registers all meters at zero, except for the per-topic counters.
+   *
+   * @param history also receives the appends, acknowledgements and reads
+   */
+  public PartitionMetrics(MeterRegistry registry, List<Path> logDirs, PartitionObserver history) {
+    this.history = history;
     this.registry = registry;
     logDirs.forEach(dir -> flushTimers.put(dir.toString(), flushTimer(dir.toString())));
     for (ReplicaAlarms.Kind kind : ReplicaAlarms.Kind.values()) {
@@ -103,6 +113,12 @@ public final class PartitionMetrics implements PartitionObserver {
     Traffic traffic = of(topic);
     traffic.records.increment(records);
     traffic.bytesIn.increment(bytes);
+    history.appended(topic, records, bytes);
+  }
+
+  @Override
+  public void stateAppended(String topic, long records, int bytes) {
+    history.stateAppended(topic, records, bytes);
   }
 
   /** Records a batch's queue time, from when its first request was ready until it was sent to the leader. */
@@ -114,6 +130,7 @@ public final class PartitionMetrics implements PartitionObserver {
   public void acknowledged(long appendNanos, long acksNanos) {
     appended.record(appendNanos, TimeUnit.NANOSECONDS);
     acknowledged.record(acksNanos, TimeUnit.NANOSECONDS);
+    history.acknowledged(appendNanos, acksNanos);
   }
 
   @Override
@@ -121,6 +138,7 @@ public final class PartitionMetrics implements PartitionObserver {
     if (bytes > 0) {
       of(topic).bytesOut.increment(bytes);
       read.record(nanos, TimeUnit.NANOSECONDS);
+      history.read(topic, bytes, nanos);
     }
   }
 

@@ -83,7 +83,10 @@ final class LocalLeadership implements Leadership {
       AppendDecision decision = leader.append(stored, ALL, context.clock().forRecords());
       replica.settle();
       return switch (decision) {
-        case AppendDecision.Appended appended -> appended.endOffset();
+        case AppendDecision.Appended(long base, long next, int _) -> {
+          context.observer().stateAppended(replica.topic(), next - base, batch.remaining());
+          yield next;
+        }
         case AppendDecision.Duplicate known -> known.endOffset();
         case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       };

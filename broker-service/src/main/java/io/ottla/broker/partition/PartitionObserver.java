@@ -16,6 +16,10 @@ public interface PartitionObserver {
   default void appended(String topic, long records, int bytes) {
   }
 
+  /** Called after a coordinator has appended its state to an internal topic. */
+  default void stateAppended(String topic, long records, int bytes) {
+  }
+
   /**
    * Called when a client's batch completes, with the time taken by the local append and the time from then until the
    * batch was acknowledged or failed.

@@ -3,9 +3,12 @@ package io.ottla.broker.admin.monitor;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
 import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port for queries to individual nodes. Methods do not block. A future fails if the node is unreachable, rejects
@@ -16,6 +19,9 @@ public interface NodeQueries {
   record Address(String host, int port) {}
 
   CompletableFuture<UsageResponse> usage(BrokerRegistration broker, UsageRequest request);
+
+  /** Fetches a broker's traffic in the hour before {@code endMs}, for one topic or, if the id is null, for all. */
+  CompletableFuture<TrafficReport> traffic(BrokerRegistration broker, long endMs, @Nullable UUID topicId);
 
   CompletableFuture<QuorumStatusResponse> status(Address controller);
 

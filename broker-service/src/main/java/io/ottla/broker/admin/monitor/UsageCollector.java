@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Scatter-gather of usage reports, with one concurrent request per broker. */
 final class UsageCollector {
   /** A fenced broker is usually down, and must not slow down every response for as long as it is. */
-  private static final long FENCED_WAIT_MS = 250;
+  static final long FENCED_WAIT_MS = 250;
 
   private UsageCollector() {
   }

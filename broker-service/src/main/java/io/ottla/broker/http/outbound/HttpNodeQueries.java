@@ -9,14 +9,17 @@ import io.ottla.common.http.PeerResponse;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
 import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import reactor.netty.resources.LoopResources;
 
 /**
@@ -47,6 +50,15 @@ public final class HttpNodeQueries implements NodeQueries, AutoCloseable {
     return broker.endpoint(Endpoint.INTERNAL)
         .map(at -> parse(client(new Address(at.host(), at.port())).postJson(UsageMessages.PATH, request, TIMEOUT),
             response -> response.json(UsageResponse.class)))
+        .orElseGet(() -> CompletableFuture.failedFuture(new IOException("the broker has no internal listener")));
+  }
+
+  @Override
+  public CompletableFuture<TrafficReport> traffic(BrokerRegistration broker, long endMs, @Nullable UUID topicId) {
+    String path = TrafficReport.PATH + "?end=" + endMs + (topicId == null ? "" : "&topic=" + topicId);
+    return broker.endpoint(Endpoint.INTERNAL)
+        .map(at -> parse(client(new Address(at.host(), at.port())).get(path, TIMEOUT),
+            response -> response.json(TrafficReport.class)))
         .orElseGet(() -> CompletableFuture.failedFuture(new IOException("the broker has no internal listener")));
   }
 

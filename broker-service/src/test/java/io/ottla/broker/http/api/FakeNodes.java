@@ -4,20 +4,25 @@ import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
 import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** The other nodes of a {@link FakeCluster}. A node is down unless a test sets its response. */
 final class FakeNodes implements NodeQueries {
   final List<UsageRequest> usageRequests = new CopyOnWriteArrayList<>();
   /** By broker id. */
   final Map<Integer, CompletableFuture<UsageResponse>> usage = new ConcurrentHashMap<>();
+  /** By broker id. */
+  final Map<Integer, CompletableFuture<TrafficReport>> traffic = new ConcurrentHashMap<>();
   /** By the controller's port. */
   final Map<Integer, CompletableFuture<QuorumStatusResponse>> status = new ConcurrentHashMap<>();
   /** The whole log of a controller, by its port. */
@@ -26,6 +31,7 @@ final class FakeNodes implements NodeQueries {
   void reset() {
     usageRequests.clear();
     usage.clear();
+    traffic.clear();
     status.clear();
     logs.clear();
   }
@@ -38,6 +44,11 @@ final class FakeNodes implements NodeQueries {
   public CompletableFuture<UsageResponse> usage(BrokerRegistration broker, UsageRequest request) {
     usageRequests.add(request);
     return usage.getOrDefault(broker.brokerId(), down());
+  }
+
+  @Override
+  public CompletableFuture<TrafficReport> traffic(BrokerRegistration broker, long endMs, @Nullable UUID topicId) {
+    return traffic.getOrDefault(broker.brokerId(), down());
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ottla.broker.gateway.tail.Tails;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;
@@ -57,7 +58,7 @@ class TailAccessApiTest {
   @AfterEach
   void everyTailEnds() {
     await().atMost(Duration.ofSeconds(60)).until(() -> metrics().lines().filter(line -> line.startsWith("ottla_tails{"))
-        .filter(line -> line.endsWith(" 0.0")).count() == 3);
+        .filter(line -> line.endsWith(" 0.0")).count() == Tails.Kind.values().length);
   }
 
   private static String metrics() throws Exception {
