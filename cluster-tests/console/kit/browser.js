@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import axe from 'axe-core';
-import { chromium } from 'playwright-core';
+import { launchChromium } from './chromium.js';
 import { brokerUrl, PASSWORD, root } from './cluster.js';
 
 const SOURCES = join(root, 'broker-service/src/main/resources/io/ottla/console');
@@ -13,13 +13,6 @@ const DESKTOP = { width: 1280, height: 800 };
 /** A screen of 1,280 pixels at a zoom of 400%, which is also narrower than a phone. */
 const NARROW = { width: 320, height: 700 };
 const TIMEOUT_MS = 30_000;
-
-function findChromium() {
-  const found = process.env.PATH.split(':')
-    .map((directory) => join(directory, 'chromium'))
-    .find(existsSync);
-  return found ?? assert.fail('The browser tests need chromium on the PATH.');
-}
 
 let launched;
 after(async () => (await launched)?.close());
@@ -32,7 +25,7 @@ after(async () => (await launched)?.close());
  * @param options `server` is the URL of a broker or a proxy; `user` signs in with the tests' password
  */
 export async function openConsole(t, path = '', { server = brokerUrl(), user } = {}) {
-  launched ??= chromium.launch({ executablePath: findChromium(), args: ['--no-sandbox'] });
+  launched ??= launchChromium();
   const context = await (await launched).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', timezoneId: 'UTC' });
   context.setDefaultTimeout(TIMEOUT_MS);
   const problems = [];
