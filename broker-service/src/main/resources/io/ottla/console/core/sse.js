@@ -26,6 +26,10 @@ export async function* serverEvents(target, signal, lastEventId) {
     yield [];
     let rest = '';
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      if (!chunk.value.includes('\n')) {
+        rest += chunk.value; // Searching a large event again for each of its chunks would take quadratic time.
+        continue;
+      }
       const blocks = (rest + chunk.value).split('\n\n');
       rest = blocks.pop() ?? '';
       yield blocks.map(parse).filter((event) => event.data !== '' || event.id !== undefined);
