@@ -1,0 +1,29 @@
+import { mapConcurrently } from './merge.js';
+import { toLine } from './record.js';
+import { readRecord } from './source.js';
+
+const REVOKE_AFTER_MS = 60_000;
+
+/**
+ * Saves data as a file. The type is fixed, so that the browser never displays a record's content as a page.
+ *
+ * @param {string} name
+ * @param {BlobPart[]} parts
+ */
+export function download(name, parts) {
+  const href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), REVOKE_AFTER_MS);
+}
+
+/**
+ * Saves the records of a list as NDJSON. Abridged records are read again in full.
+ *
+ * @param {string} topic
+ * @param {import('./record.js').Row[]} rows
+ */
+export async function downloadRows(topic, rows) {
+  const line = async (/** @type {import('./record.js').Row} */ row) =>
+    new Blob([toLine(row.abridged ? await readRecord(topic, row) : row)]);
+  download('records.ndjson', await mapConcurrently([...rows], line));
+}

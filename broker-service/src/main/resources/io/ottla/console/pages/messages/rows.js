@@ -1,0 +1,80 @@
+import { html, nothing } from 'lit';
+import { repeat } from 'lit/directives/repeat.js';
+import { bytes, localTime } from '../../core/format.js';
+import { navigate, withQuery } from '../../core/router.js';
+import { oneLine, preview } from './content.js';
+import { recordId } from './record.js';
+
+/** @typedef {import('./record.js').Row} Row */
+
+/** A row never changes, so a tail decodes it once instead of at each refresh. @type {WeakMap<Row, unknown>} */
+const cellsOfRows = new WeakMap();
+
+/** @param {Row} row */
+function cells(row) {
+  if (!cellsOfRows.has(row)) {
+    const { text, offset } = localTime(row.timestamp);
+    const time = html`<time title="${text} ${offset} (${row.timestamp})"><span class="date">${text.slice(0, -12)}</span>${text.slice(-12)}</time>`;
+    cellsOfRows.set(
+      row,
+      html`<td class="partition num">${row.partition}</td>
+        <td class="time">${row.timestamp < 0 ? '–' : time}</td>
+        <td class="key">${oneLine(row.key, 'none')}</td>
+        <td>${preview(row)}</td>
+        <td class="size num">${row.value === null ? '–' : bytes(row.size)}</td>
+        <td class="headers num">${row.headerCount}</td>`,
+    );
+  }
+  return cellsOfRows.get(row);
+}
+
+/**
+ * Makes the whole row a target for the pointer, unless the user has selected text. The keyboard uses the row's link.
+ *
+ * @param {MouseEvent} event
+ */
+function openRow({ target }) {
+  const link = target instanceof Element && !target.closest('a') ? target.closest('tr')?.querySelector('a') : null;
+  if (link && getSelection()?.isCollapsed) {
+    link.focus({ preventScroll: true });
+    navigate(link.href);
+  }
+}
+
+/**
+ * The table of records. Its rows are keyed, so that the focus stays on a record while a tail adds others.
+ *
+ * @param {Row[]} rows
+ * @param {string} selected the id of the record in the detail pane
+ */
+export function recordTable(rows, selected) {
+  const widest = Math.max(...rows.map((row) => row.offset));
+  return html`<div class="table records ${widest >= 1e7 ? 'long-offsets' : ''}" role="region" aria-label="Records">
+    <table>
+      <thead>
+        <tr>
+          <th scope="col" class="offset num">Offset</th>
+          <th scope="col" class="partition num">Partition</th>
+          <th scope="col" class="time">Time</th>
+          <th scope="col" class="key">Key</th>
+          <th scope="col">Value</th>
+          <th scope="col" class="size num">Size</th>
+          <th scope="col" class="headers num">Headers</th>
+        </tr>
+      </thead>
+      <tbody @click=${openRow}>
+        ${repeat(
+          rows,
+          recordId,
+          (row) => html`<tr>
+            <th scope="row" class="num">
+              <a href=${withQuery({ m: recordId(row), all: null })} aria-label="Offset ${row.offset} of partition ${row.partition}"
+                aria-current=${recordId(row) === selected ? 'true' : nothing}>${row.offset}</a>
+            </th>
+            ${cells(row)}
+          </tr>`,
+        )}
+      </tbody>
+    </table>
+  </div>`;
+}
