@@ -23,6 +23,7 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.UsageMessages;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -148,6 +149,19 @@ class HungDiskTest {
     assertThat(writes).isNotEmpty().noneMatch(CompletableFuture::isDone);
     faults.storage(StorageFaults.NONE);
     writes.forEach(write -> assertThat(write.join()).isInstanceOf(AppendOutcome.Ok.class));
+  }
+
+  @Test
+  void aUsageReportOmitsTheReplicasOfTheHungDirectory() {
+    createTopic(1, 1);
+    List<CompletableFuture<AppendOutcome>> writes = hang(1);
+    letTheStallGrowLong();
+
+    assertThat(UsageReporter
+        .report(broker(1), new UsageMessages.UsageRequest("c1", 1, UsageMessages.Detail.REPLICAS, null)).replicas())
+        .extracting(replica -> new TopicIdPartition(topic, replica.partition()))
+        .containsExactlyInAnyOrderElementsOf(in(second));
+    assertAcknowledgedAfterRecovery(writes);
   }
 
   @Test

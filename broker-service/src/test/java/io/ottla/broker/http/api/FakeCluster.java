@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.broker.admin.monitor.FakeNodes;
 import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.FakeQueues;

@@ -7,6 +7,7 @@ import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.QueueEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
 import io.ottla.broker.http.internal.TrafficEndpoint;
+import io.ottla.broker.http.internal.UsageEndpoint;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
@@ -33,6 +34,7 @@ class InternalPathsTest {
       FaultEndpoints.install(true, server);
       new ReplicaEndpoints(null, null, null, 1,
           MemoryBudget.unlimited(), null, null).addTo(server, new QueueEndpoint(null, null, null, null)::addTo);
+      UsageEndpoint.addTo(server, null, null);
       new AppliedEndpoint(new MetadataCatalog()).addTo(server);
       new TrafficEndpoint(null).addTo(server);
       ControllerRoutes.addTo(server, null, MonotonicClock.system(), null);

@@ -1,6 +1,5 @@
-package io.ottla.broker.http.api;
+package io.ottla.broker.admin.monitor;
 
-import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
@@ -16,19 +15,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** The other nodes of a {@link FakeCluster}. A node is down unless a test sets its response. */
-final class FakeNodes implements NodeQueries {
-  final List<UsageRequest> usageRequests = new CopyOnWriteArrayList<>();
+/** The other nodes of a cluster. A node is down unless a test sets its response. */
+public final class FakeNodes implements NodeQueries {
+  public final List<UsageRequest> usageRequests = new CopyOnWriteArrayList<>();
   /** By broker id. */
-  final Map<Integer, CompletableFuture<UsageResponse>> usage = new ConcurrentHashMap<>();
+  public final Map<Integer, CompletableFuture<UsageResponse>> usage = new ConcurrentHashMap<>();
   /** By broker id. */
-  final Map<Integer, CompletableFuture<TrafficReport>> traffic = new ConcurrentHashMap<>();
+  public final Map<Integer, CompletableFuture<TrafficReport>> traffic = new ConcurrentHashMap<>();
   /** By the controller's port. */
-  final Map<Integer, CompletableFuture<QuorumStatusResponse>> status = new ConcurrentHashMap<>();
+  public final Map<Integer, CompletableFuture<QuorumStatusResponse>> status = new ConcurrentHashMap<>();
   /** The whole log of a controller, by its port. */
-  final Map<Integer, CompletableFuture<MetadataPage>> logs = new ConcurrentHashMap<>();
+  public final Map<Integer, CompletableFuture<MetadataPage>> logs = new ConcurrentHashMap<>();
 
-  void reset() {
+  public void reset() {
     usageRequests.clear();
     usage.clear();
     traffic.clear();
