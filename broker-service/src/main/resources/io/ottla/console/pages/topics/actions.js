@@ -1,0 +1,54 @@
+// The dialogs that change an existing topic.
+import { html, nothing } from 'lit';
+import { path } from '../../core/api.js';
+import { plural, visible } from '../../core/format.js';
+import { v3 } from '../../core/session.js';
+import { act } from '../../ui/action.js';
+import { callout, field } from '../../ui/parts.js';
+
+const MAX_NAMED_READERS = 5;
+
+/** @param {import('./topic-page.js').Topic} topic */
+export function addPartitions({ topic_name: name, partitions_count: current }) {
+  return act({
+    title: `Add partitions to ${name}`,
+    submit: 'Add partitions',
+    form: () => html`${field(
+      'New number of partitions',
+      html`<input name="partitions" type="number" min=${current + 1} value=${current + 1} required />`,
+      `The topic has ${plural(current, 'partition')}. The number cannot be reduced later.`,
+    )}
+    ${callout('warn', 'A key may then map to a different partition, so its new records can be consumed before its older ones.')}`,
+    call: (values) => ({
+      method: 'PATCH',
+      path: v3(path`/topics/${name}`),
+      json: { partitions_count: Number(values.partitions) },
+    }),
+    fieldOf: () => 'partitions',
+    done: (topic) => `The topic ${name} now has ${plural(topic.partitions_count, 'partition')}.`,
+  });
+}
+
+/**
+ * @param {string} name
+ * @param {number | undefined} records the number of records, if known
+ * @param {import('./readers.js').Reader[]} readers
+ */
+export function deleteTopic(name, records, readers) {
+  const named = readers.slice(0, MAX_NAMED_READERS).map((one) => visible(one.name));
+  const more = readers.length > named.length ? ` and ${readers.length - named.length} more` : '';
+  return act({
+    title: `Delete ${name}`,
+    submit: 'Delete topic',
+    confirm: name,
+    form: () =>
+      callout(
+        'bad',
+        html`This permanently deletes the topic with its settings and
+        ${records === undefined ? 'all its records' : plural(records, 'record')}.
+        ${named.length > 0 ? `The topic is read by ${named.join(', ')}${more}.` : nothing}`,
+      ),
+    call: () => ({ method: 'DELETE', path: v3(path`/topics/${name}`) }),
+    done: () => `Deleted the topic ${name}.`,
+  });
+}

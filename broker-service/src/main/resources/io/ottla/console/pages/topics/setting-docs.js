@@ -1,0 +1,136 @@
+// Generated from TopicConfigs.java by SettingDocsTest with -Dottla.golden=update. Do not edit.
+
+/** @type {Record<string, {description: string, values: string, choices: string[]} | undefined>} */
+// prettier-ignore
+export const SETTING_DOCS = {
+  "cleanup.policy": {
+    description: "`delete` removes old segments according to `retention.ms` and `retention.bytes`. `compact` retains the latest record for each key.",
+    values: "one or more of delete, compact, separated by commas",
+    choices: ["delete", "compact", "delete,compact"],
+  },
+  "compression.type": {
+    description: "The compression of stored record batches. `producer` keeps the producer's compression. `none` and `uncompressed` are equivalent.",
+    values: "one of producer, uncompressed, none, gzip, snappy, lz4, zstd",
+    choices: ["producer", "uncompressed", "none", "gzip", "snappy", "lz4", "zstd"],
+  },
+  "delete.retention.ms": {
+    description: "How long a compacted topic retains a tombstone (a key without a value) for consumers.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "file.delete.delay.ms": {
+    description: "How long the files of deleted segments remain on disk, so that reads in progress can finish.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "flush.messages": {
+    description: "With `durability=interval` or `os`, the number of unflushed records that triggers a flush (fsync). With `sync`, records are always flushed before they are acknowledged.",
+    values: "an integer of at least 1 (records)",
+    choices: [],
+  },
+  "flush.ms": {
+    description: "With `durability=interval` or `os`, the maximum time before records are flushed (fsync), checked once per second. With `sync`, records are always flushed before they are acknowledged.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "idempotency.max.keys": {
+    description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. Requires metadata level 3.",
+    values: "an integer from 1 to 2147483647 (keys)",
+    choices: [],
+  },
+  "idempotency.window.ms": {
+    description: "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3.",
+    values: "an integer of at least 1 (milliseconds)",
+    choices: [],
+  },
+  "index.interval.bytes": {
+    description: "The number of log bytes between two entries of the offset index.",
+    values: "an integer from 0 to 2147483647 (bytes)",
+    choices: [],
+  },
+  "max.compaction.lag.ms": {
+    description: "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted regardless of its dirty ratio.",
+    values: "an integer of at least 1 (milliseconds)",
+    choices: [],
+  },
+  "max.message.bytes": {
+    description: "The maximum size of a record batch.",
+    values: "an integer from 164 to 2147483647 (bytes; a record without key and value takes 164)",
+    choices: [],
+  },
+  "message.timestamp.after.max.ms": {
+    description: "The maximum time by which a record's timestamp may be ahead of the broker's clock.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "message.timestamp.before.max.ms": {
+    description: "The maximum time by which a record's timestamp may be behind the broker's clock.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "message.timestamp.type": {
+    description: "Whether a record's timestamp is set by the producer or is the time at which the leader appends it.",
+    values: "one of CreateTime, LogAppendTime",
+    choices: ["CreateTime", "LogAppendTime"],
+  },
+  "min.cleanable.dirty.ratio": {
+    description: "The dirty ratio that triggers compaction: the fraction of the cleanable log that is not yet compacted.",
+    values: "a number from 0 to 1",
+    choices: [],
+  },
+  "min.compaction.lag.ms": {
+    description: "The minimum age of a record before it can be compacted. Takes precedence over `max.compaction.lag.ms`.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "min.insync.replicas": {
+    description: "The minimum number of in-sync replicas that an `acks=all` write requires. Must not exceed the replication factor.",
+    values: "an integer from 1 to 2147483647 (replicas)",
+    choices: [],
+  },
+  "preallocate": {
+    description: "Whether a new segment file is preallocated at its full size. preallocate has no effect here: files grow as records are written.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
+  "retention.bytes": {
+    description: "The size limit of a partition. The oldest segment is deleted if the remaining segments total at least this size.",
+    values: "an integer of at least -1 (bytes; -1 for no limit)",
+    choices: [],
+  },
+  "retention.ms": {
+    description: "The retention time. A segment is deleted when all of its records are older than this.",
+    values: "an integer of at least -1 (milliseconds; -1 for no limit)",
+    choices: [],
+  },
+  "segment.bytes": {
+    description: "The segment size at which the log rolls to a new segment. A larger batch gets its own segment.",
+    values: "an integer from 1024 to 2147483647 (bytes)",
+    choices: [],
+  },
+  "segment.index.bytes": {
+    description: "The index size at which the log rolls to a new segment.",
+    values: "an integer from 4 to 2147483647 (bytes)",
+    choices: [],
+  },
+  "segment.jitter.ms": {
+    description: "The maximum jitter subtracted from `segment.ms`. The jitter differs from segment to segment.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
+  "segment.ms": {
+    description: "The maximum time that a segment spans before the log rolls to a new segment.",
+    values: "an integer of at least 1 (milliseconds)",
+    choices: [],
+  },
+  "unclean.leader.election.enable": {
+    description: "Whether a replica that may lack acknowledged records can be elected leader as a last resort.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
+  "unclean.recovery": {
+    description: "Whether the last known leader can be elected when no replica is known to hold all committed records. An empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
+    values: "one of nothing, none, last-known-leader",
+    choices: ["", "none", "last-known-leader"],
+  },
+};
