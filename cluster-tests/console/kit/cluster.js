@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-export const root = fileURLToPath(new URL('../..', import.meta.url));
+export const root = fileURLToPath(new URL('../../..', import.meta.url));
 export const dataDir = process.env.OTTLA_CONSOLE_CLUSTER ?? join(root, 'cluster-tests/target/clusters/console');
 
 /** The password of `admin`, and of the users that tests create. */
