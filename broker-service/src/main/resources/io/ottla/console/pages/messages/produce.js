@@ -178,7 +178,7 @@ export default class ProducePage extends TopicPage {
         ? html`<input type="file" name="value" aria-label="File" ?disabled=${tombstone} aria-invalid=${this.#isInvalid('value')}
               @change=${(/** @type {Event} */ event) => this.#chooseFile(event, draft)} />
             ${file ? html`<small>${visible(file.name)}: ${bytes(sizeOf(file.base64))}</small>` : nothing}`
-        : html`<textarea name="value" aria-label="Value" rows="9" spellcheck="false" ?disabled=${tombstone}
+        : html`<textarea name="value" aria-label="Value" rows="6" spellcheck="false" ?disabled=${tombstone}
             aria-invalid=${this.#isInvalid('value')} placeholder=${PLACEHOLDERS[value.encoding] ?? ''} .value=${value.text}
             @input=${bind(value, 'text')}></textarea>`;
     return html`<div class="field">
@@ -303,7 +303,7 @@ export default class ProducePage extends TopicPage {
       ${
         this.#idempotent.value
           ? html`<p class="muted">With the same <code>Idempotency-Key</code>, a repeated request writes nothing. Change
-              the key to produce the records again.</p>`
+              this header to produce the records again.</p>`
           : nothing
       }`;
     } catch (error) {

@@ -101,7 +101,7 @@ export function toolbar(page, invalid) {
       ${field(
         'Filter',
         html`<input type="search" name="q" class="mono" autocomplete="off" spellcheck="false" .value=${page.filter}
-          placeholder=${'key = "user-7" and value.amount > 10'} aria-invalid=${invalid}
+          placeholder=${'Text, or terms such as key = "user-7" and value.amount > 10'} aria-invalid=${invalid}
           aria-describedby=${invalid ? 'filter-error' : nothing}
           @input=${(/** @type {Event} */ event) => valueOf(event) === '' && page.filter && search('')} />`,
       )}
