@@ -341,6 +341,11 @@ test('a tail pauses and resumes without a gap, and reports the records that it d
   await status.getByText(/Showing [\d,]+\/s of [\d,]+ records\/s/).waitFor();
   await status.getByText(/^9,998 records received, [\d,]+ not shown$/).waitFor();
   await expectValues(page, range(9975, 10_000).reverse());
+  const countNodes = () => page.locator('.records tbody').evaluate((body) => body.childNodes.length);
+  const nodes = await countNodes();
+  await numbers(10_000, 10_020);
+  await expectValues(page, range(9995, 10_020).reverse());
+  assert.equal(await countNodes(), nodes, 'replaced rows must leave no nodes behind');
   await checkAppearance(page, 'messages-tail');
   await v3('DELETE', `/topics/${topic}`);
   await page.getByText('This topic was deleted').waitFor();

@@ -12,7 +12,7 @@ import { recordDetail } from './detail.js';
 import { downloadRows } from './download.js';
 import { formatPositions, parsePositions, parseStart } from './positions.js';
 import { parseRecordId } from './record.js';
-import { recordTable } from './rows.js';
+import { recordTable, removeStaleMarkers } from './rows.js';
 import { Search } from './search.js';
 import { locate, readPage, readRecord, recordsPath } from './source.js';
 import { Tail } from './tail.js';
@@ -157,8 +157,13 @@ export default class MessagesPage extends TopicPage {
     }
   }
 
-  /** On a narrow screen, the pane is above the list and would open out of sight. */
   updated() {
+    removeStaleMarkers(this);
+    this.#revealPane();
+  }
+
+  /** On a narrow screen, the pane is above the list and would open out of sight. */
+  #revealPane() {
     const pane = this.querySelector('.record-pane');
     const id = pane ? this.param('m') : '';
     if (pane && id !== this.#shownId && getComputedStyle(pane).position !== 'sticky') {

@@ -78,3 +78,18 @@ export function recordTable(rows, selected) {
     </table>
   </div>`;
 }
+
+/**
+ * Lit's `repeat` puts an empty comment on either side of a row, and leaves one of them behind when it removes the row.
+ * A fast tail would accumulate hundreds of them a second, so this function must be called after each render.
+ *
+ * @param {Element} page
+ */
+export function removeStaleMarkers(page) {
+  for (const node of [...(page.querySelector('.records tbody')?.childNodes ?? [])]) {
+    const marksRow = node.previousSibling instanceof Element || node.nextSibling instanceof Element;
+    if (node instanceof Comment && node.data === '' && !marksRow) {
+      node.remove();
+    }
+  }
+}
