@@ -101,13 +101,30 @@ async function produce(topic, load) {
   await Promise.all([run(), run(), run()]);
 }
 
+/** Runs in the page. Comments count too, because Lit marks the parts of its templates with them. */
+function countNodes() {
+  const walker = document.createTreeWalker(document);
+  let nodes = 0;
+  while (walker.nextNode()) {
+    nodes++;
+  }
+  return nodes;
+}
+
+/** The tail keeps running, so the heap and the detached nodes include the garbage since the collection. */
 async function sampleTab(page, devtools, load) {
   await devtools.send('HeapProfiler.collectGarbage');
   const { usedSize } = await devtools.send('Runtime.getHeapUsage');
   const { nodes } = await devtools.send('Memory.getDOMCounters');
   const status = await page.evaluate(() => document.querySelector('#tail-status').textContent);
   const received = /([\d,]+) records? received/.exec(status)[1];
-  return [whole(load.produced), received, `${(usedSize / 2 ** 20).toFixed(1)} MiB`, whole(nodes)];
+  return [
+    whole(load.produced),
+    received,
+    `${(usedSize / 2 ** 20).toFixed(1)} MiB`,
+    whole(await page.evaluate(countNodes)),
+    whole(nodes),
+  ];
 }
 
 async function measureTail(browser) {
@@ -131,13 +148,21 @@ async function measureTail(browser) {
     await Promise.all([produce(topic, load), sample().finally(() => (load.stopped = true))]);
     printTable(
       `The tab's memory during a tail of ${whole(rate)} records a second`,
-      ['Time', 'Records produced', 'Records received', 'JavaScript heap after GC', 'DOM nodes'],
+      [
+        'Time',
+        'Records produced',
+        'Records received',
+        'JavaScript heap after GC',
+        'DOM nodes',
+        'Including detached nodes',
+      ],
       rows,
     );
   } finally {
     load.stopped = true;
     await page.close();
-    await send('DELETE', `/v3/clusters/-/topics/${topic}`);
+    const { cluster_id: cluster } = await send('GET', '/ottla/v1/me');
+    await send('DELETE', `/v3/clusters/${cluster}/topics/${topic}`);
   }
 }
 
