@@ -84,7 +84,7 @@ export function quorumQuery(host) {
  */
 export function roleOf(node, leader) {
   if (node.node_id === leader) {
-    return { tone: 'leader', text: 'Leader' };
+    return node.reachable ? { tone: 'leader', text: 'Leader' } : { tone: 'warn', text: 'Leader, no response' };
   }
   if (!node.reachable) {
     return { tone: 'bad', text: 'No response' };
