@@ -86,6 +86,7 @@ final class ApiServer {
       return callers -> cluster.queues.queues(callers);
     }
 
+    /** Also passes the cluster's metadata changes to the event streams. */
     @Bean
     NodeQueries nodes(FakeCluster cluster, ChangeLog changes) {
       cluster.listener = changes;
