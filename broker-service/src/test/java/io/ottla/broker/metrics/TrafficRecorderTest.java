@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.wire.replica.TrafficReport;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +25,15 @@ class TrafficRecorderTest {
 
   @Test
   void partitionEventsAreCountedForTheirTopicAndInternalTopicsAreLeftOutOfTheTotal() {
+    UUID directory = new UUID(3, 3);
+    PartitionState led = PartitionState.created(List.of(1), List.of(1), List.of(directory));
     MetadataImage image = MetadataDelta.of(MetadataImage.EMPTY, 1, 1, List.of(
-        new MetadataRecord.TopicRecord(ORDERS, "orders"),
+        new MetadataRecord.RegisterBroker(1, new UUID(0, 1), List.of(directory),
+            List.of(new Endpoint(Endpoint.CLIENT, "broker-1", 8081)), null, new TreeMap<>()),
+        MetadataRecord.BrokerChange.unfence(1, 1), new MetadataRecord.TopicRecord(ORDERS, "orders"),
+        new MetadataRecord.PartitionRecord(ORDERS, 0, led),
         new MetadataRecord.TopicRecord(OFFSETS, "__consumer_offsets"),
+        new MetadataRecord.PartitionRecord(OFFSETS, 0, led),
         new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, InternalTopic.OFFSETS.idSetting(), OFFSETS.toString())))
         .image();
     TrafficRecorder recorder = new TrafficRecorder(() -> image, () -> nowMs);
