@@ -15,9 +15,10 @@ async function openLive(t, path) {
 
 /** Leaves the page's requests for a snapshot without a response. Returns a function that lets them continue. */
 async function holdSnapshots(page) {
-  const { promise, resolve } = Promise.withResolvers();
-  await page.route(/\/(replicas|partitions\?.*|brokers)$/, (route) => promise.then(() => route.continue()));
-  return resolve;
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route(/\/(replicas|partitions\?.*|brokers)$/, (route) => released.then(() => route.continue()));
+  return release;
 }
 
 /** Records each text of an element in the page's global `seen`, with its time. */
@@ -36,7 +37,7 @@ async function recorded(page, selector, pattern) {
 test('the console follows failures and the recovery without a reload', async (outer) => {
   const topic = await createTopic(outer, 'failover', 1, {
     partitions_count: undefined,
-    replicas_assignments: [{ partition_id: 0, broker_ids: [103, 102, 101] }],
+    replicas_assignments: { 0: [103, 102, 101] },
   });
   await api('POST', `/topics/${topic}/records`, [1, 2, 3]);
   const map = await openLive(outer, `topics/${topic}/partitions`);

@@ -56,7 +56,7 @@ test('a chart follows the theme and the width, and leaves a gap for unknown valu
 test("a broker's page shows its load and what a restart would interrupt", async (t) => {
   const topic = await createTopic(t, 'a-single', 1, {
     partitions_count: undefined,
-    replicas_assignments: [{ partition_id: 0, broker_ids: [102] }],
+    replicas_assignments: { 0: [102] },
   });
   const page = await openConsole(t, 'brokers');
   await page.getByRole('row', { name: /Broker 102 In service .* \d+% of / }).waitFor();

@@ -63,7 +63,7 @@ test('a user signs in with the right password only, and signs out', async (t) =>
 
   await button(page, 'Sign out').click();
   await page.getByRole('heading', { name: 'Sign in to Ottla' }).waitFor();
-  assert.equal(await page.evaluate(async () => (await fetch('/topics')).status), 401);
+  assert.equal((await page.request.get(`${brokerUrl()}/topics`)).status(), 401);
 });
 
 test('an administrator manages a user with an API key and quotas, and never sees a password', async (t) => {
