@@ -58,8 +58,8 @@ test('the controls for groups, queues and subscriptions follow the permissions',
     group: await controls(`group?id=${group}`, 'Committed offset'),
     queues: await controls('queues', queue),
     subscriptions: await controls('subscriptions', subscription),
-    subscription: await controls(`subscriptions/${subscription}`, 'Lowest unsettled offset'),
-    queue: await controls(`queues/${queue}`, 'Lowest unsettled offset'),
+    subscription: await controls(`subscriptions/${subscription}`, 'First unsettled'),
+    queue: await controls(`queues/${queue}`, 'First unsettled'),
   });
 
   assert.deepEqual(await allControls(), { group: [], queues: [], subscriptions: [], subscription: [], queue: [] });

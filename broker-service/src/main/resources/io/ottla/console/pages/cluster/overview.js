@@ -37,7 +37,7 @@ function counts(overview) {
     { label: 'Topics', value: count(overview.topics) },
     { label: 'Partitions', value: count(overview.partitions) },
     problem('Under-replicated', overview.under_replicated, 'warn'),
-    problem('Below minimum ISR', overview.under_min_isr, 'bad'),
+    problem('Below min. ISR', overview.under_min_isr, 'bad'),
     problem('Offline', overview.offline, 'bad'),
   ]);
 }

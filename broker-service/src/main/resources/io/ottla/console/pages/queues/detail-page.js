@@ -102,7 +102,7 @@ export class DetailPage extends Page {
     const columns = [
       { title: 'Partition', cell: ([partition]) => partition },
       {
-        title: 'Lowest unsettled offset',
+        title: 'First unsettled',
         numeric: true,
         cell: ([p, from]) =>
           this.#may.value?.read ? html`<a href=${messagesHref(topic, { p, from })}>${from}</a>` : from,
