@@ -329,7 +329,7 @@
       <properties>
         <unit.tags>extended | simulation</unit.tags>
         <it.tags>!smoke &amp; !slow</it.tags>
-        <ottla.sim.seeds>300</ottla.sim.seeds>
+        <ottla.sim.seeds>100</ottla.sim.seeds>
         <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>

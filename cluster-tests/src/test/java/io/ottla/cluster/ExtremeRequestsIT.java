@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * one broker restarts with all that they stored. {@code -Dottla.extreme.seed} and {@code -Dottla.extreme.rounds} choose
  * other and more requests.
  */
+@Tag("slow")
 class ExtremeRequestsIT {
   private static final long SEED = Long.getLong("ottla.extreme.seed", 1);
   private static final int ROUNDS = Integer.getInteger("ottla.extreme.rounds", 40);

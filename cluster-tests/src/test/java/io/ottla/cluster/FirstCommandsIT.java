@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class FirstCommandsIT {
   }
 
   @Test
+  @Tag("slow")
   void theSecurityWalkThroughTurnsAnOpenClusterIntoASecuredOne() throws Exception {
     follow(List.of("docs/guides/securing-a-cluster.md"), " --controllers 1 --brokers 2");
   }

@@ -20,10 +20,10 @@ final class PlantedClusterBugTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.bugSeeds", 300);
 
   /** Seeds that found the rare ones, tried first to save time. One that no longer does only costs the search. */
-  private static final Map<String, Integer> FOUND_BY = Map.of("NO_ANSWER_IS_A_REFUSAL", 50,
+  private static final Map<String, Integer> FOUND_BY = Map.of("NO_ANSWER_IS_A_REFUSAL", 165,
       "FOLLOWER_TRUNCATES_TOO_LITTLE", 34, "ACCEPTS_OLD_PARTITION_EPOCHS", 37, "ACCEPTS_STALE_BROKER_EPOCHS", 37,
       "RECORDS_GET_THE_WALL_CLOCKS_TIME", 41, "LEADER_EPOCHS_ARE_NOT_FORCED", 87, "REMAINS_ARE_FORCED_IN_PLACE", 102,
-      "WHO_SLEPT_TRUSTS_ITS_METADATA", 73, "CONFIRMATIONS_OF_OLDER_CONNECTIONS_COUNT", 39);
+      "WHO_SLEPT_TRUSTS_ITS_METADATA", 73, "CONFIRMATIONS_OF_OLDER_CONNECTIONS_COUNT", 39, "ISR_FROM_THE_ANSWER", 47);
 
   static Stream<Arguments> bugs() {
     return PlantedClusterBugs.all().map(bug -> Arguments.of(bug, FOUND_BY.get(bug.getName())));
