@@ -21,6 +21,7 @@ import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreatePartitionsResponse;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
+import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
@@ -72,7 +73,8 @@ public final class ControllerAdminGateway implements AdminGateway {
       case ElectLeadersRequest elect -> electAll(elect);
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
       // @formatter:off: the formatter cannot wrap a list of patterns
-      case CreateTopicRequest _, CreateOffsetsTopicRequest _, DeleteTopicRequest _, AlterTopicConfigsRequest _,
+      case CreateTopicRequest _, CreateOffsetsTopicRequest _, CreateTransactionTopicRequest _,
+          DeleteTopicRequest _, AlterTopicConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
           AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _ ->
         controllers.administer(request, clients);

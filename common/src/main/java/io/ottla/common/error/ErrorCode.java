@@ -132,6 +132,18 @@ public enum ErrorCode {
   LEASE_LOST(Outcome.REFUSED, false),
   /** The node setting {@code webhook.allowed.destinations} does not allow the URL. */
   DESTINATION_NOT_ALLOWED(Outcome.REFUSED, false),
+  /** A newer producer has taken over the transactional id, or the coordinator has aborted the transaction. */
+  PRODUCER_FENCED(Outcome.REFUSED, false),
+  /** The state of the transaction does not allow the operation, or the partition or group is not part of it. */
+  INVALID_TXN_STATE(Outcome.REFUSED, false),
+  /** The producer id does not belong to the transactional id, for example because the id has expired. */
+  INVALID_PRODUCER_ID_MAPPING(Outcome.REFUSED, false),
+  INVALID_TRANSACTION_TIMEOUT(Outcome.REFUSED, false),
+  /** Another transaction with the same id, or on the same offsets, has not ended yet. */
+  CONCURRENT_TRANSACTIONS(Outcome.REFUSED, true),
+  TRANSACTIONAL_ID_NOT_FOUND(Outcome.REFUSED, false),
+  /** An open transaction may still change the committed offset. */
+  UNSTABLE_OFFSET_COMMIT(Outcome.REFUSED, true),
   /** An unexpected error that indicates a bug. The response does not expose internal details. */
   INTERNAL(Outcome.UNKNOWN, false),
 

@@ -15,7 +15,8 @@ public record HttpError(int status, int errorCode) {
     return switch (code) {
       case INVALID_REQUEST, MALFORMED_BODY, INVALID_BASE64, INVALID_QUERY_PARAMETER -> new HttpError(400, 400);
       case TOPIC_EXISTS, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG,
-          INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION, CORRUPT_BATCH, INVALID_GROUP_ID, INVALID_OFFSET ->
+          INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION, CORRUPT_BATCH, INVALID_GROUP_ID, INVALID_OFFSET,
+          INVALID_TRANSACTION_TIMEOUT ->
           new HttpError(400, 40002);
       case AUTHENTICATION_FAILED -> new HttpError(401, 40101);
       case HOST_NOT_ALLOWED -> new HttpError(403, 403);
@@ -29,6 +30,7 @@ public record HttpError(int status, int errorCode) {
       case QUEUE_NOT_FOUND -> new HttpError(404, 40410);
       case RECORD_NOT_FOUND -> new HttpError(404, 40412);
       case SCHEMA_NOT_FOUND -> new HttpError(404, 40413);
+      case TRANSACTIONAL_ID_NOT_FOUND -> new HttpError(404, 40414);
       case METHOD_NOT_ALLOWED -> new HttpError(405, 405);
       case NOT_ACCEPTABLE -> new HttpError(406, 406);
       case CONSUMER_FORMAT_MISMATCH -> new HttpError(406, 40601);
@@ -47,6 +49,8 @@ public record HttpError(int status, int errorCode) {
       case IDEMPOTENCY_KEY_IN_USE -> new HttpError(409, 40910);
       case SESSION_SEQUENCE_GAP -> new HttpError(409, 40911);
       case LEASE_LOST -> new HttpError(409, 40912);
+      case PRODUCER_FENCED, INVALID_TXN_STATE, INVALID_PRODUCER_ID_MAPPING, CONCURRENT_TRANSACTIONS,
+          UNSTABLE_OFFSET_COMMIT -> new HttpError(409, 40913);
       case OFFSET_TRIMMED -> new HttpError(410, 41001);
       case OFFSET_MISMATCH -> new HttpError(412, 41201);
       case RECORD_TOO_LARGE, REQUEST_TOO_LARGE -> new HttpError(413, 413);

@@ -8,7 +8,8 @@ import io.ottla.common.metadata.settings.ClusterConfigs;
  */
 public enum InternalTopic {
   OFFSETS("__consumer_offsets", ClusterConfigs.OFFSETS_TOPIC_ID, "consumer groups"),
-  QUEUES("__queue_state", "queue.state.topic.id", "queues");
+  QUEUES("__queue_state", "queue.state.topic.id", "queues"),
+  TRANSACTIONS("__transaction_state", "transaction.state.topic.id", "transactions");
 
   private final String usualName;
   private final String idSetting;

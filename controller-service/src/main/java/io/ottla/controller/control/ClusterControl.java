@@ -8,6 +8,7 @@ import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
@@ -28,6 +29,7 @@ import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
@@ -221,6 +223,10 @@ public class ClusterControl {
       return (Decision<R>) switch (request) {
         case CreateTopicRequest create -> topics.create(image, active.lastRemovalIndex, create);
         case CreateOffsetsTopicRequest _ -> topics.createInternal(image, InternalTopic.OFFSETS);
+        case CreateTransactionTopicRequest _ -> {
+          FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Transactions");
+          yield topics.createInternal(image, InternalTopic.TRANSACTIONS);
+        }
         case AlterQueueRequest alter -> QueueControl.alter(image, alter, topics);
         case DeleteTopicRequest delete -> topics.delete(image, delete);
         case CreatePartitionsRequest create -> topics.createPartitions(image, create);

@@ -30,6 +30,7 @@ import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
@@ -162,6 +163,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           reassign.targets().stream().allMatch(target -> target.replicas() != null);
       // @formatter:off
       case AlterTopicConfigsRequest _, AlterClusterConfigsRequest _, CreateOffsetsTopicRequest _,
+          CreateTransactionTopicRequest _,
           DecommissionBrokerRequest _, AlterSecurityRequest _, AlterTopicSchemaRequest _, AlterQueueRequest _ ->
           true;
       // @formatter:on

@@ -26,6 +26,7 @@ import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import java.util.List;
@@ -129,8 +130,8 @@ public final class AclEnforcer {
           && allow(image, client, ALTER_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME) -> {
         // This is Kafka's permission for quotas. The REST API requires ALTER.
       }
-      case CreateOffsetsTopicRequest _ -> {
-        // Clients never send this request. A broker sends it when the first consumer group is used.
+      case CreateOffsetsTopicRequest _,CreateTransactionTopicRequest _ -> {
+        // Clients never send these requests. A broker sends them for the first consumer group or transaction.
       }
       default -> requireOnCluster(image, client, ALTER);
     }

@@ -16,6 +16,8 @@ public enum AdminCall {
       DecommissionBrokerResponse.class),
   UNREGISTER_BROKER("/cluster/v1/brokers/unregister", UnregisterBrokerRequest.class, UnregisterBrokerResponse.class),
   CREATE_OFFSETS_TOPIC("/cluster/v1/topics/offsets", CreateOffsetsTopicRequest.class, CreateTopicResponse.class),
+  CREATE_TRANSACTION_TOPIC("/cluster/v1/topics/transactions", CreateTransactionTopicRequest.class,
+      CreateTopicResponse.class),
   ALTER_CLUSTER_CONFIGS("/cluster/v1/configs", AlterClusterConfigsRequest.class, AlterTopicConfigsResponse.class),
   ALTER_QUEUE("/cluster/v1/queues", AlterQueueRequest.class, AlterTopicConfigsResponse.class),
   ALTER_SECURITY("/cluster/v1/security", AlterSecurityRequest.class, AlterTopicConfigsResponse.class),

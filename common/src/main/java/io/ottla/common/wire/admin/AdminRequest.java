@@ -9,6 +9,7 @@ package io.ottla.common.wire.admin;
 public sealed interface AdminRequest<R extends AdminResponse>
     permits AlterClusterConfigsRequest, AlterQueueRequest, AlterSecurityRequest, AlterTopicConfigsRequest,
     AlterTopicSchemaRequest,
-    CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, DecommissionBrokerRequest,
+    CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, CreateTransactionTopicRequest,
+    DecommissionBrokerRequest,
     DeleteTopicRequest, ElectLeadersRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,
     UpdateFeaturesRequest {}

@@ -27,6 +27,10 @@ public final class ReplicaCalls {
   public static final int GUARDED_APPEND = 5;
   /** A request to a queue's coordinator. Requires metadata level 3. */
   public static final int QUEUE = 6;
+  /** A request to a transaction coordinator. Requires metadata level 3. */
+  public static final int TRANSACTION = 7;
+  /** The markers of a transaction for the partitions of one leader. Requires metadata level 3. */
+  public static final int MARKERS = 8;
 
   private ReplicaCalls() {
   }
@@ -40,6 +44,8 @@ public final class ReplicaCalls {
       case DELETE_RECORDS -> "/replica/v1/delete-records";
       case GUARDED_APPEND -> "/replica/v1/guarded-append";
       case QUEUE -> "/replica/v1/queue";
+      case TRANSACTION -> "/replica/v1/transaction";
+      case MARKERS -> "/replica/v1/markers";
       default -> throw new IllegalArgumentException("unknown request type: " + kind);
     };
   }
