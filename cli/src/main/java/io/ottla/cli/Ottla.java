@@ -32,6 +32,7 @@ import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.topics.TopicsCommand;
+import io.ottla.cli.transactions.TransactionsCommand;
 import io.ottla.cli.work.WorkCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ import picocli.CommandLine.ParameterException;
     subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
         DownCommand.class, TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
         ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class, SubscriptionsCommand.class,
-        GroupsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
+        GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
         KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
         BenchCommand.class, BackupCommand.class, RestoreCommand.class, Ottla.Completion.class},
     footer = {"", "Quick start:", "  ottla up", "  ottla topics create demo --partitions 6",
