@@ -62,8 +62,8 @@ final class AclOptions {
   /** Returns the ACLs to create. An unspecified host or operation means all hosts or operations. */
   List<ObjectNode> toCreate() {
     if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
-      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster) and a principal "
-          + "(--allow-principal)");
+      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster, --transactional-id) and a "
+          + "principal (--allow-principal)");
     }
     return combined(resources(), principals(), "*", orElse(operations, "ALL"), LITERAL);
   }

@@ -38,6 +38,7 @@ public final class AclsCommand extends CommandGroup {
   @Command(name = "add", description = "Atomically add one ACL for each combination of the specified values.",
       footer = {"", "Examples:",
           "  ottla acls add --allow-principal User:alice --operation Read --topic orders --group billing",
+          "  ottla acls add --allow-principal User:alice --operation Write --transactional-id billing-1",
           "  ottla acls add --deny-principal User:bob --topic salaries"})
   void add(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print the ACLs as a JSON array.") boolean json) {
