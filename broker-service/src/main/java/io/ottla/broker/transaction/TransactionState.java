@@ -1,6 +1,6 @@
 package io.ottla.broker.transaction;
 
-/** The states of a transactional id, as in Kafka. Their ordinals are stored, so their order must not change. */
+/** The states of a transactional id, as in Kafka. */
 public enum TransactionState {
   EMPTY("Empty"),
   ONGOING("Ongoing"),
