@@ -31,7 +31,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 @Configuration(proxyBeanMethods = false)
 class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",
-      "/admin/**", "/queues/**", "/subscriptions/**",
+      "/admin/**", "/queues/**", "/subscriptions/**", "/transactions/**",
       "/v3/**", "/ottla/**");
   private final StartedInterceptor started;
   private final BrokerView view;
@@ -55,7 +55,7 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(check(CrossOriginFilter::rejectForeignPage)).addPathPatterns("/queues/**",
-        "/subscriptions/**", "/ottla/**");
+        "/subscriptions/**", "/transactions/**", "/ottla/**");
     registry.addInterceptor(started).addPathPatterns(API);
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)

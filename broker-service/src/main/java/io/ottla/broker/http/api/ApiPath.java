@@ -28,6 +28,10 @@ final class ApiPath {
     return startsWithSegment(path, "/queues") || startsWithSegment(path, "/subscriptions");
   }
 
+  static boolean isTransaction(String path) {
+    return startsWithSegment(path, "/transactions");
+  }
+
   static boolean isMounted(String path) {
     return path.startsWith(MOUNT) && startsWithSegment(path.substring(MOUNT.length()), V3);
   }

@@ -39,6 +39,6 @@ public final class MediaTypes {
 
   /** Returns the default media type of the responses on a path, including errors. */
   public static String defaultFor(String path) {
-    return ApiPath.isV3(path) || ApiPath.isQueue(path) ? JSON : V2;
+    return ApiPath.isV3(path) || ApiPath.isQueue(path) || ApiPath.isTransaction(path) ? JSON : V2;
   }
 }

@@ -58,6 +58,8 @@ import org.springframework.web.method.HandlerMethod;
         @Tag(name = "Queues",
             description = "Workers receive single records with a lease, and acknowledge, release or reject them."),
         @Tag(name = "Subscriptions", description = "The cluster posts each record of a topic to a URL."),
+        @Tag(name = "Transactions",
+            description = "Write to several topics atomically, and list and abort transactions."),
         @Tag(name = "Partitions", description = "Describe the placement of a topic, reassign replicas, elect leaders."),
         @Tag(name = "Settings", description = "Retention, compaction and all other settings."),
         @Tag(name = "Topics", description = "List, describe, grow and delete topics."),
