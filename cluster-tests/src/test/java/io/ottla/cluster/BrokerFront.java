@@ -41,7 +41,9 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
     return new BrokerFront(new NodeGateways(node, peers, records,
         new DirectGateway(view, node::partition, ids, clock, peers.eventLoop(), SchemaValidator.withoutMetrics()),
         new AppliedEverywhere(view, applied, clock),
-        MemoryBudget.unlimited(), clock, new SecureRandomSource()), List.of());
+        MemoryBudget.unlimited(), clock, new SecureRandomSource(), () -> {
+          throw new UnsupportedOperationException("These gateways have no transaction coordinator.");
+        }), List.of());
   }
 
   BrokerFront as(Caller caller) {

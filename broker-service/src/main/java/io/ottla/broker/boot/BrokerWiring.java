@@ -6,6 +6,7 @@ import io.ottla.broker.gateway.AppliedEverywhere;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GatewayLimits;
+import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.http.api.ApiFilter;
@@ -34,6 +35,7 @@ import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.SmartLifecycle;
@@ -41,6 +43,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Spring configuration of a broker process: the {@link BrokerNode}, the gateways on top of it, and the client API on
@@ -133,12 +136,11 @@ public class BrokerWiring {
   @Bean
   GatewayFactory gatewayFactory(BrokerNode node, StreamLoop peers, ClusterRecordGateway records,
       HttpAppliedCalls applied, ProducerIdManager producerIds, SchemaValidator schemas,
-      MemoryBudget memory, MonotonicClock clock, RandomSource random) {
+      MemoryBudget memory, MonotonicClock clock, RandomSource random, ObjectProvider<TransactionGateway> transactions) {
     DirectGateway direct =
         new DirectGateway(node.view(), node::partition, producerIds, clock, peers.eventLoop(), schemas);
     return new NodeGateways(node, peers, records, direct, new AppliedEverywhere(node.view(), applied, clock), memory,
-        clock,
-        random);
+        clock, random, SingletonSupplier.of(transactions::getObject));
   }
 
   @Bean(initMethod = "start")

@@ -8,6 +8,7 @@ import io.ottla.broker.gateway.ControllerAdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.common.memory.MemoryBudget;
@@ -17,11 +18,13 @@ import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Connects the gateways to a running broker, its peers and the controllers. */
 public record NodeGateways(BrokerNode node, StreamLoop peers, ClusterRecordGateway records, DirectGateway direct,
     AppliedEverywhere applied,
-    MemoryBudget memory, MonotonicClock clock, RandomSource random) implements GatewayFactory {
+    MemoryBudget memory, MonotonicClock clock, RandomSource random,
+    Supplier<TransactionGateway> transactionGateway) implements GatewayFactory {
   @Override
   public RecordGateway records(List<Caller> callers) {
     return records.forCallers(callers);
@@ -38,5 +41,10 @@ public record NodeGateways(BrokerNode node, StreamLoop peers, ClusterRecordGatew
   public AdminGateway admin(List<Caller> callers) {
     return new ControllerAdminGateway(node.controllers(), node.view(), applied, random,
         node.aclEnforcer().toForward(callers));
+  }
+
+  @Override
+  public TransactionGateway transactions() {
+    return transactionGateway.get();
   }
 }

@@ -20,4 +20,7 @@ public interface GatewayFactory {
   DirectGateway direct();
 
   AdminGateway admin(List<Caller> callers);
+
+  /** Returns the gateway to the transaction coordinators, which do not authorize a forwarded request again. */
+  TransactionGateway transactions();
 }

@@ -75,6 +75,10 @@ public final class ClientGateways {
         context);
   }
 
+  public AuthorizedTransactions transactions(RequestContext context) {
+    return new AuthorizedTransactions(gateways.transactions(), view, access, context);
+  }
+
   public AuthorizedAdmin admin(RequestContext context) {
     return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), view, access, context);
   }
