@@ -4,6 +4,7 @@ import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
 import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
@@ -41,6 +42,7 @@ import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.broker.security.MemberOwner;
 import io.ottla.broker.state.Now;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.InternalServer;
@@ -60,6 +62,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -113,6 +116,8 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private volatile @Nullable ReplicaManager replicas;
   private final GroupMemory groupMemory = GroupMemory.forHeap(Runtime.getRuntime().maxMemory());
   private volatile @Nullable GroupCoordinatorService groups;
+  private volatile TransactionVerifier verifier =
+      _ -> CompletableFuture.failedFuture(ErrorCode.NOT_COORDINATOR.exception("This broker is starting."));
   private volatile @Nullable BrokerClock brokerClock;
   private volatile @Nullable HeartbeatLoop heartbeats;
   private volatile @Nullable MetadataFollower follower;
@@ -198,7 +203,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       replicas = manager;
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
-          this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory);
+          this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory, call -> verifier.join(call));
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
@@ -284,6 +289,11 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     BrokerClock time = brokerClock;
     return time == null ? new Now(clock.millis(), wallClock.getAsLong())
         : new Now(time.millis(), time.forRecords(), time.now().earliestMs());
+  }
+
+  /** Sets how the group coordinators on this broker reach the transaction coordinators. */
+  public void verifyTransactionsWith(TransactionVerifier transactions) {
+    verifier = transactions;
   }
 
   /** Adds routes for requests from other brokers. Must be called before {@link #start}. */

@@ -25,6 +25,8 @@ import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.CommittedOffset;
 import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.group.CoordinatorResult.Accepted;
+import io.ottla.broker.group.CoordinatorResult.Rejected;
+import io.ottla.broker.group.EndWatch;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
@@ -35,12 +37,15 @@ import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Progress;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.group.VerifiedTransaction;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.state.Now;
 import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.process.NodeThreads;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +56,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
@@ -82,6 +88,7 @@ final class CoordinatorShard {
   private final Supplier<Now> time;
   private final LongAdder rebalances;
   private final GroupCoordinator groups;
+  private final TransactionVerifier verifier;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition confirmation = lock.newCondition();
   /** The members whose last poll response has no {@link Confirm} yet, each with the time of the delivery. */
@@ -100,7 +107,8 @@ final class CoordinatorShard {
    * @param memory the account that is charged with the state of the groups; the caller must close it
    */
   CoordinatorShard(Leadership leadership, GroupSettings settings, Supplier<Now> time, LongAdder rebalances,
-      GroupMemory.Account memory) {
+      GroupMemory.Account memory, TransactionVerifier verifier) {
+    this.verifier = verifier;
     this.rebalances = rebalances;
     this.leadership = leadership;
     this.time = time;
@@ -273,7 +281,11 @@ final class CoordinatorShard {
       if (loaded) {
         awaitConfirmation(call);
         applyMetadata(known);
-        execute(pending);
+        if (call instanceof GroupCall.Staging<?> staging) {
+          verify(pending, staging);
+        } else {
+          execute(pending);
+        }
         resumeChanged();
       } else {
         pending.fail(new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator is loading."));
@@ -284,9 +296,53 @@ final class CoordinatorShard {
     return pending.response();
   }
 
+  /** Verifies the request's transaction without holding the lock or a thread, and then executes the request. */
+  private void verify(PendingCall pending, GroupCall.Staging<?> call) {
+    switch (groups.transactions().watch(call.group()).result()) {
+      case Rejected<EndWatch>(ErrorCode error, String message) -> pending.fail(error.exception(message));
+      case Accepted<EndWatch>(EndWatch watch) -> completions.add(() -> {
+        TransactionCall.Join join = call.verification();
+        // The thread that completes the verification may be an event loop, which must not wait for the lock.
+        var _ = verifier.join(join).whenCompleteAsync((serial, failure) -> {
+          if (failure == null) {
+            stage(pending, new VerifiedTransaction(join.producer().id(), serial, watch));
+          } else {
+            pending.fail(notVerified(failure instanceof CompletionException ? failure.getCause() : failure));
+          }
+        }, task -> NodeThreads.startVirtual("ottla-groups-stage", task));
+      });
+    }
+  }
+
+  /** Returns a rejection, since nothing was staged. The caller must not mistake it for a change of this coordinator. */
+  private static OttlaException notVerified(@Nullable Throwable failure) {
+    if (failure instanceof OttlaException e && e.code().outcome() == Outcome.REFUSED
+        && (!e.code().retriable() || e.code() == ErrorCode.CONCURRENT_TRANSACTIONS || e.code() == ErrorCode.BUSY)) {
+      return e;
+    }
+    return ErrorCode.LEADER_NOT_AVAILABLE.exception(
+        "Cannot verify the transaction, because its coordinator is unavailable. Retry the request.");
+  }
+
+  private void stage(PendingCall pending, VerifiedTransaction transaction) {
+    lock.lock();
+    try {
+      pending.verified(transaction, time.get().monotonicMs());
+      execute(pending);
+      resumeChanged();
+    } finally {
+      unlock();
+    }
+  }
+
   private void awaitConfirmation(GroupCall<?> call) throws InterruptedException {
-    if (call instanceof OfMember<?> next) {
-      MemberName member = new MemberName(next.group(), next.member());
+    String name = switch (call) {
+      case OfMember<?> of -> of.member();
+      case GroupCall.StageOffsets of -> of.member();
+      default -> null;
+    };
+    if (name != null) {
+      MemberName member = new MemberName(call.group(), name);
       long leftNanos = TimeUnit.MILLISECONDS.toNanos(CONFIRMATION_MS);
       while (unconfirmed.containsKey(member) && leftNanos > 0) {
         leftNanos = confirmation.awaitNanos(leftNanos);
@@ -296,10 +352,13 @@ final class CoordinatorShard {
   }
 
   private void execute(PendingCall pending) {
+    if (pending.call() instanceof GroupCall.Staging && pending.response().isDone()) {
+      return; // the client has disconnected, and may have staged newer offsets since
+    }
     try {
       Progress.Waiting<?> suspended = pending.suspended();
       CoordinatorResult<?> decision =
-          suspended == null ? decide(pending.call(), time.get()) : suspended.resume().apply(time.get());
+          suspended == null ? decide(pending, time.get()) : suspended.resume().apply(time.get());
       if (decision.result() instanceof Accepted<?>(Progress.Waiting<?> next)) {
         pending.suspend(next);
         if (!pending.response().isDone()) {
@@ -307,8 +366,7 @@ final class CoordinatorShard {
         }
       } else if (decision.result() instanceof Accepted<?>(Progress.Done<?> done)) {
         completions.add(() -> pending.completeWhenCommitted(decision.map(_ -> done.value()), leadership));
-      } else if (decision.result() instanceof Accepted<?>(Object value) && isUnchanged(pending.call(), value)
-          && !pending.isDue(time.get().monotonicMs())) {
+      } else if (mayWait(pending.call(), decision) && !pending.isDue(time.get().monotonicMs())) {
         waiting.computeIfAbsent(pending.call().group(), _ -> new ArrayList<>()).add(pending);
       } else {
         completions.add(() -> pending.completeWhenCommitted(decision, leadership));
@@ -320,6 +378,15 @@ final class CoordinatorShard {
       completions.add(() -> pending.fail(new OttlaException(ErrorCode.INTERNAL,
           "The group's coordinator failed to process the request. Its log has the cause.")));
     }
+  }
+
+  /** Returns whether a later change of the group can give the request a better result. */
+  private static boolean mayWait(GroupCall<?> call, CoordinatorResult<?> decision) {
+    return switch (decision.result()) {
+      case Accepted<?>(Object value) -> isUnchanged(call, value);
+      case Rejected<?>(ErrorCode error, String _) ->
+          error == ErrorCode.CONCURRENT_TRANSACTIONS || error == ErrorCode.UNSTABLE_OFFSET_COMMIT;
+    };
   }
 
   /** Returns whether the request is a long poll whose condition is not met yet. */
@@ -343,8 +410,7 @@ final class CoordinatorShard {
    * which changes the group again.
    */
   private void resumeChanged() {
-    for (Set<String> changed = groups.takeChangedGroups(); !changed.isEmpty(); changed = groups.takeChangedGroups()) {
-      rebalances.add(changed.size());
+    for (Set<String> changed = takeChanged(); !changed.isEmpty(); changed = takeChanged()) {
       for (String group : changed) {
         List<PendingCall> calls = waiting.remove(group);
         if (calls != null) {
@@ -352,6 +418,12 @@ final class CoordinatorShard {
         }
       }
     }
+  }
+
+  private Set<String> takeChanged() {
+    Set<String> changed = groups.takeChangedGroups();
+    rebalances.add(changed.size());
+    return changed.isEmpty() ? groups.takeSettledGroups() : changed;
   }
 
   /** Releases the lock, and then sends the responses that were prepared under it. */
@@ -362,8 +434,8 @@ final class CoordinatorShard {
     decided.forEach(Runnable::run);
   }
 
-  private CoordinatorResult<?> decide(GroupCall<?> call, Now now) {
-    return switch (call) {
+  private CoordinatorResult<?> decide(PendingCall pending, Now now) {
+    return switch (pending.call()) {
       case CreateMember create -> groups.members().create(create.group(), create.member(), create.settings(), now);
       case DeleteMember delete -> groups.members().delete(delete.group(), delete.member(), now);
       case DescribeMember of -> groups.members().describe(of.group(), of.member(), now);
@@ -387,8 +459,13 @@ final class CoordinatorShard {
       case Commit of -> groups.offsets().commit(of.group(), of.member(), OptionalLong.empty(), of.offsets(), now);
       case CommitDelivered of -> groups.offsets().commitDelivered(of.group(), of.member(), OptionalLong.empty(), now);
       case CommitForGroup of -> groups.offsets().commitForGroup(of.group(), of.offsets(), of.user(), now);
-      case Committed of -> committed(
-          of.withStarts() ? groups.offsets().positions(of.group(), now) : groups.offsets().committed(of.group()));
+      case Committed of -> of.withStarts()
+          ? groups.offsets().positions(of.group(), now).map(CoordinatorShard::commits)
+          : groups.offsets().stable(of.group(), of.waitMs(), now).map(found -> found.map(CoordinatorShard::commits));
+      case GroupCall.Rewind of -> groups.polls().rewind(of.group(), of.member(), now);
+      case GroupCall.Staging<?> staging -> staging.stage(groups, pending.transaction(), now);
+      case GroupCall.EndTransaction end ->
+          groups.transactions().end(end.group(), end.producerId(), end.serial(), end.commit(), now);
       case DeleteOffsets of -> groups.offsets().deleteInTopic(of.group(), of.topic());
       case ListGroups _ -> groups.groups(now);
       case DescribeGroup of -> groups.describe(of.group(), now);
@@ -424,9 +501,8 @@ final class CoordinatorShard {
     return new CoordinatorResult<>(new Accepted<>(true), 0, false);
   }
 
-  private static CoordinatorResult<List<OffsetCommit>>
-      committed(CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> decision) {
-    return decision.map(offsets -> offsets.entrySet().stream().map(one -> new OffsetCommit(one.getKey(),
-        one.getValue().position(), one.getValue().metadata(), one.getValue().isStart())).toList());
+  private static List<OffsetCommit> commits(SortedMap<TopicPartition, CommittedOffset> offsets) {
+    return offsets.entrySet().stream().map(one -> new OffsetCommit(one.getKey(), one.getValue().position(),
+        one.getValue().metadata(), one.getValue().isStart())).toList();
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.ClassicMessages.Sender;
 import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
@@ -15,9 +16,14 @@ import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Progress;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.group.VerifiedTransaction;
 import io.ottla.broker.state.Now;
+import io.ottla.broker.transaction.Participants;
+import io.ottla.broker.transaction.Producer;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +54,22 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = GroupCall.DeleteOffsets.class, name = "delete-offsets"),
     @JsonSubTypes.Type(value = GroupCall.ListGroups.class, name = "list-groups"),
     @JsonSubTypes.Type(value = GroupCall.DescribeGroup.class, name = "describe-group"),
-    @JsonSubTypes.Type(value = GroupCall.DeleteGroup.class, name = "delete-group")})
+    @JsonSubTypes.Type(value = GroupCall.DeleteGroup.class, name = "delete-group"),
+    @JsonSubTypes.Type(value = GroupCall.Rewind.class, name = "rewind"),
+    @JsonSubTypes.Type(value = GroupCall.StageOffsets.class, name = "stage-offsets"),
+    @JsonSubTypes.Type(value = GroupCall.EndTransaction.class, name = "end-transaction")})
 public sealed interface GroupCall<A> {
   /** The placeholder that a broker sends while it does not know its broker epoch yet. */
   long NO_BROKER = 0;
+  /** How long a request waits for a transaction that has a pending offset in one of its partitions. */
+  long TRANSACTION_WAIT_MS = 2_000;
 
   /** Returns the group id, which determines the coordinator that receives the request. */
   String group();
 
   /** Returns how long the coordinator may wait for a change before it responds. */
   default long waitMs() {
-    return 0;
+    return this instanceof Committed || this instanceof StageOffsets ? TRANSACTION_WAIT_MS : 0;
   }
 
   /**
@@ -132,6 +143,9 @@ public sealed interface GroupCall<A> {
 
   record Target(TopicPartition partition, Position position) {}
 
+  /** Returns a member to the group's offsets in all its partitions. */
+  record Rewind(String group, String member) implements OfMember<Boolean> {}
+
   /** Sets the start positions that a member's offset reset policy has chosen. */
   record StartAt(String group, String member, List<Start> starts) implements GroupCall<Assignment> {}
 
@@ -161,16 +175,79 @@ public sealed interface GroupCall<A> {
   }
 
   /**
-   * Returns a group's offsets.
+   * Returns a group's offsets. Consumers resume from the result, so the request first waits for the transactions that
+   * have pending offsets when it arrives, and fails with UNSTABLE_OFFSET_COMMIT if they do not end in time.
    *
-   * @param withStarts whether to also return the start positions that the offset reset policy chose; an older
-   *     coordinator ignores this and returns only commits
+   * @param withStarts selects the view for backups and monitoring instead. It also has the start positions that the
+   *     offset reset policy chose, and ignores pending offsets without waiting. An older coordinator returns only
+   *     commits
    */
   record Committed(String group, boolean withStarts) implements GroupCall<List<OffsetCommit>> {
     public Committed(String group) {
       this(group, false);
     }
   }
+
+  /**
+   * A request that stages offsets in a transaction. The coordinator first verifies the transaction, and passes on the
+   * rejections of the transaction coordinator.
+   */
+  sealed interface Staging<A> extends GroupCall<A> {
+    TransactionCall.Join verification();
+
+    CoordinatorResult<A> stage(GroupCoordinator groups, VerifiedTransaction transaction, Now now);
+  }
+
+  /**
+   * Stages the offsets of an atomic write, whose transaction must already include the group. It can be repeated.
+   *
+   * @param member the consumer that must own the partitions, or null to apply the rule of {@link CommitForGroup}
+   * @param user the authenticated user to charge, or null
+   */
+  record StageOffsets(String group, @Nullable String member, String transactionalId, Producer producer,
+      List<OffsetCommit> offsets, @Nullable String user) implements Staging<Boolean> {
+    /** Returns a copy of this request that is charged to the given user. */
+    public StageOffsets by(@Nullable String principal) {
+      return new StageOffsets(group, member, transactionalId, producer, offsets, principal);
+    }
+
+    @Override
+    public TransactionCall.Join verification() {
+      return new TransactionCall.Join(transactionalId, producer, Participants.of(List.of(), List.of(group)), false);
+    }
+
+    @Override
+    public CoordinatorResult<Boolean> stage(GroupCoordinator groups, VerifiedTransaction transaction, Now now) {
+      return groups.offsets().stage(group, member, transaction, offsets, user, now);
+    }
+  }
+
+  /**
+   * Stages the offsets of a Kafka client, and returns the errors by partition. Like {@link Local}, it has no JSON form.
+   *
+   * @param add whether the request also adds the group to the transaction (KIP-890)
+   */
+  record StageKafkaOffsets(Sender sender, String transactionalId, Producer producer, boolean add,
+      List<OffsetCommit> offsets, @Nullable String user) implements Staging<Map<TopicPartition, ErrorCode>> {
+    @Override
+    public String group() {
+      return sender.group();
+    }
+
+    @Override
+    public TransactionCall.Join verification() {
+      return new TransactionCall.Join(transactionalId, producer, Participants.of(List.of(), List.of(group())), add);
+    }
+
+    @Override
+    public CoordinatorResult<Map<TopicPartition, ErrorCode>> stage(GroupCoordinator groups,
+        VerifiedTransaction transaction, Now now) {
+      return groups.kafkaOffsets().stage(sender, transaction, offsets, user, now);
+    }
+  }
+
+  /** Commits or drops a transaction's pending offsets. Only transaction coordinators send it. It can be repeated. */
+  record EndTransaction(String group, long producerId, long serial, boolean commit) implements GroupCall<Boolean> {}
 
   /** Deletes a group's offsets for a topic, provided that no member consumes the topic. */
   record DeleteOffsets(String group, String topic) implements GroupCall<Boolean> {}

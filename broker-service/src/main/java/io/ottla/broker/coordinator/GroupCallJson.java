@@ -126,7 +126,9 @@ public final class GroupCallJson {
       case DescribeGroup _ -> types.constructType(GroupDescription.class);
       case DeleteMember _,DeleteGroup _,DeleteOffsets _,Confirm _,Commit _,CommitDelivered _,CommitForGroup _ ->
           types.constructType(Boolean.class);
-      case GroupCall.Local<?> _ -> throw new IllegalArgumentException("a local operation has no JSON form");
+      case GroupCall.Rewind _,GroupCall.StageOffsets _,GroupCall.EndTransaction _ -> types.constructType(Boolean.class);
+      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _ ->
+          throw new IllegalArgumentException("a local operation has no JSON form");
     };
   }
 }

@@ -54,6 +54,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private final Supplier<Now> time;
   private final GroupMemory memory;
   private final PartitionSwapper swapper;
+  private final TransactionVerifier verifier;
   private final Executor loader;
   private final PartitionTasks tasks;
   /** The partitions that this broker led when each was last checked. */
@@ -74,13 +75,14 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
    * @param memory the budget for the state of all groups that this broker coordinates
    */
   public GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
-      ReadAuthorizer authorizer, GroupMemory memory) {
-    this(leaderships, time, authorizer, memory, load -> NodeThreads.startVirtual("ottla-groups-load", load),
+      ReadAuthorizer authorizer, GroupMemory memory, TransactionVerifier verifier) {
+    this(leaderships, time, authorizer, memory, verifier, load -> NodeThreads.startVirtual("ottla-groups-load", load),
         task -> NodeThreads.startVirtual("ottla-groups-task", task));
   }
 
   GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
-      ReadAuthorizer authorizer, GroupMemory memory, Executor loader, Executor upkeep) {
+      ReadAuthorizer authorizer, GroupMemory memory, TransactionVerifier verifier, Executor loader, Executor upkeep) {
+    this.verifier = verifier;
     this.memory = memory;
     this.swapper = new PartitionSwapper(memory);
     this.loader = loader;
@@ -180,7 +182,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     OffsetsPartition before = partitions.get(id.partition());
     GroupMemory.Account account = memory.open();
     OffsetsPartition next = new OffsetsPartition(leadership,
-        new CoordinatorShard(leadership, settings(image), time, rebalances, account), account,
+        new CoordinatorShard(leadership, settings(image), time, rebalances, account, verifier), account,
         before != null && before.isRequested() ? time.get().monotonicMs() : NEVER_USED);
     partitions.put(id.partition(), next);
     loader.execute(() -> {

@@ -4,18 +4,21 @@ import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.CoordinatorResult.Rejected;
 import io.ottla.broker.group.Progress;
+import io.ottla.broker.group.VerifiedTransaction;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A request that its coordinator has received but not yet responded to. */
 final class PendingCall {
   private final GroupCall<?> call;
-  private final long deadlineMs;
+  private long deadlineMs;
   private final CompletableFuture<Object> response = new CompletableFuture<>();
   private Progress.@Nullable Waiting<?> suspended;
+  private @Nullable VerifiedTransaction transaction;
 
   /**
    * @param deadlineMs the time at which the request stops waiting for a group change
@@ -33,13 +36,24 @@ final class PendingCall {
     return response;
   }
 
-  /** Returns how a {@link GroupCall.Local} operation continues, or null if it has not waited yet. */
+  /** Returns how an operation that returns {@link Progress} continues, or null if it has not waited yet. */
   Progress.@Nullable Waiting<?> suspended() {
     return suspended;
   }
 
   void suspend(Progress.Waiting<?> next) {
     suspended = next;
+  }
+
+  /** Returns the transaction of a {@link GroupCall.Staging} request, which must have been verified. */
+  VerifiedTransaction transaction() {
+    return Objects.requireNonNull(transaction, "the transaction has not been verified");
+  }
+
+  /** Records the result of the verification, and restarts the wait. */
+  void verified(VerifiedTransaction verified, long nowMs) {
+    transaction = verified;
+    deadlineMs = nowMs + call.waitMs();
   }
 
   /** Returns whether the request should stop waiting, because its future is already done or its deadline has passed. */

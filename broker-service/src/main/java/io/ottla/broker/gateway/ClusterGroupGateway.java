@@ -68,7 +68,8 @@ public final class ClusterGroupGateway implements GroupGateway {
     if (call instanceof GroupCall.Committed && view.image().offsetsTopic().isEmpty()) {
       return (A) List.of(); // a query does not create the topic
     }
-    if ((isCommit(call) || call instanceof GroupCall.Seek) && !clientConnected.getAsBoolean()) {
+    if ((isCommit(call) || call instanceof GroupCall.Seek || call instanceof GroupCall.Rewind)
+        && !clientConnected.getAsBoolean()) {
       // The request may have waited in a stalled broker while its client sent a newer one through another broker.
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
           "The client closed the connection, so the request was not applied. Keep it open until the response arrives.");
@@ -101,7 +102,8 @@ public final class ClusterGroupGateway implements GroupGateway {
         }
         boolean refused = e.code().outcome() == Outcome.REFUSED;
         unknown = refused ? unknown : e;
-        boolean again = refused ? LeaderRouter.isRetriableRejection(e.code()) : e.code() != ErrorCode.INTERNAL;
+        boolean again = refused ? LeaderRouter.isRetriableRejection(e.code()) && !hasWaited(call, e.code())
+            : e.code() != ErrorCode.INTERNAL;
         if (!again || !clientConnected.getAsBoolean()
             || !backoff.await(image, deadlineMs - clock.millis())) {
           // An earlier attempt may have been applied although the last one was rejected.
@@ -113,7 +115,13 @@ public final class ClusterGroupGateway implements GroupGateway {
 
   private static boolean isCommit(GroupCall<?> call) {
     return call instanceof GroupCall.Commit || call instanceof GroupCall.CommitDelivered
-        || call instanceof GroupCall.CommitForGroup;
+        || call instanceof GroupCall.CommitForGroup || call instanceof GroupCall.StageOffsets;
+  }
+
+  /** Returns whether the coordinator has already waited for the transaction that causes this error. */
+  private static boolean hasWaited(GroupCall<?> call, ErrorCode error) {
+    return call.waitMs() > 0
+        && (error == ErrorCode.CONCURRENT_TRANSACTIONS || error == ErrorCode.UNSTABLE_OFFSET_COMMIT);
   }
 
   private static boolean isGone(GroupCall<?> call, ErrorCode error) {
@@ -128,7 +136,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
     try {
       MetadataImage image = view.image();
-      boolean isLocal = call instanceof GroupCall.Local || call instanceof GroupCall.ListGroups;
+      boolean isLocal = call instanceof GroupCall.Local || call instanceof GroupCall.StageKafkaOffsets
+          || call instanceof GroupCall.ListGroups;
       return (isLocal ? coordinator(image, view.brokerId()) : coordinator(image, partition(call, image))).call(call,
           ATTEMPT_MS + call.waitMs());
     } catch (OttlaException e) {

@@ -13,6 +13,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -77,6 +78,11 @@ public final class LocalCoordinators {
    * @throws OttlaException NOT_COORDINATOR if this broker does not coordinate the group
    */
   public <A> A call(GroupCall.Local<A> call) {
+    return call(call, () -> leader(call.group()) == view.brokerId());
+  }
+
+  /** Verifies a transaction and stages its offsets. It waits and fails like {@link #call(GroupCall.Local)}. */
+  public Map<TopicPartition, ErrorCode> stage(GroupCall.StageKafkaOffsets call) {
     return call(call, () -> leader(call.group()) == view.brokerId());
   }
 

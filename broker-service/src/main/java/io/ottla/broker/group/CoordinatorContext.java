@@ -32,6 +32,7 @@ class CoordinatorContext {
   private final GroupStore store;
   private final long loadTo;
   private final Set<String> changedGroups = new TreeSet<>();
+  private final Set<String> settledGroups = new TreeSet<>();
   private @Nullable Topics topics;
   private long metadataIndex = -1;
   private LongPredicate inService = _ -> true;
@@ -60,6 +61,11 @@ class CoordinatorContext {
   /** Returns the groups whose members may have partitions to acquire or release. */
   Set<String> changedGroups() {
     return changedGroups;
+  }
+
+  /** Returns the groups that have lost a pending offset while a request was waiting for one. */
+  Set<String> settledGroups() {
+    return settledGroups;
   }
 
   // ---- safety rules that mutation tests override
@@ -208,12 +214,25 @@ class CoordinatorContext {
       throw ErrorCode.QUEUE_NAME_IN_USE.exception(
           "The name " + group + " belongs to a queue or a subscription. Use another name for the consumer group.");
     }
+    markSettled(entries);
     guard(() -> store.write(entries, user));
   }
 
   /** Writes changes that no client has requested, such as fencing a member. {@link GroupLimits} does not apply. */
   void writeOwn(List<? extends GroupEntry> entries) {
+    markSettled(entries);
     guard(() -> store.writeOwn(entries));
+  }
+
+  private void markSettled(List<? extends GroupEntry> entries) {
+    for (GroupEntry entry : entries) {
+      if (entry instanceof GroupEntry.OfPending staged && staged.pending() == null) {
+        Group group = store.groups().get(entry.group());
+        if (group != null && group.pending().takeAwaited()) {
+          settledGroups.add(group.id());
+        }
+      }
+    }
   }
 
   /** Runs a write. If it fails, closes the coordinator, unless nothing was appended and this broker still leads. */

@@ -22,6 +22,7 @@ final class Group {
   private final String id;
   private final SortedMap<String, Member> members = new TreeMap<>();
   private final SortedMap<TopicIdPartition, CommittedOffset> offsets = new TreeMap<>();
+  private final PendingOffsets pending = new PendingOffsets();
   private Map<TopicIdPartition, String> owners = new HashMap<>();
   private final TargetAssignment target = new TargetAssignment();
   private @Nullable Long emptiedAtMs;
@@ -49,6 +50,10 @@ final class Group {
     return offsets;
   }
 
+  PendingOffsets pending() {
+    return pending;
+  }
+
   @Nullable
   MemberState memberState(String memberId) {
     Member member = members.get(memberId);
@@ -57,7 +62,7 @@ final class Group {
 
   /** Returns the estimated heap cost of the group without its members. */
   long offsetBytes() {
-    return offsets.isEmpty() && emptiedAtMs == null && kafka == null ? 0
+    return offsets.isEmpty() && pending.isEmpty() && emptiedAtMs == null && kafka == null ? 0
         : HeapCost.ofGroup(id) + offsetBytes + HeapCost.ofKafkaGroup(kafka);
   }
 
@@ -148,7 +153,7 @@ final class Group {
   }
 
   boolean hasNothing() {
-    return members.isEmpty() && offsets.isEmpty() && emptiedAtMs == null && kafka == null;
+    return members.isEmpty() && offsets.isEmpty() && pending.isEmpty() && emptiedAtMs == null && kafka == null;
   }
 
   /** Returns whether this change of the topics may change the group's target assignment. */
@@ -179,6 +184,7 @@ final class Group {
         round = isClassic() ? round : null;
       }
       case GroupEntry.OfMember(String _, String member, @Nullable MemberState state) -> apply(member, state);
+      case GroupEntry.OfPending staged -> offsetBytes += pending.apply(staged);
       case GroupEntry.OfOffset(String _, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
         CommittedOffset before = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);
         offsetBytes += HeapCost.ofOffset(offset) - HeapCost.ofOffset(before);

@@ -59,6 +59,7 @@ public final class GroupCoordinator {
   private final ClassicGroups classic;
   private final ConsumerHeartbeats heartbeats;
   private final KafkaOffsets kafkaOffsets;
+  private final TransactionalOffsets transactions;
 
   /**
    * Creates a coordinator in the loading state.
@@ -75,13 +76,14 @@ public final class GroupCoordinator {
     this.ownership = new Ownership(context);
     this.sessions = new MemberSessions(context, ownership);
     this.newPartitions = new NewPartitions(context);
-    this.offsets = new GroupOffsets(context, ownership, sessions, newPartitions);
+    this.transactions = new TransactionalOffsets(context);
+    this.offsets = new GroupOffsets(context, ownership, sessions, newPartitions, transactions);
     this.kafkaMembers = new KafkaMembers(context);
     ClassicAdapter adapter = new ClassicAdapter(context, kafkaMembers);
     this.rebalance = new ClassicRebalance(context, kafkaMembers);
     this.classic = new ClassicGroups(context, kafkaMembers, rebalance, adapter);
     this.heartbeats = new ConsumerHeartbeats(context, kafkaMembers, adapter);
-    this.kafkaOffsets = new KafkaOffsets(context, kafkaMembers, newPartitions);
+    this.kafkaOffsets = new KafkaOffsets(context, kafkaMembers, newPartitions, transactions);
     this.members = new GroupMembers(context, ownership, offsets, newPartitions, adapter);
     this.polls = new MemberPolls(context, ownership, offsets, newPartitions, sessions);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
@@ -114,6 +116,10 @@ public final class GroupCoordinator {
 
   public KafkaOffsets kafkaOffsets() {
     return kafkaOffsets;
+  }
+
+  public TransactionalOffsets transactions() {
+    return transactions;
   }
 
   // ---- lifecycle
@@ -181,6 +187,17 @@ public final class GroupCoordinator {
   public Set<String> takeChangedGroups() {
     Set<String> taken = Set.copyOf(context.changedGroups());
     context.changedGroups().clear();
+    return taken;
+  }
+
+  /**
+   * Returns and clears the set of groups in which a pending offset has been removed while a request was waiting for
+   * one. The caller must resume the same requests as for {@link #takeChangedGroups}, and may repeat those that failed
+   * with CONCURRENT_TRANSACTIONS or UNSTABLE_OFFSET_COMMIT.
+   */
+  public Set<String> takeSettledGroups() {
+    Set<String> taken = Set.copyOf(context.settledGroups());
+    context.settledGroups().clear();
     return taken;
   }
 
@@ -326,6 +343,7 @@ public final class GroupCoordinator {
         entries.add(new OfMember(groupId, id, null));
       });
       group.offsets().keySet().forEach(partition -> entries.add(new OfOffset(groupId, partition, null)));
+      entries.addAll(group.pending().removals(_ -> true));
       if (group.kafka() != null) {
         entries.add(new GroupEntry.OfKafkaGroup(groupId, null));
       }

@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.common.id.TopicIdPartition;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The decoded form of a record of the offsets topic. A null value is a tombstone. */
@@ -30,6 +31,28 @@ sealed interface GroupEntry {
     @Override
     public long metadataIndex() {
       return offset == null ? 0 : offset.metadataIndex();
+    }
+
+    boolean isStart() {
+      return offset != null && offset.isStart();
+    }
+  }
+
+  /** The offset that one producer's open transaction has staged in one partition. */
+  record OfPending(String group, long producerId, TopicIdPartition partition, @Nullable PendingOffset pending)
+      implements
+        GroupEntry {
+    @Override
+    public long metadataIndex() {
+      return pending == null ? 0 : pending.offset().metadataIndex();
+    }
+
+    PendingOffset value() {
+      return Objects.requireNonNull(pending, "the entry is a tombstone");
+    }
+
+    OfPending tombstone() {
+      return new OfPending(group, producerId, partition, null);
     }
   }
 }

@@ -72,6 +72,7 @@ final class GroupLimits {
     Map<TopicIdPartition, Long> offsets = new HashMap<>(); // a request may name a partition twice; the last entry wins
     Map<String, OfMember> members = new HashMap<>(); // likewise for a member
     long kafkaGrowth = 0;
+    long pendingGrowth = 0; // a request stages each partition once
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i) instanceof OfOffset entry) {
         offsets.put(entry.partition(),
@@ -82,12 +83,14 @@ final class GroupLimits {
           checkMember(group, group.memberState(entry.member()), next, records.get(i).size());
         }
         members.put(entry.member(), entry);
+      } else if (entries.get(i) instanceof GroupEntry.OfPending entry) {
+        pendingGrowth += group.pending().growth(entry);
       } else if (entries.get(i) instanceof GroupEntry.OfKafkaGroup entry) {
         kafkaGrowth = HeapCost.ofKafkaGroup(entry.state()) - HeapCost.ofKafkaGroup(group.kafka());
       }
     }
     Map<Optional<String>, Long> memberGrowth = growthByUser(group, members.values());
-    long offsetGrowth = kafkaGrowth + offsets.values().stream().mapToLong(Long::longValue).sum();
+    long offsetGrowth = kafkaGrowth + pendingGrowth + offsets.values().stream().mapToLong(Long::longValue).sum();
     if (offsetGrowth > 0 && group.offsetBytes() == 0) {
       offsetGrowth += HeapCost.ofGroup(group.id());
     }

@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.group.GroupEntry.OfPending;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
@@ -21,12 +22,15 @@ public final class GroupOffsets {
   private final Ownership ownership;
   private final MemberSessions sessions;
   private final NewPartitions newPartitions;
+  private final TransactionalOffsets transactions;
 
-  GroupOffsets(CoordinatorContext context, Ownership ownership, MemberSessions sessions, NewPartitions newPartitions) {
+  GroupOffsets(CoordinatorContext context, Ownership ownership, MemberSessions sessions, NewPartitions newPartitions,
+      TransactionalOffsets transactions) {
     this.context = context;
     this.ownership = ownership;
     this.sessions = sessions;
     this.newPartitions = newPartitions;
+    this.transactions = transactions;
   }
 
   /**
@@ -65,6 +69,7 @@ public final class GroupOffsets {
         throw fenced();
       }
       List<OfOffset> commits = delivered(group, memberId, now);
+      commits.forEach(commit -> group.pending().requireStable(commit.partition(), context.topics()));
       ownership.change(group, memberId, withoutSeeks(state, commits), commits, now);
       return true;
     });
@@ -86,7 +91,46 @@ public final class GroupOffsets {
       for (OffsetCommit offset : offsets) {
         commits.add(commitOf(group, context.resolve(offset.partition()), offset, now));
       }
-      context.write(commits, user);
+      context.write(group.pending().supersededBy(commits), user);
+      return true;
+    });
+  }
+
+  /**
+   * Stages the offsets of an atomic write, all or none. With a member, the rules of {@link #commit} apply, and
+   * otherwise those of {@link #commitForGroup}. The expected offsets must match exactly. A partition that has another
+   * producer's pending offset fails the request with CONCURRENT_TRANSACTIONS.
+   *
+   * @param user the authenticated user to charge, or null
+   */
+  public CoordinatorResult<Boolean> stage(String groupId, @Nullable String memberId, VerifiedTransaction transaction,
+      List<OffsetCommit> offsets, @Nullable String user, Now now) {
+    return context.execute(() -> {
+      transactions.requireOngoing(transaction);
+      Group known = memberId == null ? context.store().group(groupId) : context.groupOf(groupId, memberId);
+      Group group = known == null ? new Group(groupId) : known;
+      MemberState state = memberId == null ? null : current(group, memberId, OptionalLong.empty(), now);
+      if (state == null) {
+        requireNoMembers(group);
+      } else if (state.settings().autoCommit()) {
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Consumer '" + memberId + "' commits automatically, "
+            + "which would skip the records of a failed transaction. Create it with \"auto.commit.enable\": false.");
+      }
+      SortedMap<TopicIdPartition, OfOffset> commits = new TreeMap<>();
+      for (OffsetCommit offset : offsets) {
+        TopicIdPartition partition = context.resolve(offset.partition());
+        if (state != null && !context.mayCommit(state, partition)) {
+          throw notAssigned(state, offset.partition());
+        }
+        if (group.pending().in(partition).stream().anyMatch(other -> other.producerId() != transaction.producerId())) {
+          group.pending().markAwaited();
+          throw ErrorCode.CONCURRENT_TRANSACTIONS.exception("Another open transaction commits an offset of group '"
+              + groupId + "' in partition " + offset.partition() + ". Retry the request after it has ended.");
+        }
+        offset.requireExactlyExpected(context.committed(group, partition));
+        commits.put(partition, entryOf(group, partition, offset, now));
+      }
+      transactions.stage(transaction, commits.values(), user);
       return true;
     });
   }
@@ -104,7 +148,9 @@ public final class GroupOffsets {
       List<GroupEntry> removals = new ArrayList<>();
       group.offsets().keySet().stream().filter(partition -> partition.topicId().equals(topicId))
           .forEach(partition -> removals.add(new OfOffset(groupId, partition, null)));
-      if (removals.size() == group.offsets().size() && group.emptiedAtMs() != null && group.kafka() == null) {
+      boolean noneLeft = removals.size() == group.offsets().size();
+      removals.addAll(group.pending().removals(entry -> entry.partition().topicId().equals(topicId)));
+      if (noneLeft && group.emptiedAtMs() != null && group.kafka() == null) {
         removals.add(new GroupEntry.Emptied(groupId, null));
       }
       context.write(removals);
@@ -112,7 +158,39 @@ public final class GroupOffsets {
     });
   }
 
-  /** Returns a group's committed offsets in existing topics, or an empty map for an unknown group. */
+  /**
+   * Returns the result of {@link #committed} once the offsets that are pending now have been committed or dropped.
+   * Offsets that are staged later do not delay it, so it also completes in a group that always has an open transaction.
+   *
+   * @param waitMs how long to wait before the operation fails with UNSTABLE_OFFSET_COMMIT
+   */
+  public CoordinatorResult<Progress<SortedMap<TopicPartition, CommittedOffset>>> stable(String groupId, long waitMs,
+      Now now) {
+    return stable(groupId, context.nextEpoch(), now.monotonicMs() + waitMs, now);
+  }
+
+  private CoordinatorResult<Progress<SortedMap<TopicPartition, CommittedOffset>>> stable(String groupId,
+      long beforeOrder, long deadlineMs, Now now) {
+    return context.execute(() -> {
+      Group group = context.store().group(groupId);
+      OfPending open = group == null ? null
+          : group.pending().all().stream().filter(one -> one.value().order() < beforeOrder).findAny().orElse(null);
+      if (group == null || open == null) {
+        return new Progress.Done<>(offsets(group, false));
+      }
+      if (now.monotonicMs() >= deadlineMs) {
+        throw ErrorCode.UNSTABLE_OFFSET_COMMIT.exception("An open transaction may still change the offsets of group '"
+            + groupId + "'. Retry the request after the transaction has ended.");
+      }
+      group.pending().markAwaited();
+      return new Progress.Waiting<>(later -> stable(groupId, beforeOrder, deadlineMs, later));
+    });
+  }
+
+  /**
+   * Returns a group's committed offsets in existing topics, or an empty map for an unknown group. Pending offsets are
+   * ignored.
+   */
   public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId) {
     return context.execute(() -> offsets(context.store().group(groupId), false));
   }
@@ -144,12 +222,17 @@ public final class GroupOffsets {
     return found;
   }
 
-  /** Returns the offsets that auto commit stores for a member's delivered records; empty if it does not apply. */
+  /**
+   * Returns the offsets that auto commit stores for a member's delivered records; empty if it does not apply. It skips
+   * partitions with a pending offset, which the commit would supersede.
+   */
   List<OfOffset> autoCommit(Group group, String memberId, Now now) {
     MemberState state = Ownership.member(group, memberId).state();
     boolean mayCommit = state.settings().autoCommit() && !state.fenced()
         && (state.subscription().isShared() || !group.isActive());
-    return mayCommit ? delivered(group, memberId, now) : List.of();
+    return mayCommit
+        ? delivered(group, memberId, now).stream().filter(one -> !group.pending().has(one.partition())).toList()
+        : List.of();
   }
 
   /** Returns the state without the seeks in the committed partitions, because a commit supersedes a seek. */
@@ -212,11 +295,19 @@ public final class GroupOffsets {
   }
 
   private OfOffset commitOf(Group group, TopicIdPartition partition, OffsetCommit offset, Now now) {
+    OfOffset entry = entryOf(group, partition, offset, now);
+    if (offset.expected() != null) {
+      group.pending().requireStable(partition, context.topics());
+    }
+    offset.requireExpected(context.committed(group, partition));
+    return entry;
+  }
+
+  private OfOffset entryOf(Group group, TopicIdPartition partition, OffsetCommit offset, Now now) {
     if (offset.metadata().length() > MAX_METADATA) {
       throw new OttlaException(ErrorCode.RECORD_TOO_LARGE,
           "Offset metadata must not exceed " + MAX_METADATA + " characters.");
     }
-    offset.requireExpected(context.committed(group, partition));
     return new OfOffset(group.id(), partition, new CommittedOffset(
         CoordinatorContext.requireOffset(offset.position()), offset.metadata(), now.epochMs(), offset.start(),
         context.metadataIndex()));

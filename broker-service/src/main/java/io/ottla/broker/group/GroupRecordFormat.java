@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.group.GroupEntry.OfPending;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *                                         owned partitions, seeks
  *  3 offset    group, topic id, partition offset, leader epoch, time, is start, metadata index, metadata
  *  4 kafka     group                      see {@link KafkaRecordFormat}
+ *  5 pending   group, producer id,        serial, order, and the fields of an offset
+ *              topic id, partition
  *
  *  properties   list of: name, value
  *  subscription 0 | 1, list of names | 2, pattern | 3, list of: topic name, partition
@@ -40,6 +43,7 @@ final class GroupRecordFormat {
   private static final int MEMBER = 2;
   private static final int OFFSET = 3;
   private static final int KAFKA_GROUP = 4;
+  private static final int PENDING = 5;
   private static final int VERSION = 1;
   private static final int KAFKA_MEMBER_VERSION = 2;
 
@@ -54,7 +58,13 @@ final class GroupRecordFormat {
           new RecordWriter(MEMBER).text(group).text(member).bytes(), state == null ? null : member(state));
       case OfOffset(String group, TopicIdPartition partition, @Nullable CommittedOffset offset) -> new StateRecord(
           new RecordWriter(OFFSET).text(group).id(partition.topicId()).number(partition.partition()).bytes(),
-          offset == null ? null : offset(offset));
+          offset == null ? null : offset(new RecordWriter(VERSION), offset));
+      case OfPending(String group, long producerId, TopicIdPartition partition, @Nullable PendingOffset pending) ->
+          new StateRecord(new RecordWriter(PENDING).text(group).number(producerId).id(partition.topicId())
+              .number(partition.partition()).bytes(),
+              pending == null ? null
+                  : offset(new RecordWriter(VERSION).number(pending.serial()).number(pending.order()),
+                      pending.offset()));
       case GroupEntry.OfKafkaGroup(String group, @Nullable KafkaGroupState state) -> new StateRecord(
           new RecordWriter(KAFKA_GROUP).text(group).bytes(),
           state == null ? null : KafkaRecordFormat.write(new RecordWriter(VERSION), state).bytes());
@@ -77,6 +87,8 @@ final class GroupRecordFormat {
           new GroupEntry.OfKafkaGroup(key.text(), value == null ? null : KafkaRecordFormat.readGroup(value));
       case OFFSET -> new OfOffset(key.text(), new TopicIdPartition(key.id(), key.natural()),
           value == null ? null : offset(value));
+      case PENDING -> new OfPending(key.text(), key.number(), new TopicIdPartition(key.id(), key.natural()),
+          value == null ? null : new PendingOffset(value.number(), value.number(), offset(value)));
       default -> throw new MalformedStateException("unknown record type " + type);
     };
     key.end();
@@ -86,8 +98,8 @@ final class GroupRecordFormat {
     return entry;
   }
 
-  private static byte[] offset(CommittedOffset offset) {
-    return new RecordWriter(VERSION).number(offset.position().offset()).number(offset.position().leaderEpoch())
+  private static byte[] offset(RecordWriter out, CommittedOffset offset) {
+    return out.number(offset.position().offset()).number(offset.position().leaderEpoch())
         .number(offset.committedAtMs()).flag(offset.isStart()).number(offset.metadataIndex()).text(offset.metadata())
         .bytes();
   }

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap bytes that group state retains, including object headers, map entries and derived state. */
 final class HeapCost {
-  private static final int GROUP = 600;
+  private static final int GROUP = 680;
   private static final int OFFSET = 170;
+  private static final int PENDING = 100;
   private static final int MEMBER = 1_000;
   /** The heap bytes per assigned partition: its ownership, target assignment, position and last delivery entries. */
   private static final int OWNED_PARTITION = 500;
@@ -27,6 +28,11 @@ final class HeapCost {
 
   static long ofOffset(@Nullable CommittedOffset offset) {
     return offset == null ? 0 : OFFSET + ofText(offset.metadata());
+  }
+
+  static long ofPending(GroupEntry.@Nullable OfPending entry) {
+    PendingOffset pending = entry == null ? null : entry.pending();
+    return entry == null || pending == null ? 0 : PENDING + ofText(entry.group()) + ofOffset(pending.offset());
   }
 
   /** Returns the cost of a member. It includes the cost of the group, which may exist only for this member. */

@@ -8,11 +8,15 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +28,14 @@ public final class KafkaOffsets {
   private final CoordinatorContext context;
   private final KafkaMembers members;
   private final NewPartitions newPartitions;
+  private final TransactionalOffsets transactions;
 
-  KafkaOffsets(CoordinatorContext context, KafkaMembers members, NewPartitions newPartitions) {
+  KafkaOffsets(CoordinatorContext context, KafkaMembers members, NewPartitions newPartitions,
+      TransactionalOffsets transactions) {
     this.context = context;
     this.members = members;
     this.newPartitions = newPartitions;
+    this.transactions = transactions;
   }
 
   /**
@@ -46,32 +53,73 @@ public final class KafkaOffsets {
         requireCurrent(group, sender, now);
       }
       Map<TopicPartition, ErrorCode> errors = new HashMap<>();
-      SortedMap<TopicIdPartition, OfOffset> commits = new TreeMap<>();
-      for (OffsetCommit offset : offsets) {
-        TopicIdPartition id = find(offset.partition());
-        if (id == null) {
-          errors.put(offset.partition(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-        } else if (offset.metadata().length() > GroupOffsets.MAX_METADATA) {
-          errors.put(offset.partition(), ErrorCode.OFFSET_METADATA_TOO_LARGE);
-        } else if (offset.position().offset() >= 0) {
-          commits.put(id, new OfOffset(group.id(), id,
-              new CommittedOffset(offset.position(), offset.metadata(), now.epochMs(), false,
-                  context.metadataIndex())));
-        } else if (group.offsets().containsKey(id)) {
-          commits.put(id, new OfOffset(group.id(), id, null));
+      List<OfOffset> commits = new ArrayList<>();
+      for (OfOffset commit : valid(group, offsets, errors, now)) {
+        if (Objects.requireNonNull(commit.offset()).position().offset() >= 0) {
+          commits.add(commit);
+        } else if (hasOffset(group, commit.partition())) {
+          commits.add(new OfOffset(group.id(), commit.partition(), null));
         }
       }
-      context.write(List.copyOf(commits.values()), user);
+      context.write(group.pending().supersededBy(commits), user);
       return errors;
     });
   }
 
-  private void requireCurrent(Group group, Sender sender, Now now) {
+  /**
+   * Stages offsets in a transaction, and returns the errors of the partitions that were left out. As in Kafka, a sender
+   * that identifies no member is accepted even if the group has members, and a member need not have its assignment yet.
+   *
+   * @param user the authenticated user to charge, or null
+   */
+  public CoordinatorResult<Map<TopicPartition, ErrorCode>> stage(Sender sender, VerifiedTransaction transaction,
+      List<OffsetCommit> offsets, @Nullable String user, Now now) {
+    return context.execute(() -> {
+      transactions.requireOngoing(transaction);
+      Group group = members.groupOrEmpty(sender.group());
+      boolean namesMember = !sender.memberId().isEmpty() || sender.instanceId() != null;
+      if (sender.generation() >= 0 || (namesMember && group.isActive())) {
+        requireMember(group, sender);
+      }
+      Map<TopicPartition, ErrorCode> errors = new HashMap<>();
+      transactions.stage(transaction, valid(group, offsets, errors, now), user);
+      return errors;
+    });
+  }
+
+  /** Returns the last offset of each partition, and adds the invalid ones to {@code errors}. */
+  private Collection<OfOffset> valid(Group group, List<OffsetCommit> offsets, Map<TopicPartition, ErrorCode> errors,
+      Now now) {
+    SortedMap<TopicIdPartition, OfOffset> commits = new TreeMap<>();
+    for (OffsetCommit offset : offsets) {
+      TopicIdPartition id = find(offset.partition());
+      if (id == null) {
+        errors.put(offset.partition(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      } else if (offset.metadata().length() > GroupOffsets.MAX_METADATA) {
+        errors.put(offset.partition(), ErrorCode.OFFSET_METADATA_TOO_LARGE);
+      } else {
+        commits.put(id, new OfOffset(group.id(), id,
+            new CommittedOffset(offset.position(), offset.metadata(), now.epochMs(), false, context.metadataIndex())));
+      }
+    }
+    return commits.values();
+  }
+
+  private static boolean hasOffset(Group group, TopicIdPartition partition) {
+    return group.offsets().containsKey(partition) || group.pending().has(partition);
+  }
+
+  private Member requireMember(Group group, Sender sender) {
     if (group.hasNothing()) {
       throw ErrorCode.GROUP_ID_NOT_FOUND.exception("Consumer group not found.");
     }
     Member member = KafkaMembers.require(group, sender.memberId(), sender.instanceId());
     requireEpoch(group, member, sender.generation());
+    return member;
+  }
+
+  private void requireCurrent(Group group, Sender sender, Now now) {
+    Member member = requireMember(group, sender);
     if (group.isClassic()) {
       if (group.requireKafka().phase() == GroupDescription.Phase.COMPLETING) {
         throw ClassicRebalance.inProgress();
@@ -119,6 +167,21 @@ public final class KafkaOffsets {
     });
   }
 
+  /** @param unstable the partitions that have a pending offset, whether or not they are in {@code found} */
+  public record Fetched(SortedMap<TopicPartition, CommittedOffset> found, SortedSet<TopicPartition> unstable) {}
+
+  /** Like {@link #fetch}, and also returns the partitions whose offsets an open transaction may still change. */
+  public CoordinatorResult<Fetched> fetchStable(String groupId, @Nullable Collection<TopicPartition> wanted, Now now) {
+    return fetch(groupId, wanted, now).map(found -> {
+      SortedSet<TopicPartition> unstable = new TreeSet<>(context.named(
+          members.groupOrEmpty(groupId).pending().all().stream().map(GroupEntry.OfPending::partition).toList()));
+      if (wanted != null && !unstable.isEmpty()) {
+        unstable.retainAll(new HashSet<>(wanted));
+      }
+      return new Fetched(found, unstable);
+    });
+  }
+
   /** Deletes offsets in topics that no member reads, and returns the errors of the other partitions. */
   public CoordinatorResult<Map<TopicPartition, ErrorCode>> delete(String groupId,
       Collection<TopicPartition> partitions) {
@@ -137,11 +200,11 @@ public final class KafkaOffsets {
           errors.put(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         } else if (read.contains(partition.topic())) {
           errors.put(partition, ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
-        } else if (group.offsets().containsKey(id)) {
+        } else if (hasOffset(group, id)) {
           removals.add(new OfOffset(groupId, id, null));
         }
       }
-      context.write(removals);
+      context.write(group.pending().supersededBy(removals));
       return errors;
     });
   }

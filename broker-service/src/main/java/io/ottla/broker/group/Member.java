@@ -3,7 +3,9 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,8 @@ final class Member {
   private Map<TopicIdPartition, Position> beforeLastPoll = new HashMap<>();
   /** The id of the last poll whose response the client had received when the latest poll began. */
   private long received;
+  /** The partitions that the latest poll did not get because of a pending offset. */
+  private Set<TopicIdPartition> withheld = Set.of();
   private MemberSessions.@Nullable Expired suspended;
   private MemberState state;
   private long lastActiveMs = NOT_YET;
@@ -110,6 +114,23 @@ final class Member {
     beforeLastPoll.remove(partition);
   }
 
+  /** Moves the member forward to an offset that a transaction has committed, unless it has read that far. */
+  void advanceTo(TopicIdPartition partition, Position committed) {
+    Position own = positions.get(partition);
+    if (own != null && own.offset() < committed.offset()) {
+      moveTo(partition, committed);
+    }
+    beforeLastPoll.computeIfPresent(partition,
+        (_, before) -> before.offset() < committed.offset() ? committed : before);
+  }
+
+  /** Discards all positions and unconfirmed poll results. */
+  void forgetPositions() {
+    positions.clear();
+    delivered.clear();
+    beforeLastPoll.clear();
+  }
+
   /** Moves a position for the last poll. The move is undone if the client did not receive that poll's response. */
   void moveByPoll(TopicIdPartition partition, Position from, Position to) {
     Position first = beforeLastPoll.getOrDefault(partition, from);
@@ -158,8 +179,22 @@ final class Member {
     server = servedBy;
     pollIsOpen = true;
     pollEndsMs = endsMs;
+    clearWithheld();
     delivered = new HashMap<>();
     renewSession(endsMs);
+  }
+
+  Set<TopicIdPartition> withheld() {
+    return withheld;
+  }
+
+  void withhold(TopicIdPartition partition) {
+    withheld = withheld.isEmpty() ? new HashSet<>() : withheld;
+    withheld.add(partition);
+  }
+
+  void clearWithheld() {
+    withheld = Set.of();
   }
 
   void endPoll(Map<TopicIdPartition, Delivery> result, long nowMs) {

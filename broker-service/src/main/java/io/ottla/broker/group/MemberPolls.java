@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The broker that serves a poll calls {@link #poll} and reads from the partition leaders. If the group changes
  * meanwhile, it calls {@link #resumePoll} and reads again. It then calls {@link #deliver}, responds to the client, and
  * calls {@link #confirm}.
+ *
+ * <p>A poll's assignment omits a partition while an open transaction may still move the member's position in it.
  */
 public final class MemberPolls {
   private final CoordinatorContext context;
@@ -62,7 +64,7 @@ public final class MemberPolls {
             "Consumer is not subscribed to any topics or assigned any partitions.");
       }
       if (member.isOpenPoll(id)) {
-        return new Poll(id, ownership.assignment(group, memberId));
+        return new Poll(id, ownership.readable(group, memberId));
       }
       if (member.isPolling(now.monotonicMs()) && context.isInService(member.server())) {
         throw new OttlaException(ErrorCode.CONCURRENT_POLL, "Another poll of this consumer is in progress.");
@@ -74,7 +76,7 @@ public final class MemberPolls {
       MemberState state = GroupOffsets.withoutSeeks(member.state().unfenced(), commits);
       ownership.change(group, memberId, ownership.reconciled(group, memberId, state, true), commits, now);
       member.beginPoll(id, server, now.monotonicMs() + waitMs);
-      return new Poll(id, ownership.assignment(group, memberId));
+      return new Poll(id, ownership.readable(group, memberId));
     });
   }
 
@@ -84,8 +86,15 @@ public final class MemberPolls {
       Group group = context.groupOf(groupId, memberId);
       Member member = requireOpenPoll(group, memberId, poll);
       newPartitions.tryRecord(group, now);
-      ownership.change(group, memberId, ownership.reconciled(group, memberId, member.state(), true), List.of(), now);
-      return new Poll(poll, ownership.assignment(group, memberId));
+      MemberState next = ownership.reconciled(group, memberId, member.state(), true);
+      // A waiting poll notices only a new epoch.
+      boolean released = member.withheld().stream().anyMatch(one -> !Ownership.isUnstable(group, member, one));
+      ownership.change(group, memberId,
+          released ? next.owning(next.owned(), context.nextEpoch(), context.metadataIndex()) : next, List.of(), now);
+      if (released) {
+        member.clearWithheld();
+      }
+      return new Poll(poll, ownership.readable(group, memberId));
     });
   }
 
@@ -101,7 +110,8 @@ public final class MemberPolls {
       Group group = context.groupOf(groupId, memberId);
       Member member = requireOpenPoll(group, memberId, poll);
       SortedMap<TopicIdPartition, Delivery> allowed = new TreeMap<>(read);
-      allowed.entrySet().removeIf(entry -> !isAt(group, member, entry.getKey(), entry.getValue().from()));
+      allowed.entrySet().removeIf(entry -> !isAt(group, member, entry.getKey(), entry.getValue().from())
+          || Ownership.isUnstable(group, member, entry.getKey()));
       member.endPoll(allowed, now.monotonicMs());
       return new TreeSet<>(allowed.keySet());
     });
@@ -139,10 +149,25 @@ public final class MemberPolls {
               "No current assignment for partition " + partition + ".");
         }
         seeks.put(id, CoordinatorContext.requireOffset(position));
+        group.pending().requireStable(id, context.topics()); // the commit would cancel the seek
       });
       store(group, memberId, joined, seeks, List.of(), now);
       seeks.forEach(Ownership.member(group, memberId)::moveTo);
       return ownership.assignment(group, memberId);
+    });
+  }
+
+  /** Discards the member's positions and seeks, so that it continues at the group's offsets in all its partitions. */
+  public CoordinatorResult<Boolean> rewind(String groupId, String memberId, Now now) {
+    return context.execute(() -> {
+      Group group = context.groupOf(groupId, memberId);
+      Member member = Ownership.member(group, memberId);
+      // Unfencing also discards the positions that a fenced member could otherwise resume.
+      MemberState joined = ownership.reconciled(group, memberId, member.state().unfenced(), false);
+      ownership.change(group, memberId, joined.seeking(new TreeMap<>()), List.of(), now);
+      member.forgetPositions();
+      member.renewSession(now.monotonicMs());
+      return true;
     });
   }
 
@@ -165,7 +190,7 @@ public final class MemberPolls {
       Map<TopicIdPartition, Position> lost = new TreeMap<>();
       starts.forEach((part, position) -> {
         CoordinatorContext.requireOffset(position);
-        if (member.state().owned().contains(part.id())
+        if (member.state().owned().contains(part.id()) && !Ownership.isUnstable(group, member, part.id())
             && Objects.equals(part.position(), ownership.position(group, member, part.id()))) {
           if (part.position() == null) {
             begins.add(new OfOffset(groupId, part.id(),
@@ -179,7 +204,7 @@ public final class MemberPolls {
       store(group, memberId, member.state(), seeks, begins, now);
       lost.forEach(
           (partition, from) -> member.moveByPoll(partition, from, Objects.requireNonNull(seeks.get(partition))));
-      return ownership.assignment(group, memberId);
+      return ownership.readable(group, memberId);
     });
   }
 

@@ -42,11 +42,15 @@ final class MemberSessions {
     context.store().suspend(member, expired);
   }
 
-  /** Restores a fenced member's partitions and positions, if they have no other owner and unchanged offsets. */
+  /**
+   * Restores a fenced member's partitions and positions, if they have no other owner, unchanged offsets and no pending
+   * offsets.
+   */
   void resume(Group group, String memberId, Now now) {
     Member member = Ownership.member(group, memberId);
     Expired expired = member.suspended();
     if (expired != null && expired.owned().stream().allMatch(partition -> context.isFree(group, memberId, partition))
+        && expired.owned().stream().noneMatch(group.pending()::has)
         && expired.offsets() == fingerprint(group, expired.owned())) {
       ownership.change(group, memberId,
           member.state().unfenced().owning(expired.owned(), context.nextEpoch(), context.metadataIndex()), List.of(),

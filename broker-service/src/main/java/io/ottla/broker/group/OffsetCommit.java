@@ -28,8 +28,19 @@ public record OffsetCommit(TopicPartition partition, Position position, String m
 
   /** Checks the expected offset of a conditional commit. A retry of a commit that was already applied also passes. */
   void requireExpected(@Nullable CommittedOffset stored) {
-    long current = stored == null || stored.isStart() ? NONE : stored.position().offset();
-    if (expected != null && current != expected && current != position.offset()) {
+    if (offsetOf(stored) != position.offset()) {
+      requireExactlyExpected(stored);
+    }
+  }
+
+  private static long offsetOf(@Nullable CommittedOffset stored) {
+    return stored == null || stored.isStart() ? NONE : stored.position().offset();
+  }
+
+  /** Checks the expected offset of a transaction, which must fail if another one has committed the same offset. */
+  void requireExactlyExpected(@Nullable CommittedOffset stored) {
+    long current = offsetOf(stored);
+    if (expected != null && current != expected) {
       throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The committed offset of partition " + partition + " is "
           + current + ", but the commit expected " + expected + ". Nothing was committed. "
           + "Read the committed offsets before you retry.");

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the offsets to expire: those of deleted topics, and those of groups that were empty for the retention time. */
+/**
+ * Finds the offsets to expire: those of deleted topics, and those of groups that were empty for the retention time. A
+ * group with a pending offset does not count as empty.
+ */
 final class OffsetExpiration {
   private static final long INTERVAL_MS = 60_000;
   private static final int MAX_ENTRIES = 1_000;
@@ -34,7 +37,12 @@ final class OffsetExpiration {
       return due;
     }
     for (Group group : groups) {
-      boolean isEmpty = group.members().isEmpty();
+      boolean isEmpty = group.members().isEmpty() && group.pending().isEmpty();
+      group.pending().removals(entry -> topics.topic(entry.partition().topicId()).isEmpty()).stream()
+          .limit(Math.max(0, MAX_ENTRIES - due.size())).forEach(due::add);
+      if (due.size() >= MAX_ENTRIES) {
+        return due;
+      }
       int left = group.offsets().size();
       for (Map.Entry<TopicIdPartition, CommittedOffset> offset : group.offsets().entrySet()) {
         if (topics.topic(offset.getKey().topicId()).isEmpty()

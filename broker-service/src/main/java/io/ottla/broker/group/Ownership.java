@@ -47,7 +47,10 @@ final class Ownership {
         : state.owning(next, context.nextEpoch(), context.metadataIndex());
   }
 
-  /** Writes a member's new state together with the given commits. A null state removes the member. */
+  /**
+   * Writes a member's new state together with the given offsets. A commit, unlike a start position, supersedes the
+   * pending offsets of its partition. A null state removes the member.
+   */
   void change(Group group, String memberId, @Nullable MemberState next, List<OfOffset> commits, Now now) {
     String user = member(group, memberId).state().user();
     change(group, memberId, next, commits, now, entries -> context.write(entries, user));
@@ -61,11 +64,12 @@ final class Ownership {
   private void change(Group group, String memberId, @Nullable MemberState next, List<OfOffset> commits, Now now,
       Consumer<List<GroupEntry>> write) {
     MemberState before = member(group, memberId).state();
-    List<GroupEntry> entries = new ArrayList<>(commits);
+    List<GroupEntry> entries = new ArrayList<>(commits.stream().filter(OfOffset::isStart).toList());
+    entries.addAll(group.pending().supersededBy(commits.stream().filter(commit -> !commit.isStart()).toList()));
     if (!before.equals(next)) {
       entries.add(new OfMember(group.id(), memberId, next));
       if (next == null && group.members().size() == 1
-          && !(group.offsets().isEmpty() && commits.isEmpty() && group.kafka() == null)) {
+          && !(group.offsets().isEmpty() && group.pending().isEmpty() && commits.isEmpty() && group.kafka() == null)) {
         entries.add(new Emptied(group.id(), now.epochMs()));
       }
     }
@@ -83,6 +87,35 @@ final class Ownership {
           .ifPresent(topic -> parts.add(new Part(partition, topic.name(), position(group, member, partition))));
     }
     return new Assignment(member.state().epoch(), isAtTarget(group, memberId, member.state()), parts);
+  }
+
+  /** Returns the assignment for a poll, which lacks the partitions that are {@linkplain #isUnstable unstable}. */
+  Assignment readable(Group group, String memberId) {
+    Assignment all = assignment(group, memberId);
+    if (group.pending().isEmpty()) {
+      return all;
+    }
+    Member member = member(group, memberId);
+    List<Part> parts = new ArrayList<>();
+    for (Part part : all.parts()) {
+      if (isUnstable(group, member, part.id())) {
+        member.withhold(part.id());
+        group.pending().markAwaited();
+      } else {
+        parts.add(part);
+      }
+    }
+    return new Assignment(all.epoch(), all.complete() && parts.size() == all.parts().size(), parts);
+  }
+
+  /**
+   * Returns whether the end of a transaction may still move the member's position, so that it must not read yet. This
+   * is not the case if the member itself has already read up to the pending offset.
+   */
+  static boolean isUnstable(Group group, Member member, TopicIdPartition partition) {
+    Position own = member.position(partition);
+    return group.pending().in(partition).stream()
+        .anyMatch(entry -> own == null || own.offset() < entry.value().offset().position().offset());
   }
 
   /** Returns whether the member owns exactly its target assignment. */

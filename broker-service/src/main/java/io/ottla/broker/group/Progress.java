@@ -3,8 +3,16 @@ package io.ottla.broker.group;
 import io.ottla.broker.state.Now;
 import java.util.function.Function;
 
-/** The result of an operation that may have to wait for other members of its group. */
+/** The result of an operation that may have to wait for other members of its group, or for a transaction. */
 public sealed interface Progress<A> {
+  /** Returns this progress with its eventual value transformed. */
+  default <B> Progress<B> map(Function<A, B> transform) {
+    return switch (this) {
+      case Done<A>(A value) -> new Done<>(transform.apply(value));
+      case Waiting<A> waiting -> new Waiting<>(now -> waiting.resume().apply(now).map(next -> next.map(transform)));
+    };
+  }
+
   record Done<A>(A value) implements Progress<A> {}
 
   /**

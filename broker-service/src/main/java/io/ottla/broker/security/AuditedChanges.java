@@ -33,6 +33,8 @@ final class AuditedChanges {
       case GroupCall.CommitForGroup commit ->
           run(caller, List.of("set the offsets of group " + commit.group() + ": " + describe(commit.offsets())),
               change);
+      case GroupCall.StageOffsets stage when stage.member() == null ->
+          stage(caller, stage.group(), stage.offsets(), change);
       default -> change.get();
     };
   }
@@ -40,6 +42,11 @@ final class AuditedChanges {
   /** Runs the commit of a Kafka client that is not a group member. Its audit entry is rate-limited. */
   static <A> A commit(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
     return run(change, isCertain -> Audit.offsetsCommitted(caller, group, describe(offsets), isCertain));
+  }
+
+  /** Stages offsets without a member. The outcome is logged as unknown, because it depends on the transaction. */
+  static <A> A stage(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
+    return run(change, _ -> Audit.offsetsCommitted(caller, group, describe(offsets), false));
   }
 
   private static String describe(List<OffsetCommit> offsets) {

@@ -52,6 +52,7 @@ final class AuthorizedGroups implements GroupGateway {
     return switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
       case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser(access, context)));
+      case GroupCall.StageOffsets stage -> groups.call((GroupCall<A>) stage.by(limitedUser(access, context)));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
@@ -65,6 +66,9 @@ final class AuthorizedGroups implements GroupGateway {
     if (!skipsOwnerCheck && call instanceof GroupCall.OfMember<?> ofMember && access.isAuthenticationEnabled()) {
       // fails unless the caller owns the consumer
       call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member()));
+    }
+    if (call instanceof GroupCall.StageOffsets stage && stage.member() != null && access.isAuthenticationEnabled()) {
+      call(new GroupCall.DescribeMember(stage.group(), stage.member()));
     }
     actions(call).forEach(one -> access.require(context, one.operation(), one.type(), one.name()));
     if (call instanceof GroupCall.BeginPoll) {
@@ -86,12 +90,15 @@ final class AuthorizedGroups implements GroupGateway {
   /** Returns the actions that the ACLs must allow for a request, regardless of who owns the consumer. */
   static List<Action> actions(GroupCall<?> call) {
     AclOperation operation = switch (call) {
-      case GroupCall.OfMember<?> _,GroupCall.CommitForGroup _ -> READ;
+      case GroupCall.OfMember<?> _,GroupCall.CommitForGroup _,GroupCall.StageOffsets _ -> READ;
       case GroupCall.Committed _,GroupCall.DescribeGroup _ -> DESCRIBE;
       case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> DELETE;
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
           null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
-      case GroupCall.Local<?> _ -> throw new IllegalArgumentException("only AuthorizedKafkaGroups may send this");
+      case GroupCall.EndTransaction _ ->
+          throw ErrorCode.NOT_AUTHORIZED.exception("Only a transaction coordinator may end a transaction in a group.");
+      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _ ->
+          throw new IllegalArgumentException("only AuthorizedKafkaGroups may send this");
     };
     return operation == null ? List.of()
         : Stream.concat(Stream.of(new Action(operation, ResourceType.GROUP, call.group())),
@@ -105,6 +112,7 @@ final class AuthorizedGroups implements GroupGateway {
           chosen.stream().map(TopicPartition::topic);
       case GroupCall.Commit(var _, var _, var offsets) -> offsets.stream().map(one -> one.partition().topic());
       case GroupCall.CommitForGroup(var _, var offsets, var _) -> offsets.stream().map(one -> one.partition().topic());
+      case GroupCall.StageOffsets stage -> stage.offsets().stream().map(one -> one.partition().topic());
       case GroupCall.DeleteOffsets delete -> Stream.of(delete.topic());
       default -> Stream.empty(); // a pattern matches only what its consumer may read
     };
@@ -150,10 +158,12 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // the copy has the same response type
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
     try {
       require(call);
-      return groups.begin(call);
+      return groups.begin(call instanceof GroupCall.StageOffsets stage
+          ? (GroupCall<A>) stage.by(limitedUser(access, context)) : call);
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }

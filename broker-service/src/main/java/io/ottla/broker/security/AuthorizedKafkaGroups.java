@@ -18,9 +18,12 @@ import io.ottla.broker.group.ConsumerHeartbeats;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.KafkaGroupDescription;
 import io.ottla.broker.group.KafkaGroupSettings;
+import io.ottla.broker.group.KafkaOffsets;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.transaction.AtomicWrite;
+import io.ottla.broker.transaction.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
@@ -38,6 +41,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +56,14 @@ public final class AuthorizedKafkaGroups {
   private final Access access;
   private final RequestContext context;
 
-  /** @param denied the requested topics that the caller may not describe */
-  public record Offsets(SortedMap<TopicPartition, CommittedOffset> found, Set<String> denied) {}
+  /**
+   * The result of an offset fetch.
+   *
+   * @param unstable the partitions whose offsets an open transaction may still change
+   * @param denied the requested topics that the caller may not describe
+   */
+  public record Offsets(SortedMap<TopicPartition, CommittedOffset> found, Set<TopicPartition> unstable,
+      Set<String> denied) {}
 
   AuthorizedKafkaGroups(LocalCoordinators coordinators, Access access, RequestContext context) {
     this.coordinators = coordinators;
@@ -124,19 +135,52 @@ public final class AuthorizedKafkaGroups {
 
   /** Commits offsets and returns the errors by partition. A commit of a non-member is audited. */
   public Map<TopicPartition, ErrorCode> commit(Sender sender, List<OffsetCommit> offsets) {
-    require(READ, sender.group());
+    return withAllowed(sender.group(), offsets, allowed -> {
+      String user = AuthorizedGroups.limitedUser(access, context);
+      Supplier<Map<TopicPartition, ErrorCode>> commit = () -> coordinators.call(
+          Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
+      return sender.generation() >= 0
+          ? commit.get()
+          : AuditedChanges.commit(context.caller(), sender.group(), allowed, commit);
+    });
+  }
+
+  /** Throws NOT_AUTHORIZED unless the caller may use the transactional id. */
+  public void requireTransactionalId(String id) {
+    access.require(context, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
+  }
+
+  /**
+   * Stages offsets in a transaction and returns the errors by partition. A request of a non-member is audited.
+   *
+   * @param add whether the request also adds the group to the transaction
+   */
+  public Map<TopicPartition, ErrorCode> stage(Sender sender, String transactionalId, Producer producer, boolean add,
+      List<OffsetCommit> offsets) {
+    requireTransactionalId(transactionalId);
+    return withAllowed(sender.group(), offsets, allowed -> {
+      if (transactionalId.startsWith(AtomicWrite.ID_PREFIX)) {
+        throw ErrorCode.INVALID_PRODUCER_ID_MAPPING.exception("The transactional id belongs to an atomic HTTP write.");
+      }
+      Supplier<Map<TopicPartition, ErrorCode>> stage = () -> coordinators.stage(new GroupCall.StageKafkaOffsets(sender,
+          transactionalId, producer, add, allowed, AuthorizedGroups.limitedUser(access, context)));
+      return sender.generation() >= 0
+          ? stage.get()
+          : AuditedChanges.stage(context.caller(), sender.group(), allowed, stage);
+    });
+  }
+
+  /** Passes the last offset of each partition that the caller may commit to the operation, and returns all errors. */
+  private Map<TopicPartition, ErrorCode> withAllowed(String group, List<OffsetCommit> offsets,
+      Function<List<OffsetCommit>, Map<TopicPartition, ErrorCode>> operation) {
+    require(READ, group);
     Map<TopicPartition, OffsetCommit> latest = new LinkedHashMap<>();
     offsets.forEach(one -> latest.put(one.partition(), one));
     Map<TopicPartition, ErrorCode> errors = rejected(latest.keySet());
     List<OffsetCommit> allowed = latest.values().stream().filter(one -> !errors.containsKey(one.partition())).toList();
     if (!allowed.isEmpty()) {
       coordinators.requireClient();
-      String user = AuthorizedGroups.limitedUser(access, context);
-      Supplier<Map<TopicPartition, ErrorCode>> commit = () -> coordinators.call(
-          Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
-      errors.putAll(sender.generation() >= 0
-          ? commit.get()
-          : AuditedChanges.commit(context.caller(), sender.group(), allowed, commit));
+      errors.putAll(operation.apply(allowed));
     }
     return errors;
   }
@@ -145,10 +189,12 @@ public final class AuthorizedKafkaGroups {
   public Offsets fetch(String group, @Nullable Collection<TopicPartition> wanted) {
     require(DESCRIBE, group);
     Set<String> denied = wanted == null ? Set.of() : denied(DESCRIBE, wanted.stream().map(TopicPartition::topic));
-    SortedMap<TopicPartition, CommittedOffset> found = coordinators
-        .call(Local.immediate(group, (groups, now) -> groups.kafkaOffsets().fetch(group, wanted, now)));
-    found.keySet().removeIf(one -> wanted == null ? !isVisible(one.topic()) : denied.contains(one.topic()));
-    return new Offsets(found, denied);
+    KafkaOffsets.Fetched fetched = coordinators
+        .call(Local.immediate(group, (groups, now) -> groups.kafkaOffsets().fetchStable(group, wanted, now)));
+    Predicate<TopicPartition> hidden = one -> wanted == null ? !isVisible(one.topic()) : denied.contains(one.topic());
+    fetched.found().keySet().removeIf(hidden);
+    fetched.unstable().removeIf(hidden);
+    return new Offsets(fetched.found(), fetched.unstable(), denied);
   }
 
   /** Deletes offsets and returns the errors by partition. */

@@ -49,6 +49,7 @@ class CoordinatorShardTest {
 
   private final KnownTopics topics = topics();
   private final LongAdder rebalances = new LongAdder();
+  private TransactionVerifier verifier = _ -> CompletableFuture.completedFuture(1L);
   private long nowMs = 1_000;
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
   private CoordinatorShard shard = begin();
@@ -61,7 +62,7 @@ class CoordinatorShardTest {
 
   private CoordinatorShard begin() {
     CoordinatorShard begun = new CoordinatorShard(leadership, GroupSettings.DEFAULT, () -> new Now(nowMs, nowMs),
-        rebalances, GroupMemory.unlimited().open());
+        rebalances, GroupMemory.unlimited().open(), call -> verifier.join(call));
     begun.load(() -> true);
     return begun;
   }

@@ -21,9 +21,10 @@ import java.util.concurrent.atomic.LongAdder;
 public final class FakeGroups implements GroupGateway {
   private final AtomicLong skippedMs = new AtomicLong();
   private volatile KnownTopics known;
+  private volatile TransactionVerifier verifier = _ -> CompletableFuture.completedFuture(1L);
   private final CoordinatorShard shard = new CoordinatorShard(new FakeLeadership(1, List.of()), GroupSettings.DEFAULT,
       () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), new LongAdder(),
-      GroupMemory.unlimited().open());
+      GroupMemory.unlimited().open(), this::verify);
 
   /** With the topics of an image, which all may read. */
   public FakeGroups(MetadataImage image) {
@@ -34,6 +35,15 @@ public final class FakeGroups implements GroupGateway {
   public FakeGroups(MetadataImage image, ReadAuthorizer rights) {
     known = KnownTopics.none(rights).after(MetadataDelta.between(MetadataImage.EMPTY, image));
     shard.load(() -> true);
+  }
+
+  /** Replaces the default verifier, which gives every transaction the serial number 1. */
+  public void verifyWith(TransactionVerifier transactions) {
+    verifier = transactions;
+  }
+
+  private CompletableFuture<Long> verify(TransactionCall.Join call) {
+    return verifier.join(call);
   }
 
   /** Advances the coordinator's monotonic clock and runs its timer. */

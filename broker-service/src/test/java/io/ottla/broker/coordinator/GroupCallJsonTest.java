@@ -1,5 +1,6 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.transaction.Producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -59,6 +60,10 @@ class GroupCallJsonTest {
         new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, ""))), new GroupCall.Committed("g"),
         new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, "", true))),
         new GroupCall.Committed("g", true), new GroupCall.DeleteOffsets("g", "orders"),
+        new GroupCall.Rewind("g", "m"), new GroupCall.EndTransaction("g", 1L << 60, 3, true),
+        new GroupCall.StageOffsets("g", "m", "t", new Producer(4, (short) 2),
+            List.of(new OffsetCommit(ORDERS, AT, "", false, 5L)), "User:a"),
+        new GroupCall.StageOffsets("g", null, "t", new Producer(4, (short) 2), List.of(), null),
         new GroupCall.ListGroups(List.of(3, 4)), new GroupCall.DescribeGroup("g"), new GroupCall.DeleteGroup("g"));
   }
 

@@ -48,7 +48,7 @@ class GroupCoordinatorServiceTest {
   private final MetadataImage image = image();
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
   private final GroupCoordinatorService service = new GroupCoordinatorService(_ -> leadership, () -> new Now(1, 1),
-      (_, _, _) -> true, GroupMemory.unlimited());
+      (_, _, _) -> true, GroupMemory.unlimited(), _ -> CompletableFuture.completedFuture(1L));
   private final GroupGateway gateway = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
       new NoAdministration(), MonotonicClock.system(), () -> true);
 
@@ -140,7 +140,8 @@ class GroupCoordinatorServiceTest {
         recovery.join(); // the replica's lock is held by a blocked write
       }
       return new FakeLeadership(1, List.of());
-    }, () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited());
+    }, () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited(),
+        _ -> CompletableFuture.completedFuture(1L));
     coordinators.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
     Callable<Boolean> created = () -> {
       coordinators.reconcile();

@@ -56,7 +56,7 @@ class OversizedGroupStateTest {
     log.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID,
         log.create("offsets", PARTITIONS, 1).toString()));
     GroupCoordinatorService started = new GroupCoordinatorService(id -> leadership(id.partition()),
-        () -> new Now(++nowMs, nowMs), rights, memory, load -> {
+        () -> new Now(++nowMs, nowMs), rights, memory, _ -> CompletableFuture.completedFuture(1L), load -> {
           loads++;
           load.run();
           assertThat(memory.canKeepLoaded(-LIMIT)).as("at most one partition above the ceiling").isTrue();

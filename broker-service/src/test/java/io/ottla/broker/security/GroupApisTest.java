@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -454,7 +455,8 @@ class GroupApisTest {
   void aBrokerThatIsNotTheCoordinatorDoesNotForward() {
     brokerId = 2;
     GroupCoordinatorService idle =
-        new GroupCoordinatorService(_ -> null, () -> new Now(1, 1), (_, _, _) -> true, GroupMemory.unlimited());
+        new GroupCoordinatorService(_ -> null, () -> new Now(1, 1), (_, _, _) -> true, GroupMemory.unlimited(),
+            _ -> CompletableFuture.completedFuture(1L));
     groups = new ClusterGroupGateway(new FixedView(brokerId, 1, image), () -> idle, _ -> {
       throw new AssertionError("the request was forwarded");
     },

@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka.api.groups;
 
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import io.ottla.broker.group.KafkaGroupSettings;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.security.ClientGateways;
@@ -25,6 +26,7 @@ public final class GroupApis implements KafkaApi.Family {
   private final FindCoordinatorHandler coordinators;
   private final MembershipHandlers members;
   private final OffsetHandlers offsets;
+  private final TxnOffsetCommitHandler transactionalOffsets;
   private final GroupAdminHandlers admin;
 
   public GroupApis(ClientGateways gateways, KafkaGroupSettings settings, MonotonicClock clock) {
@@ -32,6 +34,7 @@ public final class GroupApis implements KafkaApi.Family {
     coordinators = new FindCoordinatorHandler(gateways);
     members = new MembershipHandlers(gateways, settings, errors);
     offsets = new OffsetHandlers(gateways, errors);
+    transactionalOffsets = new TxnOffsetCommitHandler(gateways, errors);
     admin = new GroupAdminHandlers(gateways, errors);
   }
 
@@ -45,6 +48,7 @@ public final class GroupApis implements KafkaApi.Family {
         KafkaApi.blocking(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1, ConsumerGroupHeartbeatRequest.class,
             members::consumerHeartbeat),
         KafkaApi.blocking(ApiKeys.OFFSET_COMMIT, 2, 9, OffsetCommitRequest.class, offsets::commit),
+        KafkaApi.blocking(ApiKeys.TXN_OFFSET_COMMIT, 0, 5, TxnOffsetCommitRequest.class, transactionalOffsets::commit),
         KafkaApi.blocking(ApiKeys.OFFSET_FETCH, 1, 9, OffsetFetchRequest.class, offsets::fetch),
         KafkaApi.blocking(ApiKeys.OFFSET_DELETE, 0, 0, OffsetDeleteRequest.class, offsets::delete),
         KafkaApi.blocking(ApiKeys.LIST_GROUPS, 0, 5, ListGroupsRequest.class, admin::list),

@@ -96,7 +96,7 @@ final class OffsetHandlers {
     for (OffsetFetchRequestGroup group : request.groups()) {
       try {
         if (seen.add(group.groupId())) {
-          results.add(fetch(call, groups, group));
+          results.add(fetch(call, groups, group, request.requireStable()));
         }
       } catch (OttlaException e) {
         results.add(OffsetFetchResponse.groupError(group, errors.of(group.groupId(), e), call.version()));
@@ -106,7 +106,7 @@ final class OffsetHandlers {
   }
 
   private static OffsetFetchResponseGroup fetch(KafkaCall call, AuthorizedKafkaGroups groups,
-      OffsetFetchRequestGroup group) {
+      OffsetFetchRequestGroup group, boolean requireStable) {
     Set<TopicPartition> wanted = null;
     if (group.topics() != null) {
       call.memory()
@@ -118,14 +118,22 @@ final class OffsetHandlers {
     AuthorizedKafkaGroups.Offsets offsets = groups.fetch(group.groupId(), wanted);
     call.memory().addUpToAll(
         offsets.found().values().stream().mapToLong(one -> PARTITION_BYTES + 2L * one.metadata().length()).sum());
+    Set<TopicPartition> unstable = requireStable ? offsets.unstable() : Set.of();
+    if (wanted == null) {
+      call.memory().addUpToAll(PARTITION_BYTES * unstable.size());
+      wanted = new TreeSet<>(offsets.found().keySet());
+      wanted.addAll(unstable);
+    }
     Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
-    for (TopicPartition partition : wanted == null ? offsets.found().keySet() : wanted) {
+    for (TopicPartition partition : wanted) {
       OffsetFetchResponsePartitions result =
           new OffsetFetchResponsePartitions().setPartitionIndex(partition.partition())
               .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET);
       CommittedOffset offset = offsets.found().get(partition);
       if (offsets.denied().contains(partition.topic())) {
         result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+      } else if (unstable.contains(partition)) {
+        result.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
       } else if (offset != null) {
         result.setCommittedOffset(offset.position().offset()).setCommittedLeaderEpoch(offset.position().leaderEpoch())
             .setMetadata(offset.metadata());

@@ -1,0 +1,101 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.group.GroupEntry.OfMember;
+import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.group.GroupEntry.OfPending;
+import io.ottla.broker.state.Now;
+import io.ottla.common.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The participant side of the two-phase commit for a group's offsets. The threading and lifecycle rules of
+ * {@link GroupCoordinator} apply.
+ *
+ * <p>The caller takes a {@link #watch}, verifies the transaction at its coordinator, and then calls
+ * {@link GroupOffsets#stage} or {@link KafkaOffsets#stage}. The staged offsets are pending until the transaction
+ * coordinator calls {@link #end}. That call either finds the offsets, or is seen by the watch, or follows a decision
+ * that fails the verification, so no offset stays pending after its transaction.
+ */
+public final class TransactionalOffsets {
+  private final CoordinatorContext context;
+  private EndWatch ends = EndWatch.start();
+
+  TransactionalOffsets(CoordinatorContext context) {
+    this.context = context;
+  }
+
+  /** Starts to watch for transaction ends. The result depends on no records, and needs no cleanup. */
+  public CoordinatorResult<EndWatch> watch(String groupId) {
+    return context.execute(() -> {
+      CoordinatorContext.requireName(groupId);
+      return ends;
+    });
+  }
+
+  void requireOngoing(VerifiedTransaction transaction) {
+    transaction.watch().requireOngoing(transaction.producerId(), transaction.serial(), ends);
+  }
+
+  /** Writes the offsets as pending. The caller has called {@link #requireOngoing} in the same operation. */
+  void stage(VerifiedTransaction transaction, Collection<OfOffset> commits, @Nullable String user) {
+    long order = context.nextEpoch();
+    context.write(commits.stream().map(commit -> new OfPending(commit.group(), transaction.producerId(),
+        commit.partition(), new PendingOffset(transaction.serial(), order, Objects.requireNonNull(commit.offset()))))
+        .toList(), user);
+  }
+
+  /**
+   * Commits or drops the pending offsets of one transaction, and drops those of the producer's earlier transactions.
+   * Idempotent. It succeeds for an unknown group, and memory limits do not apply.
+   */
+  public CoordinatorResult<Boolean> end(String groupId, long producerId, long serial, boolean commit, Now now) {
+    return context.execute(() -> {
+      ends = ends.append(producerId, serial);
+      if (context.store().unreadable().getOrDefault(groupId, Set.of()).stream()
+          .anyMatch(entry -> entry instanceof OfPending pending && pending.producerId() == producerId)) {
+        throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The coordinator cannot read the pending offsets of group '"
+            + groupId + "'. If a newer version wrote them, upgrade the brokers; otherwise delete the group.");
+      }
+      Group group = context.store().groups().get(groupId);
+      if (group != null) {
+        end(group, producerId, serial, commit, now);
+      }
+      return true;
+    });
+  }
+
+  private void end(Group group, long producerId, long serial, boolean commit, Now now) {
+    List<OfPending> ended = group.pending().all().stream()
+        .filter(entry -> entry.producerId() == producerId && entry.value().serial() <= serial).toList();
+    List<OfPending> committed = ended.stream().filter(entry -> commit && entry.value().serial() == serial).toList();
+    List<OfOffset> commits = committed.stream().map(entry -> asCommit(entry, now)).toList();
+    List<GroupEntry> entries = new ArrayList<>(commits);
+    group.members().forEach((id, member) -> {
+      MemberState next = GroupOffsets.withoutSeeks(member.state(), commits);
+      if (next.seeks().size() < member.state().seeks().size()) {
+        entries.add(new OfMember(group.id(), id, next));
+      }
+    });
+    // As in Kafka, the offset that was staged last wins, in whatever order the transactions commit.
+    committed.forEach(entry -> group.pending().in(entry.partition()).stream()
+        .filter(other -> other.value().order() < entry.value().order())
+        .forEach(other -> entries.add(other.tombstone())));
+    // These tombstones come last, so that a retry repeats everything if a suffix is lost.
+    ended.forEach(entry -> entries.add(entry.tombstone()));
+    context.writeOwn(entries);
+    group.members().values().stream().filter(member -> member.state().kafka() == null).forEach(
+        member -> committed.forEach(entry -> member.advanceTo(entry.partition(), entry.value().offset().position())));
+  }
+
+  private static OfOffset asCommit(OfPending entry, Now now) {
+    CommittedOffset staged = entry.value().offset();
+    return new OfOffset(entry.group(), entry.partition(), staged.position().offset() < 0
+        ? null
+        : new CommittedOffset(staged.position(), staged.metadata(), now.epochMs(), false, staged.metadataIndex()));
+  }
+}
