@@ -3,14 +3,16 @@ package io.ottla.broker.log;
 import io.ottla.broker.log.port.DiskSpace;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The minimum free disk space (the margin) of one log directory. Appends are rejected while free space is below the
  * margin, because retention, record deletion and truncation must write checkpoints before they can free anything.
- * Consumer offset commits and new logs may use half of the margin, so consumer groups keep working after producers have
- * filled the disk. Thread-safe.
+ * Consumer offset commits, transaction markers, the state of transactions and new logs may use half of the margin, so
+ * consumer groups keep working and transactions can end after producers have filled the disk. Thread-safe.
  */
 final class FreeSpaceMargin {
   private static final long MIB = 1024 * 1024;
@@ -23,6 +25,7 @@ final class FreeSpaceMargin {
   private static final long NEW_LOG_BYTES = 3 * BLOCK_BYTES;
   /** Only a prefix, because the controllers add a suffix to the offsets topic if a user's topic has this name. */
   private static final String OFFSETS_TOPIC_PREFIX = "__consumer_offsets";
+  private static final String TRANSACTIONS_TOPIC_PREFIX = "__transaction_state";
 
   private final LogDirectory disk;
   /** The number of bytes that may still be written before the free disk space is queried again. */
@@ -33,8 +36,17 @@ final class FreeSpaceMargin {
   }
 
   /** Throws {@link StorageFullException} if this append would take free disk space below the required minimum. */
-  void admitAppend(String topic, int bytes) throws IOException {
-    admit(bytes + BLOCK_BYTES, topic.startsWith(OFFSETS_TOPIC_PREFIX));
+  void admitAppend(String topic, ByteBuffer batches) throws IOException {
+    admit(batches.remaining() + BLOCK_BYTES,
+        topic.startsWith(OFFSETS_TOPIC_PREFIX) || topic.startsWith(TRANSACTIONS_TOPIC_PREFIX) || onlyMarkers(batches));
+  }
+
+  private static boolean onlyMarkers(ByteBuffer batches) {
+    int at = batches.position();
+    while (at < batches.limit() && BatchFormat.isTransactionMarker(batches, at)) {
+      at += BatchFormat.sizeInBytes(batches, at);
+    }
+    return at == batches.limit();
   }
 
   /** Throws {@link StorageFullException} if the new logs would leave less than half of the free-space margin. */

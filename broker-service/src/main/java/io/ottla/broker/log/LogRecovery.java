@@ -10,6 +10,7 @@ import io.ottla.broker.log.segment.OffsetIndex;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.SegmentSwap;
+import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -122,7 +123,14 @@ final class LogRecovery {
           UnflushedTailPolicy.FLUSH);
       return again.log() == null ? again : new Outcome(again.log(), report);
     }
-    return new Outcome(truncateAndFlush(bytesTruncated), report);
+    try {
+      return new Outcome(truncateAndFlush(bytesTruncated), report);
+    } catch (MalformedBatchException e) {
+      // The producer state may be rebuilt from batches below the recovery point, which the inspection does not read.
+      closeSegments();
+      return new Outcome(null, new RecoveryReport(report.id(), knownDurable, endOffset, bytesScanned, 0,
+          indexesRebuilt, String.valueOf(e.getMessage())));
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.guard.GuardFile;
 import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.producer.AbortIndex;
 import io.ottla.broker.log.producer.ProducerSnapshots;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
@@ -49,7 +50,7 @@ final class LogReset {
   /** Deletes all segments, which must be closed, and creates the first new segment. The change is durable on return. */
   static Segment finish(PartitionDirectory directory, long newStartOffset) throws IOException {
     for (String name : directory.list()) {
-      if (SegmentNames.isOfSegment(name)) {
+      if (SegmentNames.isOfSegment(name) || name.equals(AbortIndex.FILE)) {
         directory.delete(name);
       }
     }

@@ -7,6 +7,7 @@ import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
+import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +78,7 @@ final class LogTruncation {
         guards.truncated(segments.view().logEndOffset());
         producers.truncated(segments.view());
       }
-    } catch (IOException e) {
+    } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot truncate to " + offset, e);
     }
   }
@@ -139,12 +140,13 @@ final class LogTruncation {
   /** Empties the log. The reset is already durable, so a full disk only defers the remaining steps. */
   private void restart(long newStartOffset) throws IOException {
     resetPending = true;
-    producers.reset();
     guards.reset();
     try {
       try {
         segments.restart(newStartOffset);
       } finally {
+        // This follows the new view, so that a concurrent reader never sees old records without their transactions.
+        producers.reset(newStartOffset);
         epochs.clear();
       }
       finishReset();

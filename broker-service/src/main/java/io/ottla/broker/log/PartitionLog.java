@@ -11,16 +11,20 @@ import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.TimestampSearch;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.TimestampRules;
+import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -139,11 +143,41 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
    * Like {@link #appendAsLeader}, for one batch that has passed {@link BatchValidator#checkClientBatch}.
    *
    * @param oldest see {@link ProducerStates#checkPipelined}
+   * @param verifiedSerial see {@link ProducerStates#checkVerified}
    */
-  public AppendResult appendValidated(ByteBuffer batch, int leaderEpoch, long nowMs, boolean oldest) {
+  public AppendResult appendValidated(ByteBuffer batch, int leaderEpoch, long nowMs, boolean oldest,
+      long verifiedSerial) {
     requireEpoch(leaderEpoch);
     producers.states().checkPipelined(batch, oldest);
+    producers.states().checkVerified(batch, verifiedSerial);
     return stampAndWrite(batch, leaderEpoch, nowMs, segments.config().limits());
+  }
+
+  /** See {@link ProducerStates#needsVerification}. Takes no lock, so a marker can make the result obsolete. */
+  public boolean needsVerification(ByteBuffer batch) {
+    return producers.states().needsVerification(batch);
+  }
+
+  /**
+   * Appends a coordinator's marker, unless it is a delayed or repeated copy. For such a copy, the result has no batches
+   * and ends at the log end offset. In both cases, the transaction has ended once the result's end is committed.
+   */
+  public AppendResult appendMarker(TransactionMarker marker, int leaderEpoch, long nowMs) {
+    requireEpoch(leaderEpoch);
+    return producers.states().isObsolete(marker) ? new AppendResult(logEndOffset(), logEndOffset(), 0, 0)
+        : writeMarker(marker, leaderEpoch, nowMs);
+  }
+
+  /** Aborts a producer's open transaction for an operator. See {@link ProducerStates#abortMarker}. */
+  public AppendResult abortHanging(long producerId, short producerEpoch, int leaderEpoch, long nowMs) {
+    requireEpoch(leaderEpoch);
+    return writeMarker(producers.states().abortMarker(producerId, producerEpoch), leaderEpoch, nowMs);
+  }
+
+  private AppendResult writeMarker(TransactionMarker marker, int leaderEpoch, long nowMs) {
+    ByteBuffer batch = marker.toBatch(nowMs);
+    BatchFormat.stamp(batch, 0, logEndOffset(), leaderEpoch);
+    return write(batch, epochs.entries(), nowMs);
   }
 
   private void requireEpoch(int leaderEpoch) {
@@ -164,7 +198,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       offset = BatchFormat.lastOffset(batches, at) + 1;
       at += BatchFormat.sizeInBytes(batches, at);
     }
-    return write(batches, epochs.entries());
+    return write(batches, epochs.entries(), nowMs);
   }
 
   @Override
@@ -198,6 +232,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   @Override
   public void onCommitted(long highWatermark) {
     guards.state().committed(highWatermark);
+    producers.committed(highWatermark);
   }
 
   @Override
@@ -210,11 +245,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     long end = logEndOffset();
     sent.trimVacancy(end);
     int lastEpoch = end > logStartOffset() ? epochs.epochOf(end - 1) : -1;
-    return write(batches, sent.check(end, lastEpoch, epochs.entries()));
+    return write(batches, sent.check(end, lastEpoch, epochs.entries()), TimestampRules.NONE);
   }
 
   /** Writes validated batches with assigned offsets, rolls segments as needed, and publishes all of them atomically. */
-  private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs) {
+  private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs, long nowMs) {
     if (!batches.hasRemaining()) {
       return new AppendResult(logEndOffset(), logEndOffset(), 0, 0);
     }
@@ -224,10 +259,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     try {
       int count = append.writeAll(batches);
       epochs.replace(nextEpochs);
-      ProducerStates nextStates = producers.states().after(batches);
+
       segments.publish(before, append);
       guards.appended(batches, before, segments.view());
-      producers.appended(nextStates, before, segments.view(), batches.remaining());
+      producers.appended(batches, nowMs, before, segments.view());
       return new AppendResult(before.logEndOffset(), logEndOffset(), count, batches.remaining());
     } catch (StorageFullException e) {
       segments.undo(append, before, e);
@@ -240,10 +275,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   /** Checks that enough disk space is free, then writes the checkpoints that were deferred while the disk was full. */
   private void prepareAppend(ByteBuffer batches) {
     try {
-      margin.admitAppend(segments.directory().metadata().topicName(), batches.remaining());
+      margin.admitAppend(segments.directory().metadata().topicName(), batches);
       truncation.finishReset();
       epochs.save();
       guards.beforeAppend(batches, logEndOffset());
+      producers.aborts().beforeAppend();
     } catch (StorageFullException e) {
       throw segments.full(e);
     } catch (IOException e) {
@@ -259,6 +295,44 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   /** Returns whether the number of unflushed records has reached the topic's {@code flush.messages} limit. */
   public boolean isFlushDue() {
     return logEndOffset() - durableOffset() >= config().flushPolicy().records();
+  }
+
+  // ---- transactions
+
+  /**
+   * Returns the exclusive end of the records whose outcome is final: the first offset of the earliest transaction whose
+   * marker is not below the high watermark, or else the high watermark. Takes no lock and reads no file.
+   *
+   * @param highWatermark a high watermark that was read before this call
+   */
+  public long lastStableOffset(long highWatermark) {
+    long unstable = producers.states().transactions().firstUnstableOffset(highWatermark);
+    return Math.min(highWatermark, Math.max(unstable, logStartOffset()));
+  }
+
+  /**
+   * Returns the aborted transactions that overlap {@code [fromOffset, toOffset)}, in the order of their markers. The
+   * list is complete if {@code toOffset} is at most a last stable offset that was read before this call. May read a
+   * file, unless the log has no aborts at or after {@code fromOffset}.
+   *
+   * @param fromOffset the start of the range, which may be the base offset of the batch at the log start offset
+   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED if entries of the range have been deleted
+   */
+  public List<AbortedTransaction> abortedTransactions(long fromOffset, long toOffset) {
+    segments.checkUsable();
+    try {
+      return producers.aborts().overlapping(fromOffset, toOffset);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot read the aborted transactions from offset " + fromOffset, e);
+    }
+  }
+
+  /**
+   * Returns when the earliest open transaction wrote its first batch, or empty if none is open. This is the broker's
+   * time if this replica appended the batch as the leader, and otherwise the producer clock at that batch.
+   */
+  public OptionalLong oldestOpenTransactionMs() {
+    return producers.states().transactions().oldestStartMs();
   }
 
   // ---- reading
@@ -407,14 +481,21 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     // Flush first, because recovery treats a log that ends below its start offset as corrupt.
     flush();
+    boolean deletesSegments = segments.view().segmentOf(offset) > 0;
     try {
       guards.beforeDeletion(logEndOffset());
+      if (deletesSegments) {
+        producers.beforeDeletion(logEndOffset());
+      }
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
       guards.state().startAt(offset);
+      if (deletesSegments) {
+        producers.aborts().startAt(segments.view().segments()[0].baseOffset());
+      }
     } catch (StorageFullException e) {
       throw segments.full(e);
-    } catch (IOException e) {
+    } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot move the log start to " + offset, e);
     }
     dropEpochsBelow(offset);
@@ -439,8 +520,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     segments.roll();
     try {
+      producers.beforeDeletion(logEndOffset());
       segments.startAt(logStartOffset());
-    } catch (IOException e) {
+      producers.aborts().startAt(logStartOffset());
+    } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot remove the segment below " + logStartOffset(), e);
     }
   }
@@ -496,6 +579,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       segments.close();
     } finally {
       guards.release();
+      producers.aborts().close();
     }
   }
 

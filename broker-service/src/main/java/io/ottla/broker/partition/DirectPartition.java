@@ -1,5 +1,6 @@
 package io.ottla.broker.partition;
 
+import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
@@ -19,10 +20,13 @@ import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.TimestampRules;
+import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +67,11 @@ public final class DirectPartition {
    * @param oldest see {@link io.ottla.broker.log.producer.ProducerStates#checkPipelined}
    * @param valueCheck throws {@link OttlaException} to reject a well-formed batch, unless the batch is already in the
    *     log; null if the topic accepts any value
+   * @param verifiedSerial the serial of the transaction that the coordinator has confirmed for this batch, or 0 if it
+   *     was not asked; see {@link #needsVerification}
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
-      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck) {
+      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck, long verifiedSerial) {
     long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     // The log detects the retry of a batch only if the batch survives a leader change.
@@ -77,7 +83,7 @@ public final class DirectPartition {
           : decompression.run(() -> inStoredForm(sent, nowMs, options.memory()));
       OttlaException invalid = valueCheck == null ? null : failureOf(valueCheck, sent);
       append = () -> partition.appendLocked(batch, batch, nowMs, acks,
-          leader -> append(leader, batch, acks, oldest, invalid));
+          leader -> append(leader, batch, acks, oldest, invalid, verifiedSerial));
     } catch (OttlaException e) {
       // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old. The
       // exception is a batch without timestamps, whose response would require decoding the rejected records.
@@ -91,6 +97,56 @@ public final class DirectPartition {
     return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, append);
   }
 
+  /** Appends a batch for which no transaction has been verified. */
+  public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
+      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck) {
+    return append(sent, oldest, options, decompression, valueCheck, 0);
+  }
+
+  /**
+   * Returns whether the batch would open a transaction, which the coordinator must confirm before the append. Never
+   * blocks or throws, also for an invalid batch or on a follower.
+   */
+  public boolean needsVerification(ByteBuffer batch) {
+    return log.needsVerification(batch);
+  }
+
+  /**
+   * Ends a transaction in this partition, with acks=all. The caller must then call {@link #flush}. A delayed or
+   * repeated copy of a marker appends nothing, and succeeds once the current log end offset is committed.
+   */
+  public CompletableFuture<AppendOutcome> appendMarker(TransactionMarker marker, long timeoutMs) {
+    return appendControl(timeoutMs, epoch -> log.appendMarker(marker, epoch, context.clock().forRecords()));
+  }
+
+  /**
+   * Aborts a producer's open transaction in this partition without its coordinator, and requests the flush.
+   *
+   * @throws OttlaException INVALID_TXN_STATE if no transaction is open, or INVALID_PRODUCER_EPOCH if it has another
+   *     epoch
+   */
+  public CompletableFuture<AppendOutcome> abortHanging(long producerId, short producerEpoch, long timeoutMs) {
+    CompletableFuture<AppendOutcome> result = appendControl(timeoutMs,
+        epoch -> log.abortHanging(producerId, producerEpoch, epoch, context.clock().forRecords()));
+    flush();
+    return result;
+  }
+
+  private CompletableFuture<AppendOutcome> appendControl(long timeoutMs, IntFunction<AppendResult> write) {
+    return partition.appendUnflushed(-1, timeoutMs, System.nanoTime(), () -> {
+      LeaderReplica leader = replica.requireLeader();
+      DelayedProduce produce = switch (io().request(() -> leader.append(-1, write))) {
+        case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
+        case AppendDecision.Appended(long base, long end, int epoch) ->
+            new DelayedProduce(context.purgatory(), new AppendOutcome.Ok(base, epoch, log.logStartOffset()), end, -1);
+        case AppendDecision.Duplicate _ -> throw new IllegalStateException("a marker has no sequence to duplicate");
+      };
+      replica.waiters().add(produce);
+      replica.settle();
+      return produce;
+    });
+  }
+
   private static @Nullable OttlaException failureOf(Consumer<ByteBuffer> check, ByteBuffer batch) {
     try {
       check.accept(batch);
@@ -102,14 +158,14 @@ public final class DirectPartition {
 
   /** @param invalid the error for a batch that turns out not to be a retry, or null to append such a batch */
   private AppendDecision append(LeaderReplica leader, ByteBuffer batch, int acks, boolean oldest,
-      @Nullable OttlaException invalid) {
+      @Nullable OttlaException invalid, long verifiedSerial) {
     ProducerHeader original = log.forgottenDuplicateOf(batch, oldest);
     return original == null
         ? leader.append(batch, acks, epoch -> {
           if (invalid != null) {
             throw invalid;
           }
-          return log.appendValidated(batch, epoch, context.clock().forRecords(), oldest);
+          return log.appendValidated(batch, epoch, context.clock().forRecords(), oldest, verifiedSerial);
         })
         : new AppendDecision.Duplicate(original.firstOffset(), original.lastOffset() + 1, leader.leaderEpoch());
   }
@@ -140,15 +196,22 @@ public final class DirectPartition {
 
   /** Looks up an offset. The result is empty if no record matches, and its timestamp is -1 unless it is a record's. */
   public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, DecompressionLimit decompression) {
+    return lookUp(query, leaderEpoch, false, decompression);
+  }
+
+  /** Like {@link #lookUp(OffsetQuery, int, DecompressionLimit)}, and can end the log at the last stable offset. */
+  public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, boolean readCommitted,
+      DecompressionLimit decompression) {
     CommittedLog committed = committed(leaderEpoch);
+    LongSupplier end = () -> readCommitted ? log.lastStableOffset(committed.end()) : committed.end();
     return switch (query) {
       case OffsetQuery.Earliest _ -> Optional
           .of(new OffsetAtTimestamp(committed.logStart(), TimestampRules.NONE, log.epochOf(committed.logStart())));
       case OffsetQuery.Latest _ ->
-          Optional.of(new OffsetAtTimestamp(committed.end(), TimestampRules.NONE, committed.leaderEpoch()));
-      case OffsetQuery.MaxTimestamp _ -> search(decompression, () -> log.offsetOfMaxTimestamp(committed.end()));
+          Optional.of(new OffsetAtTimestamp(end.getAsLong(), TimestampRules.NONE, committed.leaderEpoch()));
+      case OffsetQuery.MaxTimestamp _ -> search(decompression, () -> log.offsetOfMaxTimestamp(end.getAsLong()));
       case OffsetQuery.AtTime(long timestamp) ->
-          search(decompression, () -> log.offsetForTimestamp(timestamp, committed.end()));
+          search(decompression, () -> log.offsetForTimestamp(timestamp, end.getAsLong()));
     };
   }
 

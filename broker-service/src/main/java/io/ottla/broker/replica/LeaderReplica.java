@@ -113,6 +113,14 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     if (known != null) {
       return new AppendDecision.Duplicate(known.firstOffset(), known.lastOffset() + 1, leaderEpoch());
     }
+    return append(acks, write);
+  }
+
+  /**
+   * Runs an append that needs no check for duplicates, such as that of a transaction marker. If {@code write} appends
+   * nothing, the result still ends at the log end offset.
+   */
+  public AppendDecision append(int acks, IntFunction<AppendResult> write) {
     if (acks == -1 && belowMinIsr()) {
       return new AppendDecision.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS,
           "in-sync replicas " + isr.committed() + " are fewer than min.insync.replicas=" + view.minIsr());

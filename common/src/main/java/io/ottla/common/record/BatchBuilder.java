@@ -27,6 +27,7 @@ public final class BatchBuilder {
   private long producerId = -1;
   private short producerEpoch = -1;
   private int baseSequence = -1;
+  private boolean transactional;
   private byte[] guardHeader = GuardFormat.NO_HEADER;
 
   /** Creates a builder whose buffer starts with the given capacity and grows as needed. */
@@ -44,6 +45,7 @@ public final class BatchBuilder {
     producerId = -1;
     producerEpoch = -1;
     baseSequence = -1;
+    transactional = false;
     guardHeader = GuardFormat.NO_HEADER;
   }
 
@@ -60,6 +62,11 @@ public final class BatchBuilder {
     producerId = id;
     producerEpoch = epoch;
     baseSequence = sequence;
+  }
+
+  /** Marks the batch as part of a transaction. A leader accepts such a batch only if it has a producer id. */
+  public void transactional() {
+    transactional = true;
   }
 
   /**
@@ -174,7 +181,8 @@ public final class BatchBuilder {
     batch.putInt(BatchFormat.LENGTH, position - BatchFormat.LENGTH_PREFIX);
     batch.putInt(BatchFormat.PARTITION_LEADER_EPOCH, -1);
     batch.put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2);
-    batch.putShort(BatchFormat.ATTRIBUTES, (short) (guardHeader.length > 0 ? BatchFormat.GUARDED_BIT : 0));
+    batch.putShort(BatchFormat.ATTRIBUTES, (short) ((guardHeader.length > 0 ? BatchFormat.GUARDED_BIT : 0)
+        | (transactional ? BatchFormat.TRANSACTIONAL_BIT : 0)));
     batch.putInt(BatchFormat.LAST_OFFSET_DELTA, count - 1);
     batch.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestamp);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestamp);

@@ -150,6 +150,21 @@ public final class BatchFormat {
     return count(buffer, at) > 0 && (attributes(buffer, at) & CONTROL_BIT) == 0;
   }
 
+  /** Returns whether the batch belongs to a transaction: it holds either records or the marker that ends it. */
+  public static boolean isTransactional(ByteBuffer buffer, int at) {
+    return (attributes(buffer, at) & TRANSACTIONAL_BIT) != 0;
+  }
+
+  /** Returns whether the batch holds a control record: a {@link TransactionMarker}, or only a {@link WriteGuard}. */
+  public static boolean isControl(ByteBuffer buffer, int at) {
+    return (attributes(buffer, at) & CONTROL_BIT) != 0;
+  }
+
+  /** Returns whether the batch holds a {@link TransactionMarker}. */
+  public static boolean isTransactionMarker(ByteBuffer buffer, int at) {
+    return isControl(buffer, at) && isTransactional(buffer, at);
+  }
+
   /** Returns whether the batch stores a {@link WriteGuard}. */
   public static boolean isGuarded(ByteBuffer buffer, int at) {
     return (attributes(buffer, at) & GUARDED_BIT) != 0;

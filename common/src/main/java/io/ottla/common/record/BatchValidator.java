@@ -120,6 +120,9 @@ public final class BatchValidator {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, problem);
     }
     checkAttributes(BatchFormat.attributes(buffer, at), forbiddenBits);
+    if (BatchFormat.isTransactional(buffer, at) && BatchFormat.producerId(buffer, at) < 0) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "a transactional batch must have a producer id");
+    }
     return size;
   }
 
@@ -133,8 +136,8 @@ public final class BatchValidator {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "a producer may not set attributes 0x"
           + Integer.toHexString(attributes & forbiddenBits));
     }
-    if ((attributes & (BatchFormat.TRANSACTIONAL_BIT | BatchFormat.CONTROL_BIT)) != 0) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "transactional and control batches are not supported");
+    if ((attributes & BatchFormat.CONTROL_BIT) != 0) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "a producer may not write control batches");
     }
     if ((attributes & BatchFormat.LOG_APPEND_TIME_BIT) != 0) {
       throw new OttlaException(ErrorCode.INVALID_TIMESTAMP, "a producer may not claim log append time");

@@ -43,6 +43,9 @@ public final class LeaderTime {
       builder.producer(BatchFormat.producerId(batch, 0), BatchFormat.producerEpoch(batch, 0),
           BatchFormat.baseSequence(batch, 0));
     }
+    if (BatchFormat.isTransactional(batch, 0)) {
+      builder.transactional();
+    }
     WriteGuard guard = GuardFormat.of(batch, 0);
     if (guard != null) {
       builder.guard(guard);

@@ -93,6 +93,11 @@ public final class RecordBatch implements Iterable<Record> {
     return (BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) != 0;
   }
 
+  /** Returns whether the batch belongs to a transaction: it holds either records or the marker that ends it. */
+  public boolean isTransactional() {
+    return BatchFormat.isTransactional(buffer, at);
+  }
+
   /** Returns a read-only view of the batch's bytes. */
   public ByteBuffer bytes() {
     return buffer.slice(at, sizeInBytes()).asReadOnlyBuffer();

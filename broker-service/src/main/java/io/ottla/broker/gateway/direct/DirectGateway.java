@@ -172,7 +172,7 @@ public final class DirectGateway {
   public List<ActiveProducer> producers(String topic, int partition) {
     List<ActiveProducer> producers = new ArrayList<>();
     partition(topic(view.image(), topic), partition).producers().entries().forEach((id, entry) -> producers
-        .add(new ActiveProducer(id, entry.epoch(), entry.last().lastSequence(), entry.last().timestamp())));
+        .add(new ActiveProducer(id, entry.epoch(), entry.lastSequence(), entry.lastTimestamp())));
     return producers;
   }
 

@@ -10,6 +10,8 @@ import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
@@ -30,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One compaction pass over a log. It first builds an offset map with the newest offset of each key, starting at the
  * first dirty offset and continuing as far as memory allows. It then rewrites groups of segments without the superseded
- * records, and the caller swaps in each group.
+ * records, and the caller swaps in each group. It ends at the last stable offset. Aborted records never supersede
+ * another record and are always removed.
  *
  * <p>The pass reads only sealed segments, so only {@link #swap} and {@link #finish} must be serialized with the other
  * changes to the log. An instance is used by one thread, and a log has at most one pass at a time.
@@ -46,6 +49,7 @@ public final class Cleaning {
   private final ProducerStates producers;
   private final TimeInterval now;
   private final LatestOffsets latest;
+  private final AbortedBatches aborted;
   private final Map<Long, Long> lastBatchOfProducer = new HashMap<>();
   private long endOffset;
   private int next;
@@ -60,6 +64,7 @@ public final class Cleaning {
     this.limits = limits;
     this.producers = log.producers();
     this.now = now;
+    this.aborted = new AbortedBatches(log);
     this.latest = new LatestOffsets(limits.keyMemoryBytes());
     this.endOffset = scope.firstDirtyOffset();
   }
@@ -74,7 +79,8 @@ public final class Cleaning {
     if (compaction == null) {
       return -1;
     }
-    double ratio = CleaningScope.of(log.segments().view(), compaction, log.cleaned().offset(), highWatermark, nowMs)
+    double ratio = CleaningScope
+        .of(log.segments().view(), compaction, log.cleaned().offset(), log.lastStableOffset(highWatermark), nowMs)
         .dirtyRatio();
     return ratio > 0 && ratio >= compaction.minDirtyRatio() ? ratio
         : overdue(log, compaction, highWatermark, nowMs) >= 0 ? 1 : -1;
@@ -82,7 +88,8 @@ public final class Cleaning {
 
   private static int overdue(PartitionLog log, Compaction compaction, long highWatermark, long nowMs) {
     return log.segments().reading("cannot check for records that are overdue for compaction",
-        view -> CleaningScope.overdue(view, compaction, log.cleaned().offset(), highWatermark, nowMs));
+        view -> CleaningScope.overdue(view, compaction, log.cleaned().offset(), log.lastStableOffset(highWatermark),
+            nowMs));
   }
 
   /**
@@ -113,7 +120,8 @@ public final class Cleaning {
       return Optional.empty();
     }
     Cleaning cleaning = new Cleaning(log, config, compaction,
-        CleaningScope.of(log.segments().view(), compaction, log.cleaned().offset(), highWatermark, now.earliestMs()),
+        CleaningScope.of(log.segments().view(), compaction, log.cleaned().offset(), log.lastStableOffset(highWatermark),
+            now.earliestMs()),
         limits, now);
     return cleaning.work(cleaning::readKeys).filter(done -> done).map(done -> cleaning);
   }
@@ -147,6 +155,12 @@ public final class Cleaning {
       return Optional.ofNullable(work.run());
     } catch (StorageFullException e) {
       throw log.segments().full(e);
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.OFFSET_TRIMMED) {
+        throw e;
+      }
+      LOG.debug("log={} deleted its aborted transactions during compaction", log.id(), e);
+      return Optional.empty();
     } catch (ClosedChannelException e) {
       log.segments().checkUsable();
       LOG.debug("log={} was modified during compaction", log.id(), e);
@@ -225,21 +239,21 @@ public final class Cleaning {
   private void recordProducers(Segment segment) throws IOException {
     BatchWalk walk = new BatchWalk(segment.file(), 0, segment.size());
     while (walk.next()) {
-      if (walk.producerId() >= 0) {
+      if (walk.producerId() >= 0 && !walk.isTransactionMarker()) {
         lastBatchOfProducer.put(walk.producerId(), walk.lastOffset());
       }
     }
   }
 
   private void addToOffsetMap(RecordBatch batch) {
-    if (batch.producerId() >= 0) {
+    if (batch.producerId() >= 0 && !batch.isControl()) {
       lastBatchOfProducer.put(batch.producerId(), batch.lastOffset());
     }
     if (batch.nextOffset() <= scope.firstDirtyOffset()) {
       return;
     }
     endOffset = batch.nextOffset();
-    if (batch.isControl()) {
+    if (batch.isControl() || aborted.contains(batch)) {
       return;
     }
     RecordCursor cursor = batch.cursor();
@@ -261,7 +275,7 @@ public final class Cleaning {
         SegmentNames.CLEANED_SUFFIX);
     boolean done = false;
     try {
-      GroupWriter writer = new GroupWriter(fresh, new RecordFilter(latest, lastBatchOfProducer, compaction,
+      GroupWriter writer = new GroupWriter(fresh, new RecordFilter(latest, aborted, lastBatchOfProducer, compaction,
           producers, log.guards(), scope.view().logStartOffset(), endOffset, now), config.indexIntervalBytes());
       done = copy(old, writer);
     } finally {

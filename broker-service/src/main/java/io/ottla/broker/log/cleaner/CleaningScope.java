@@ -7,19 +7,19 @@ import io.ottla.broker.log.segment.Segment;
 import java.io.IOException;
 
 /**
- * The cleanable range of a log: the segments before {@code endIndex}, which are all sealed and entirely below the high
- * watermark.
+ * The cleanable range of a log: the segments before {@code endIndex}, which are all sealed and entirely below the last
+ * stable offset.
  *
  * @param firstDirtyOffset the offset below which the log has already been compacted
  * @param dirtyBytes the size of the cleanable segments that contain records at or after that offset
  * @param totalBytes the size of all cleanable segments
  */
 record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dirtyBytes, long totalBytes) {
-  static CleaningScope of(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs) {
+  static CleaningScope of(LogView view, Compaction compaction, long firstDirtyOffset, long stableOffset, long nowMs) {
     long dirty = 0;
     long total = 0;
     int i = 0;
-    while (i < view.segments().length - 1 && view.endOf(i) <= highWatermark
+    while (i < view.segments().length - 1 && view.endOf(i) <= stableOffset
         && isOldEnough(view.segments()[i], compaction, nowMs)) {
       total += view.sizeOf(i);
       dirty += view.endOf(i) > firstDirtyOffset ? view.sizeOf(i) : 0;
@@ -36,7 +36,7 @@ record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dir
    * Returns the index of the first dirty segment if its first batch has exceeded the maximum compaction lag. The
    * segment must be cleanable, or be the active segment, which can be rolled first. Returns -1 otherwise.
    */
-  static int overdue(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs)
+  static int overdue(LogView view, Compaction compaction, long firstDirtyOffset, long stableOffset, long nowMs)
       throws IOException {
     int last = view.segments().length - 1;
     if (last < 0) {
@@ -48,7 +48,7 @@ record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dir
     }
     boolean possible = i == last
         ? view.sizeOf(i) > 0
-        : view.endOf(i) <= highWatermark && isOldEnough(view.segments()[i], compaction, nowMs);
+        : view.endOf(i) <= stableOffset && isOldEnough(view.segments()[i], compaction, nowMs);
     if (compaction.maxLagMs() == Long.MAX_VALUE || !possible) {
       return -1;
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which records in a batch to retain during log compaction. Not thread-safe. */
 final class RecordFilter {
   private final LatestOffsets latest;
+  private final AbortedBatches aborted;
   private final Map<Long, Long> lastBatchOfProducer;
   private final Compaction compaction;
   private final ProducerStates producers;
@@ -26,9 +27,10 @@ final class RecordFilter {
   private final TimeInterval now;
 
   /** Creates a filter that retains all records from {@code endOffset} on, which the offset map does not cover. */
-  RecordFilter(LatestOffsets latest, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
+  RecordFilter(LatestOffsets latest, AbortedBatches aborted, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
       ProducerStates producers, GuardState guards, long logStartOffset, long endOffset, TimeInterval now) {
     this.latest = latest;
+    this.aborted = aborted;
     this.lastBatchOfProducer = lastBatchOfProducer;
     this.compaction = compaction;
     this.producers = producers;
@@ -51,10 +53,11 @@ final class RecordFilter {
     WriteGuard guard = stored != null && guards.holds(stored, batch.baseOffset()) ? stored : null;
     boolean markerObsolete = stored != null && guard == null;
     if (batch.isControl()) {
+      // A transaction marker is always retained, because a lagging replica may still need it to end the transaction.
       return markerObsolete ? null : batch.bytes();
     }
     BitSet kept = new BitSet(batch.count());
-    boolean tombstones = select(batch, kept);
+    boolean tombstones = !aborted.contains(batch) && select(batch, kept);
     if (kept.isEmpty() && guard != null) {
       return BatchCleaning.guardOnly(batch, guard);
     }

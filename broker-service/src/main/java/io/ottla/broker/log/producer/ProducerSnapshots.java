@@ -16,14 +16,20 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes producer snapshots. A snapshot file holds a log's producer state at one offset, so that recovery or
  * a deep truncation need not read all batches. This class is stateless.
  *
- * <p>Snapshots are only an optimization and are never flushed. A snapshot is ignored if it is torn, corrupt, beyond the
- * log end offset, or from a diverged history of the log. The leader epoch of the record before the snapshot's offset
- * identifies the history, because two logs with the same epoch at an offset are identical up to that offset.
+ * <p>Snapshots are an optimization, and are flushed only before a log with transactions deletes segments. A snapshot is
+ * ignored if it is torn, corrupt, beyond the log end offset, or from a diverged history of the log. The leader epoch of
+ * the record before the snapshot's offset identifies the history, because two logs with the same epoch at an offset are
+ * identical up to that offset.
  */
 public final class ProducerSnapshots {
   /** The number of snapshots to keep, so that an older one is available if the newest is unusable. */
   public static final int KEPT = 3;
   private static final String KIND = "producers";
+  /** The kind of a snapshot with transactions. Versions without transactions ignore such a file. */
+  private static final String TRANSACTIONAL_KIND = "transactional-producers";
+  private static final String OPEN = "open";
+  private static final String MARKER = "marker";
+  private static final String ENDED = "ended";
 
   private ProducerSnapshots() {
   }
@@ -33,21 +39,31 @@ public final class ProducerSnapshots {
    *
    * @param offset the snapshot covers the batches below this offset
    * @param epochBefore the leader epoch of the record before that offset, or -1 if there was none
+   * @param lastAbort the marker offset of the newest entry that the {@link AbortIndex} must have, or -1 for none
    */
-  record Snapshot(long offset, int epochBefore, ProducerStates states) {}
+  record Snapshot(long offset, int epochBefore, ProducerStates states, long lastAbort) {
+    boolean hasTransactions() {
+      return lastAbort >= 0 || states.hasTransactions();
+    }
+  }
 
   /** Returns the offsets of the existing snapshots in increasing order. */
   static long[] offsets(PartitionDirectory directory) throws IOException {
     return SegmentNames.baseOffsets(directory.list(), SegmentNames.PRODUCERS_SUFFIX);
   }
 
-  /** Writes a snapshot without flushing it, and deletes all but the newest {@link #KEPT} snapshots. */
-  static void write(PartitionDirectory directory, Snapshot snapshot) throws IOException {
+  /** Writes a snapshot, and deletes all but the newest {@link #KEPT} snapshots. */
+  static void write(PartitionDirectory directory, Snapshot snapshot, boolean flush) throws IOException {
     try (SegmentFile file = directory.open(SegmentNames.producers(snapshot.offset()))) {
       if (file.size() > 0) {
         file.truncate(0);
       }
-      file.append(ByteBuffer.wrap(ChecksummedText.encode(KIND, lines(snapshot))));
+      boolean transactional = snapshot.hasTransactions();
+      file.append(ByteBuffer.wrap(
+          ChecksummedText.encode(transactional ? TRANSACTIONAL_KIND : KIND, lines(snapshot, transactional))));
+      if (flush) {
+        file.flush();
+      }
     }
     long[] offsets = offsets(directory);
     for (int i = 0; i < offsets.length - KEPT; i++) {
@@ -55,12 +71,14 @@ public final class ProducerSnapshots {
     }
   }
 
-  private static List<String> lines(Snapshot snapshot) {
+  private static List<String> lines(Snapshot snapshot, boolean transactional) {
     List<String> lines = new ArrayList<>();
     // Older versions, which never evict producers, ignore a snapshot with a fourth field and rebuild from the log.
     long evicted = snapshot.states().highestEvictedId();
     lines.add(snapshot.offset() + " " + snapshot.epochBefore() + " " + snapshot.states().clock()
-        + (evicted == ProducerStates.NONE_EVICTED ? "" : " " + evicted));
+        + (evicted == ProducerStates.NONE_EVICTED && !transactional ? "" : " " + evicted)
+        + (transactional ? " " + snapshot.lastAbort() : ""));
+    OpenTransactions transactions = snapshot.states().transactions();
     snapshot.states().entries().forEach((id, entry) -> {
       StringBuilder line = new StringBuilder().append(id).append(' ').append(entry.epoch());
       for (ProducerBatch batch : entry.batches()) {
@@ -68,7 +86,16 @@ public final class ProducerSnapshots {
             .append(batch.firstOffset()).append(' ').append(batch.lastOffset()).append(' ').append(batch.timestamp());
       }
       lines.add(line.toString());
+      if (entry.hasOpenTransaction()) {
+        lines.add(OPEN + " " + id + " " + entry.openOffset() + " " + transactions.startMs(entry.openOffset()));
+      }
+      ProducerEntry.LastMarker marker = entry.marker();
+      if (marker != null) {
+        lines.add(MARKER + " " + id + " " + marker.serial() + " " + marker.coordinatorEpoch() + " " + marker.offset()
+            + " " + marker.timestamp() + " " + marker.raisedEpoch());
+      }
     });
+    transactions.uncommitted().forEach((marker, first) -> lines.add(ENDED + " " + marker + " " + first));
     return lines;
   }
 
@@ -83,37 +110,61 @@ public final class ProducerSnapshots {
       file.read(bytes, 0);
       content = bytes.array();
     }
-    List<String> lines = ChecksummedText.decode(KIND, content);
-    return lines == null || lines.isEmpty() ? null : parse(lines, offset);
+    List<String> plain = ChecksummedText.decode(KIND, content);
+    List<String> lines = plain != null ? plain : ChecksummedText.decode(TRANSACTIONAL_KIND, content);
+    return lines == null || lines.isEmpty() ? null : parse(lines, offset, plain == null);
   }
 
-  private static @Nullable Snapshot parse(List<String> lines, long offset) {
+  private static @Nullable Snapshot parse(List<String> lines, long offset, boolean transactional) {
     String[] head = lines.getFirst().split(" ", -1);
-    if (head.length < 3 || head.length > 4 || Long.parseLong(head[0]) != offset) {
+    if ((transactional ? head.length != 5 : head.length < 3 || head.length > 4) || Long.parseLong(head[0]) != offset) {
       return null;
     }
     Map<Long, ProducerEntry> entries = new HashMap<>();
+    Map<Long, Long> open = new HashMap<>();
+    Map<Long, Long> ended = new HashMap<>();
     for (String line : lines.subList(1, lines.size())) {
       String[] fields = line.split(" ", -1);
-      List<ProducerBatch> batches = new ArrayList<>();
-      for (int at = 2; at < fields.length; at += 5) {
-        batches.add(new ProducerBatch(Integer.parseInt(fields[at]), Integer.parseInt(fields[at + 1]),
-            Long.parseLong(fields[at + 2]), Long.parseLong(fields[at + 3]), Long.parseLong(fields[at + 4])));
+      switch (fields[0]) {
+        case OPEN -> {
+          long first = Long.parseLong(fields[2]);
+          open.put(first, Long.parseLong(fields[3]));
+          entries.computeIfPresent(Long.parseLong(fields[1]),
+              (_, entry) -> new ProducerEntry(entry.epoch(), entry.batches(), first, entry.marker()));
+        }
+        case MARKER -> entries.computeIfPresent(Long.parseLong(fields[1]),
+            (_, entry) -> new ProducerEntry(entry.epoch(), entry.batches(), entry.openOffset(), marker(fields)));
+        case ENDED -> ended.put(Long.parseLong(fields[1]), Long.parseLong(fields[2]));
+        default -> entries.put(Long.parseLong(fields[0]), entry(fields));
       }
-      entries.put(Long.parseLong(fields[0]), new ProducerEntry(Short.parseShort(fields[1]), batches));
     }
-    long evicted = head.length == 4 ? Long.parseLong(head[3]) : ProducerStates.NONE_EVICTED;
+    long evicted = head.length >= 4 ? Long.parseLong(head[3]) : ProducerStates.NONE_EVICTED;
     return new Snapshot(offset, Integer.parseInt(head[1]),
-        ProducerStates.of(entries, Long.parseLong(head[2]), evicted));
+        ProducerStates.of(entries, Long.parseLong(head[2]), evicted, OpenTransactions.of(open, ended)),
+        transactional ? Long.parseLong(head[4]) : -1);
+  }
+
+  private static ProducerEntry entry(String[] fields) {
+    List<ProducerBatch> batches = new ArrayList<>();
+    for (int at = 2; at < fields.length; at += 5) {
+      batches.add(new ProducerBatch(Integer.parseInt(fields[at]), Integer.parseInt(fields[at + 1]),
+          Long.parseLong(fields[at + 2]), Long.parseLong(fields[at + 3]), Long.parseLong(fields[at + 4])));
+    }
+    return new ProducerEntry(Short.parseShort(fields[1]), batches);
+  }
+
+  private static ProducerEntry.LastMarker marker(String[] fields) {
+    return new ProducerEntry.LastMarker(Long.parseLong(fields[2]), Integer.parseInt(fields[3]),
+        Long.parseLong(fields[4]), Long.parseLong(fields[5]), Boolean.parseBoolean(fields[6]));
   }
 
   /**
    * Deletes the snapshots above the given offset. The deletion is durable on return, so that a stale snapshot cannot
    * reappear after the log has grown past its offset again.
    */
-  static void deleteBeyond(PartitionDirectory directory, long offset) throws IOException {
+  static void deleteBeyond(PartitionDirectory directory, List<String> names, long offset) throws IOException {
     boolean any = false;
-    for (long one : offsets(directory)) {
+    for (long one : SegmentNames.baseOffsets(names, SegmentNames.PRODUCERS_SUFFIX)) {
       if (one > offset) {
         directory.delete(SegmentNames.producers(one));
         any = true;

@@ -4,6 +4,7 @@ import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
+import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,29 @@ public final class BatchWalk {
   /** Returns the producer fields of the current batch, or null if the batch is not from an idempotent producer. */
   public @Nullable ProducerHeader producer() {
     return ProducerHeader.of(chunk, header);
+  }
+
+  public boolean isTransactionMarker() {
+    return BatchFormat.isTransactionMarker(chunk, header);
+  }
+
+  /**
+   * Reads the whole current batch.
+   *
+   * @throws MalformedBatchException if its checksum is wrong
+   */
+  public ByteBuffer verified() throws IOException {
+    ByteBuffer batch = ByteBuffer.allocate(size);
+    if (header + size <= chunk.limit()) {
+      batch.put(chunk.slice(header, size));
+    } else {
+      file.read(batch, position);
+    }
+    String invalid = BatchValidator.problem(batch, 0, batch.position());
+    if (invalid != null) {
+      throw new MalformedBatchException(invalid + " at position " + position + " in " + file.name());
+    }
+    return batch.flip();
   }
 
   /** Returns whether the current batch stores a deduplication marker. */

@@ -178,10 +178,11 @@ public final class Segment {
   /**
    * Returns the largest record timestamp of the batch at position {@code at}, or {@link #NO_TIMESTAMP} if the batch has
    * no records. An empty batch that compaction retained for its producer still has a timestamp in its header, but a
-   * lookup would find no record at that time.
+   * lookup would find no record at that time. The same is true of a transaction marker.
    */
   public static long maxRecordTimestamp(ByteBuffer buffer, int at) {
-    return BatchFormat.count(buffer, at) == 0 ? NO_TIMESTAMP : BatchFormat.maxTimestamp(buffer, at);
+    return BatchFormat.count(buffer, at) == 0 || BatchFormat.isTransactionMarker(buffer, at) ? NO_TIMESTAMP
+        : BatchFormat.maxTimestamp(buffer, at);
   }
 
   /**
