@@ -13,6 +13,7 @@ import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.http.api.transactions.TransactionsController;
 import io.ottla.broker.http.api.v2.AdminController;
 import io.ottla.broker.http.api.v2.BodyProduceController;
 import io.ottla.broker.http.api.v2.ConsumerOffsetsController;
@@ -65,7 +66,7 @@ import org.springframework.util.function.SingletonSupplier;
     ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
     ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class,
-    BodyProduceController.class, RawRecordController.class})
+    BodyProduceController.class, RawRecordController.class, TransactionsController.class})
 public class ClientApiWiring {
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {

@@ -120,8 +120,8 @@ public final class ApiFilter implements Filter {
       return;
     }
     if (ApiPath.hasForbiddenSlash(path)) {
-      ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer "
-          + "group names may contain a slash (%2F)."));
+      ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer names, consumer "
+          + "group names and transactional ids may contain a slash (%2F)."));
       return;
     }
     String normal = ApiPath.normalise(path);

@@ -8,8 +8,8 @@ final class ApiPath {
   private static final String V3 = "/v3";
   private static final String MOUNT = "/kafka";
 
-  private static final Pattern GROUP_PATHS =
-      Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
+  private static final Pattern FREE_NAME_PATHS =
+      Pattern.compile("/consumers/|/transactions/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
   private static final Pattern ENCODED_SLASH = Pattern.compile("%2f|%5c", Pattern.CASE_INSENSITIVE);
 
   /** Maps the paths that clients of other Kafka REST proxies use to the equivalent paths of this API. */
@@ -47,11 +47,11 @@ final class ApiPath {
   }
 
   /**
-   * Returns whether the path has an encoded slash or backslash, which could be a path traversal. Paths of consumers and
-   * consumer groups are exempt, because their names may contain slashes.
+   * Returns whether the path has an encoded slash or backslash, which could be a path traversal. Paths of consumers,
+   * consumer groups and transactional ids are exempt, because their names may contain slashes.
    */
   static boolean hasForbiddenSlash(String path) {
-    return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !GROUP_PATHS.matcher(path).lookingAt();
+    return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !FREE_NAME_PATHS.matcher(path).lookingAt();
   }
 
   /** Returns the prefix before {@code /v3}: empty, or {@code /kafka}. */

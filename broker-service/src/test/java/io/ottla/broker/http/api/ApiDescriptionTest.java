@@ -30,9 +30,9 @@ import org.springframework.core.io.ClassPathResource;
  */
 class ApiDescriptionTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  /** Their examples are for partitions that move and brokers that leave; the fake cluster has others of those. */
+  /** Their examples need a reassignment, a decommission or a transaction that the fake cluster does not have. */
   private static final Set<String> ABOUT_CHANGES_UNDER_WAY = Set.of("describeReassignment", "describeDecommission",
-      "cancelDecommission");
+      "cancelDecommission", "describeTransaction", "abortTransaction");
   /** Names of methods in clients that were generated from earlier documents. */
   private static final String RELEASED_OPERATIONS = """
       root createTopicShort listBrokers listTopics describeTopic produce listPartitions describePartition produceToPartition partitionOffsets

@@ -12,6 +12,7 @@ import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.fetch.BatchPage;
 import io.ottla.broker.gateway.fetch.OffsetLookup;
@@ -68,6 +69,7 @@ import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreatePartitionsResponse;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
+import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerResponse;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
@@ -123,6 +125,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   volatile @Nullable RecordGateway producer;
   /** Receives all record operations and their callers instead of this fake, if it is set. */
   volatile @Nullable ClusterRecordGateway gateway;
+  volatile FakeTransactions transactions = new FakeTransactions();
   final FakeNodes nodes = new FakeNodes();
   volatile MetadataListener listener = _ -> {};
   volatile long logStart;
@@ -165,6 +168,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     gateway = null;
     log.clear();
     deadLetters.clear();
+    transactions = new FakeTransactions();
     queues.close();
     queues = new FakeQueues(this, this, this, this::change);
     logStart = 0;
@@ -403,6 +407,11 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   }
 
   @Override
+  public TransactionGateway transactions() {
+    return transactions;
+  }
+
+  @Override
   public DirectGateway direct() {
     throw new UnsupportedOperationException("the REST API does not use this gateway");
   }
@@ -484,6 +493,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     failIfAsked();
     return (R) switch (request) {
       case CreateTopicRequest create -> create(create);
+      case CreateTransactionTopicRequest _ -> new CreateTopicResponse(new UUID(9, 7), "__transaction_state", 12, 3, 5);
       case CreateOffsetsTopicRequest _ -> new CreateTopicResponse(new UUID(9, 8), "__consumer_offsets", 50, 3, 5);
       case DeleteTopicRequest delete -> new DeleteTopicResponse(image.topic(delete.name()).orElseThrow(
           () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + delete.name() + " not found.")).id(), 5);

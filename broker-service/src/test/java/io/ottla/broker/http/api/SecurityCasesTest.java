@@ -162,9 +162,9 @@ class SecurityCasesTest {
     }
     assertThat(open).containsExactlyInAnyOrder("root", "listBrokers", "listClusters", "describeCluster",
         "listBrokerResources", "describeBroker",
-        // These lists contain only the topics, groups and queues that the caller may describe.
+        // These lists contain only the resources that the caller may describe.
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
-        "listConsumerGroups", "listQueues", "listSubscriptions",
+        "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions",
         // Without the Accept header of a tail, the response is 406. TailAccessApiTest covers the ACLs of this route.
         "tailGroup");
     for (String undocumented : List.of("PUT configs/nope", "DELETE configs/node.id", "POST configs:alter")) {
@@ -172,6 +172,27 @@ class SecurityCasesTest {
       refused(server.send("mallory", call[0], "/v3/clusters/c1/brokers/1/" + call[1], JSON, "{}"), 403, 40301);
     }
     assertThat(server.cluster.untouched()).isTrue();
+  }
+
+  @Test
+  void transactionsNeedAnAclOnTheirIdOrAlterOnTheCluster() throws Exception {
+    server.reset();
+    TransactionsApiTest.begin(server.cluster, "mine");
+    TransactionsApiTest.begin(server.cluster, "other");
+    server.cluster.change(List.of(allow("bob", AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, "mine")));
+    assertThat(server.get("bob", "/transactions").body()).contains("mine", "\"total\":1").doesNotContain("other");
+    assertThat(server.get("bob", "/transactions/mine").body()).endsWith("\"partitions\":[],\"groups\":[]}");
+    refused(server.get("bob", "/transactions/other"), 403, 40301);
+    refused(server.send("bob", "POST", "/transactions/mine/abort", JSON, ""), 403, 40301);
+    server.cluster.change(List.of(allow("bob", AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "mine"),
+        allow("alice", AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME)));
+    try (AuditLines audit = new AuditLines()) {
+      ok(server.send("bob", "POST", "/transactions/mine/abort", JSON, ""));
+      ok(server.send("alice", "POST", "/transactions/other/abort", JSON, ""));
+      assertThat(audit.of("changed")).satisfiesExactly(
+          line -> assertThat(line).contains("User:bob", "abort the ongoing transaction of mine"),
+          line -> assertThat(line).contains("User:alice", "abort the ongoing transaction of other"));
+    }
   }
 
   @Test

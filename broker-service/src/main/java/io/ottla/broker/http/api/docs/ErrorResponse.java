@@ -90,6 +90,8 @@ public enum ErrorResponse {
       "Topic orders has no schema."),
   NO_QUEUE("The queue or subscription does not exist (40410).", ErrorCode.QUEUE_NOT_FOUND,
       "The queue jobs does not exist."),
+  NO_TRANSACTIONAL_ID("The transactional ID does not exist or has expired (40414).",
+      ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "The transactional id does not exist or has expired."),
   QUEUE_CONFLICT(
       "The name belongs to a consumer group or to another topic's queue (40902), a redrive has no dead-letter topic "
           + "(40903), or the cluster's metadata level is below 3 (40901).",
