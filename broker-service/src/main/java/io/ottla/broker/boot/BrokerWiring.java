@@ -51,7 +51,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @Configuration(proxyBeanMethods = false)
 @Import({ClientApiWiring.class, MonitorWiring.class, BrokerHealthWiring.class, ResilienceWiring.class,
-    KafkaWiring.class, QueueWiring.class})
+    KafkaWiring.class, QueueWiring.class, TransactionWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {

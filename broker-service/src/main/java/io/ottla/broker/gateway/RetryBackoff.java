@@ -17,7 +17,7 @@ public final class RetryBackoff {
   private long index = -1;
   private long waitMs = FIRST_MS;
 
-  RetryBackoff(BrokerView view) {
+  public RetryBackoff(BrokerView view) {
     this.view = view;
   }
 

@@ -1,0 +1,53 @@
+package io.ottla.broker.boot;
+
+import io.ottla.broker.coordinator.MarkerCalls;
+import io.ottla.broker.gateway.ClusterTransactionGateway;
+import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.gateway.TransactionGateway;
+import io.ottla.broker.gateway.produce.ProducerIdManager;
+import io.ottla.broker.http.internal.TransactionEndpoints;
+import io.ottla.broker.http.outbound.PeerTransactionCalls;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.TransactionMemory;
+import io.ottla.broker.txn.LocalMarkers;
+import io.ottla.broker.txn.MarkerWriter;
+import io.ottla.broker.txn.TransactionCoordinators;
+import io.ottla.broker.txn.TransactionServices;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.stream.StreamLoop;
+import io.ottla.common.time.MonotonicClock;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Spring configuration of the transaction coordinators, and of the routing of requests to them. */
+@Configuration(proxyBeanMethods = false)
+class TransactionWiring {
+  private static final Executor THREADS = task -> NodeThreads.startVirtual("ottla-transaction", task);
+
+  @Bean(initMethod = "start")
+  TransactionCoordinators transactionCoordinators(BrokerNode node, BrokerView view, StreamLoop peers,
+      GatewayFactory gateways,
+      ProducerIdManager producerIds, MemoryBudget budget, MonotonicClock clock) {
+    MarkerCalls local = new LocalMarkers(node::partition);
+    MarkerWriter markers =
+        new MarkerWriter(view, local, at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget),
+            gateways.groups(List.of(), () -> true), clock);
+    TransactionCoordinators coordinators = new TransactionCoordinators(
+        new TransactionServices(view, markers, producerIds, TransactionMemory.forHeap(Runtime.getRuntime().maxMemory()),
+            node::now, THREADS),
+        node::leadership);
+    node.addRoutes(new TransactionEndpoints(coordinators, local, view)::addTo);
+    return coordinators;
+  }
+
+  @Bean
+  TransactionGateway transactionGateway(BrokerView view, TransactionCoordinators local, StreamLoop peers,
+      GatewayFactory gateways, MemoryBudget budget, MonotonicClock clock) {
+    return new ClusterTransactionGateway(view, local,
+        at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget), gateways.admin(List.of()), clock,
+        THREADS);
+  }
+}
