@@ -82,6 +82,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       listQueues putQueue receive extend release ack reject queuePositions redriveQueue seekQueue
       listSubscriptions putSubscription pauseSubscription resumeSubscription subscriptionPositions redriveSubscription
       seekSubscription rotateSubscriptionSecret
+      writeAtomically listTransactions describeTransaction abortTransaction
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader
       electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs
