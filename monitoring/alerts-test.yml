@@ -355,3 +355,23 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="SubscriptionDisabled",alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: TransactionOpenLong
+    interval: 1m
+    input_series:
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="ill",instance="1"}', values: '0+60x60'}
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="well",instance="1"}', values: '1x6 61 121 181 1x50'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="TransactionOpenLong",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: TransactionHanging
+    interval: 1m
+    input_series:
+      # The partition gets a new leader after 19 minutes.
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="ill",instance="1"}', values: '0+60x19 0x40'}
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="ill",instance="2"}', values: '0x19 1200+60x40'}
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="well",instance="1"}', values: '900x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="TransactionHanging",alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]

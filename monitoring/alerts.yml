@@ -262,3 +262,22 @@ groups:
         annotations:
           summary: A push subscription is disabled because its receiver responded with status 410.
           remedy: Correct the URL or the receiver, and then [resume the subscription](../reference/webhooks.md#responses-and-retries). Delete the subscription if it is no longer needed.
+
+  - name: transactions
+    rules:
+      - alert: TransactionOpenLong
+        # Kafka's Java client has a default timeout of one minute.
+        expr: max by (cluster) (ottla_transaction_oldest_open_age_seconds) > 120
+        for: 3m
+        labels: {severity: warn}
+        annotations:
+          summary: A transaction has been open for more than two minutes. Consumers of its partitions receive no later records until it ends.
+          remedy: Run `ottla transactions list`. Restart the producer, or [abort the transaction](../reference/transactions.md#aborting-a-transaction).
+      - alert: TransactionHanging
+        # The maximum timeout is 15 minutes.
+        expr: max by (cluster) (ottla_transaction_oldest_open_age_seconds) > 1020
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: A partition has a transaction that is older than the maximum timeout, so its coordinator cannot end it.
+          remedy: Restore the offline partitions, if there are any. Otherwise, see [Hanging transactions](../reference/transactions.md#hanging-transactions).

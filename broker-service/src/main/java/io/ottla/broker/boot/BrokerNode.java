@@ -398,6 +398,12 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   }
 
   @Override
+  public long oldestTransactionAgeMs() {
+    ReplicaManager manager = replicas;
+    return manager == null ? 0 : manager.oldestTransactionAgeMs();
+  }
+
+  @Override
   public BrokerActivity activity() {
     ReplicaManager manager = replicas;
     GroupCoordinatorService coordinators = groups;

@@ -1,5 +1,6 @@
 package io.ottla.broker.boot;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.coordinator.MarkerCalls;
 import io.ottla.broker.gateway.ClusterTransactionGateway;
 import io.ottla.broker.gateway.GatewayFactory;
@@ -7,6 +8,7 @@ import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.http.internal.TransactionEndpoints;
 import io.ottla.broker.http.outbound.PeerTransactionCalls;
+import io.ottla.broker.metrics.TransactionMetrics;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.TransactionMemory;
 import io.ottla.broker.txn.LocalMarkers;
@@ -49,5 +51,10 @@ class TransactionWiring {
     return new ClusterTransactionGateway(view, local,
         at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget), gateways.admin(List.of()), clock,
         THREADS);
+  }
+
+  @Bean
+  TransactionMetrics transactionMetrics(MeterRegistry meters, TransactionCoordinators coordinators) {
+    return new TransactionMetrics(meters, coordinators::stats);
   }
 }

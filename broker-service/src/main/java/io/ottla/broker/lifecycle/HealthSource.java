@@ -24,6 +24,11 @@ public interface HealthSource {
     return 0;
   }
 
+  /** Returns the age of the oldest open transaction in the partitions that this broker leads, or 0 if none is open. */
+  default long oldestTransactionAgeMs() {
+    return 0;
+  }
+
   default BrokerActivity activity() {
     return BrokerActivity.NONE;
   }

@@ -68,6 +68,9 @@ public final class BrokerMetrics {
     FunctionCounter.builder("ottla.produce.duplicates", source, from -> from.producers().duplicateBatches())
         .description("Duplicate batches that were acknowledged with the offsets of the originals").register(registry);
     idempotency();
+    gauge("ottla.transaction.oldest.open.age.seconds",
+        "Age of the oldest open transaction in the partitions that this broker leads; 0 if there is none",
+        from -> from.oldestTransactionAgeMs() / 1_000.0);
     for (BrokerState state : BrokerState.values()) {
       Gauge.builder("ottla.broker.state", source, from -> from.status().state() == state ? 1 : 0)
           .description("1 for this broker's current state")

@@ -372,6 +372,18 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return partitions.replicas().stream().mapToLong(LocalReplica::followerLag).max().orElse(0);
   }
 
+  /** Returns the age of the oldest open transaction in the partitions that this broker leads, or 0 if none is open. */
+  public long oldestTransactionAgeMs() {
+    long nowMs = clock.now().latestMs();
+    long oldestMs = nowMs;
+    for (LocalReplica hosted : partitions.replicas()) {
+      if (hosted.leads()) {
+        oldestMs = Math.min(oldestMs, hosted.log().oldestOpenTransactionMs().orElse(nowMs));
+      }
+    }
+    return nowMs - oldestMs;
+  }
+
   public Counts counts() {
     int leaders = 0;
     int never = 0;
