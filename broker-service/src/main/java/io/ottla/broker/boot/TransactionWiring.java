@@ -46,11 +46,14 @@ class TransactionWiring {
   }
 
   @Bean
-  TransactionGateway transactionGateway(BrokerView view, TransactionCoordinators local, StreamLoop peers,
+  TransactionGateway transactionGateway(BrokerNode node, BrokerView view, TransactionCoordinators local,
+      StreamLoop peers,
       GatewayFactory gateways, MemoryBudget budget, MonotonicClock clock) {
-    return new ClusterTransactionGateway(view, local,
+    TransactionGateway gateway = new ClusterTransactionGateway(view, local,
         at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget), gateways.admin(List.of()), clock,
         THREADS);
+    node.verifyTransactionsWith(gateway);
+    return gateway;
   }
 
   @Bean
