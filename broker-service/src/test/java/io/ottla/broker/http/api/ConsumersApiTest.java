@@ -177,6 +177,19 @@ class ConsumersApiTest {
     assertThat(poll()).isEqualTo("[]");
   }
 
+  @Test
+  void aConsumerCanReturnToTheCommittedOffsets() throws Exception {
+    write("1", "2", "3");
+    expect(204, "POST", C1 + "/subscription", subscribeTo("orders"));
+    assertThat(poll()).contains("\"offset\":2");
+    expect(204, "POST", C1 + "/offsets", "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"next_offset\":1}]}");
+
+    expect(204, "POST", C1 + "/positions/committed", null);
+
+    assertThat(poll()).contains("\"offset\":1").doesNotContain("\"offset\":0");
+    expect(404, "POST", GROUP + "/instances/none/positions/committed", null);
+  }
+
   /**
    * The second consumer waits for more than there is, then gets what there is; the third has no room for as much as it
    * waits for.

@@ -75,6 +75,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition readRecord produceRecords
       tailPartition tailTopic
       produceBatch createConsumer subscribe assignPartitions poll commitOffsets seek seekToBeginning seekToEnd
+      seekToCommitted
       listConsumerGroups listGroupConsumers describeGroupConsumer listConsumerAssignments
       describeConsumerAssignment listLags describeLag describeLagSummary deleteConsumer
       describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup

@@ -86,6 +86,7 @@ public final class ConsumerOffsetsController {
 
   @Operation(operationId = "listCommittedOffsets", summary = "List the committed offsets of a consumer's group")
   @ApiResponse(responseCode = "200", description = "The offset of the next record in each partition.")
+  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @GetMapping("/instances/{instance}/offsets")
   CommittedView committed(GroupGateway groups, ClientListener listener, HeldMemory memory, @PathVariable String group,
       @PathVariable String instance, @RequestBody(required = false) ConsumerBody body,
@@ -98,6 +99,7 @@ public final class ConsumerOffsetsController {
   @Operation(operationId = "listGroupOffsets", summary = "List the committed offsets of a group", description = "A "
       + "client without a consumer keeps its position by reading from these offsets and committing new ones.")
   @ApiResponse(responseCode = "200", description = "The offset of the next record in each partition.")
+  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @GetMapping("/offsets")
   CommittedView committed(GroupGateway groups, ClientListener listener, HeldMemory memory, @PathVariable String group,
       @RequestBody(required = false) ConsumerBody body,
@@ -179,6 +181,15 @@ public final class ConsumerOffsetsController {
       @RequestBody(required = false) ConsumerBody body) {
     seek(groups, group, instance, body.requiredPartitions(),
         one -> records.offsets(one.topic(), one.partition()).end());
+  }
+
+  @Operation(operationId = "seekToCommitted", summary = "Seek to the committed offsets", description = "Applies to all "
+      + "of the consumer's partitions. Use it to process records again after an atomic write has failed.")
+  @ApiResponse(responseCode = "204", description = "The next poll starts at the group's offsets.")
+  @PostMapping("/instances/{instance}/positions/committed")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  void seekToCommitted(GroupGateway groups, @PathVariable String group, @PathVariable String instance) {
+    groups.call(new GroupCall.Rewind(group, instance));
   }
 
   /** Seeks the consumer. Checks the assignment before looking up offsets, because the partitions may not exist. */
