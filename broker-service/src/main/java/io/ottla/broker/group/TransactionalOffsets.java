@@ -44,9 +44,22 @@ public final class TransactionalOffsets {
   /** Writes the offsets as pending. The caller has called {@link #requireOngoing} in the same operation. */
   void stage(VerifiedTransaction transaction, Collection<OfOffset> commits, @Nullable String user) {
     long order = context.nextEpoch();
-    context.write(commits.stream().map(commit -> new OfPending(commit.group(), transaction.producerId(),
-        commit.partition(), new PendingOffset(transaction.serial(), order, Objects.requireNonNull(commit.offset()))))
+    context.write(commits.stream().filter(commit -> !isStaged(transaction, commit))
+        .map(commit -> new OfPending(commit.group(), transaction.producerId(),
+            commit.partition(),
+            new PendingOffset(transaction.serial(), order, Objects.requireNonNull(commit.offset()))))
         .toList(), user);
+  }
+
+  /** Returns whether this is a repeated request, which must not move the offset behind those that were staged since. */
+  private boolean isStaged(VerifiedTransaction transaction, OfOffset commit) {
+    Group group = context.store().group(commit.group());
+    CommittedOffset next = Objects.requireNonNull(commit.offset());
+    return group != null && group.pending().in(commit.partition()).stream()
+        .filter(entry -> entry.producerId() == transaction.producerId()).map(OfPending::value)
+        .anyMatch(staged -> staged.serial() == transaction.serial()
+            && staged.offset().position().equals(next.position())
+            && staged.offset().metadata().equals(next.metadata()));
   }
 
   /**
