@@ -1,5 +1,7 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.transaction.Producer;
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -241,5 +243,91 @@ class CoordinatorShardTest {
     call(new Confirm(GROUP, "a", poll.id(), false));
     assertThat(call(new BeginPoll(GROUP, "a", 3, 0, 10_000, null)).assignment().parts().getFirst().position())
         .isEqualTo(START);
+  }
+
+  private static GroupCall.StageOffsets stage(long producerId, long offset, @Nullable Long expected) {
+    return new GroupCall.StageOffsets(GROUP, null, "t", new Producer(producerId, (short) 0),
+        List.of(new OffsetCommit(new TopicPartition("orders", 0), new Position(offset, -1), "", false, expected)),
+        null);
+  }
+
+  private static GroupCall.EndTransaction end(long producerId, boolean commit) {
+    return new GroupCall.EndTransaction(GROUP, producerId, 1, commit);
+  }
+
+  @Test
+  void offsetsAreNotStagedIfTheTransactionEndsDuringItsVerification() throws InterruptedException {
+    CompletableFuture<Long> serial = new CompletableFuture<>();
+    verifier = _ -> serial;
+    CompletableFuture<Boolean> staged = ask(stage(1, 5, null));
+    call(end(1, false));
+    serial.complete(1L);
+
+    assertRefused(staged, ErrorCode.INVALID_TXN_STATE);
+    assertThat(call(new Committed(GROUP))).isEmpty();
+  }
+
+  @Test
+  void aFailedVerificationIsARejection() throws InterruptedException {
+    verifier = _ -> CompletableFuture.failedFuture(ErrorCode.PRODUCER_FENCED.exception("fenced"));
+    assertRefused(ask(stage(1, 5, null)), ErrorCode.PRODUCER_FENCED);
+    for (ErrorCode code : List.of(ErrorCode.INDETERMINATE, ErrorCode.NOT_COORDINATOR)) {
+      verifier = _ -> CompletableFuture.<Long>failedFuture(code.exception("failover")).thenApply(serial -> serial);
+      assertRefused(ask(stage(1, 5, null)), ErrorCode.LEADER_NOT_AVAILABLE);
+    }
+  }
+
+  @Test
+  void aCoordinatorThatClosesDuringTheVerificationStagesNothing() throws InterruptedException {
+    CompletableFuture<Long> serial = new CompletableFuture<>();
+    verifier = _ -> serial;
+    CompletableFuture<Boolean> staged = ask(stage(1, 5, null));
+    failOver();
+    serial.complete(1L);
+
+    assertRefused(staged, ErrorCode.NOT_COORDINATOR);
+    assertThat(call(new Committed(GROUP))).isEmpty();
+  }
+
+  @Test
+  void aSecondTransactionIsCheckedAgainstTheOutcomeOfTheFirst() throws InterruptedException {
+    call(stage(1, 5, OffsetCommit.NONE));
+    CompletableFuture<Boolean> second = ask(stage(2, 5, OffsetCommit.NONE));
+    call(end(1, true));
+
+    assertRefused(second, ErrorCode.ILLEGAL_GROUP_STATE);
+  }
+
+  @Test
+  void aReadOfTheOffsetsWaitsForAnOpenTransactionButABackupDoesNot() throws InterruptedException {
+    call(commit(3));
+    call(stage(1, 5, null));
+    CompletableFuture<List<OffsetCommit>> impatient = ask(new Committed(GROUP));
+    nowMs += GroupCall.TRANSACTION_WAIT_MS;
+    shard.update(topics, false);
+    assertRefused(impatient, ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    assertThat(call(new Committed(GROUP, true))).isEqualTo(commit(3).offsets());
+
+    CompletableFuture<List<OffsetCommit>> read = ask(new Committed(GROUP));
+    assertThat(read).isNotDone();
+    call(end(1, true));
+    assertThat(read).isCompletedWithValue(commit(5).offsets());
+    assertThat(rebalances.sum()).isZero();
+  }
+
+  @Test
+  void theEndOfATransactionWakesAPollThatWaitsForItsPartition() throws InterruptedException {
+    call(stage(1, 5, null));
+    join("a");
+    Assignment without = poll("a").assignment();
+    assertThat(without.parts()).extracting(part -> part.id().partition()).containsExactly(1);
+    CompletableFuture<Poll> change = ask(new GroupCall.AwaitChange(GROUP, "a", 1, without.epoch(), 10_000));
+    assertThat(change).isNotDone();
+
+    call(end(1, true));
+
+    assertThat(change).isDone();
+    assertThat(change.join().assignment().parts()).extracting(part -> part.position())
+        .containsExactly(new Position(5, -1), START);
   }
 }

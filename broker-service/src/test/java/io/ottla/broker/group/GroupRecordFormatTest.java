@@ -48,6 +48,14 @@ class GroupRecordFormatTest {
   }
 
   @Test
+  void aPendingOffsetHasAFixedFormat() {
+    GroupEntry.OfPending pending = new GroupEntry.OfPending("g", 300, GroupFixture.id(1, 2),
+        new PendingOffset(2, 7, new CommittedOffset(new Position(5, -1), "m", 9, false, 4)));
+    assertStored(pending, "050267ad020000000000000000000000000000000103", "01030806000a0005026d");
+    assertStored(pending.tombstone(), "050267ad020000000000000000000000000000000103", null);
+  }
+
+  @Test
   void theRecordsOfKafkaMembersHaveAFixedFormat() {
     KafkaMember kafka = new KafkaMember(new MemberClient("c", "h", "i", null), 9, 4, "r", "", new TreeSet<>(),
         new KafkaMember.Classic(7, List.of(new ClassicMessages.Protocol("p", new Opaque(new byte[] {1}))),

@@ -7,7 +7,9 @@ import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.coordinator.FakeGroups;
+import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
+import io.ottla.broker.coordinator.TransactionCall;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.ClusterGroupGateway;
 import io.ottla.broker.gateway.GatewayFactory;
@@ -19,8 +21,10 @@ import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
 import io.ottla.broker.kafka.api.groups.GroupApis;
 import io.ottla.broker.state.Now;
+import io.ottla.broker.transaction.AtomicWrite;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
@@ -38,6 +42,7 @@ import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.access.AclEnforcer;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +81,9 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -98,6 +106,7 @@ import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.SyncGroupResponse;
+import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -125,6 +134,8 @@ class GroupApisTest {
   private String source = "127.0.0.1";
   private int brokerId = 1;
   private boolean oldest;
+  private boolean requireStable;
+  private String transactionalId = "t";
 
   GroupApisTest() {
     log.create("secret", 1, 1);
@@ -230,13 +241,24 @@ class GroupApisTest {
             new OffsetCommitRequestPartition().setCommittedOffset(5).setCommittedMetadata(null)))).toList()));
   }
 
+  /** Stages offset 8 of partition 0 for producer 1. */
+  private TxnOffsetCommitResponse stage(String member, int generation, String... topics) {
+    return send(ApiKeys.TXN_OFFSET_COMMIT, TxnOffsetCommitResponse.class, _ -> new TxnOffsetCommitRequestData()
+        .setTransactionalId(transactionalId).setProducerId(1).setGroupId(GROUP).setMemberId(member)
+        .setGenerationIdOrMemberEpoch(generation)
+        .setTopics(
+            Stream.of(topics).map(topic -> new TxnOffsetCommitRequestTopic().setName(topic).setPartitions(List.of(
+                new TxnOffsetCommitRequestPartition().setCommittedOffset(8).setCommittedMetadata(null)))).toList()));
+  }
+
   /** Fetches the offsets of partition 0, which the request names twice, or all offsets if no topic is given. */
   private OffsetFetchResponse fetch(String... topics) {
     OffsetFetchRequestGroup group = new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(topics.length == 0 ? null
         : Stream.of(topics)
             .map(topic -> new OffsetFetchRequestTopics().setName(topic).setPartitionIndexes(List.of(0, 0))).toList());
     return send(ApiKeys.OFFSET_FETCH, OffsetFetchResponse.class, version -> OffsetFetchRequest.Builder
-        .forTopicNames(new OffsetFetchRequestData().setGroups(List.of(group)), false).build(version).data());
+        .forTopicNames(new OffsetFetchRequestData().setGroups(List.of(group)).setRequireStable(requireStable), false)
+        .build(version).data());
   }
 
   private List<String> fetched(String... topics) {
@@ -449,6 +471,67 @@ class GroupApisTest {
     assertThat(errors(commit("", -1, "orders"))).isEmpty();
     assertThat(join("", 10_000).error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
     assertThat(joinByHeartbeat(null, "orders").data().errorMessage()).contains("ottla features upgrade");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTransactionsOffsetIsUnstableUntilItCommits(boolean lowest) {
+    List<TransactionCall.Join> verified = new ArrayList<>();
+    ((FakeGroups) groups).verifyWith(join -> {
+      verified.add(join);
+      return CompletableFuture.completedFuture(1L);
+    });
+    oldest = lowest;
+    assertThat(errors(stage("", -1, "orders", "missing"))).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(verified).extracting(TransactionCall.Join::add).containsExactly(!lowest);
+    assertThat(fetched("orders")).containsExactly("orders -1 NONE");
+
+    oldest = false;
+    requireStable = true;
+    assertThat(fetched("orders", "secret")).containsExactly("orders -1 UNSTABLE_OFFSET_COMMIT", "secret -1 NONE");
+    assertThat(fetched()).containsExactly("orders -1 UNSTABLE_OFFSET_COMMIT");
+    groups.call(new GroupCall.EndTransaction(GROUP, 1, 1, true));
+    assertThat(fetched()).containsExactly("orders 8 NONE");
+  }
+
+  @Test
+  void aTransactionalCommitFailsWithErrorsThatProducersHandle() {
+    assertThat(errors(stage("m", 1, "orders"))).containsExactly(Errors.ILLEGAL_GENERATION);
+    int epoch = joinByHeartbeat(null, "orders").data().memberEpoch();
+    assertThat(errors(stage("m", epoch + 1, "orders"))).containsExactly(Errors.ILLEGAL_GENERATION);
+    assertThat(errors(stage("other", epoch, "orders"))).containsExactly(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(errors(stage("m", epoch, "orders"))).isEmpty();
+
+    Map.of(ErrorCode.PRODUCER_FENCED, Errors.INVALID_PRODUCER_EPOCH, ErrorCode.INVALID_TXN_STATE,
+        Errors.TRANSACTION_ABORTABLE, ErrorCode.CONCURRENT_TRANSACTIONS, Errors.COORDINATOR_LOAD_IN_PROGRESS,
+        ErrorCode.INDETERMINATE, Errors.COORDINATOR_NOT_AVAILABLE).forEach((code, error) -> {
+          ((FakeGroups) groups).verifyWith(_ -> CompletableFuture.failedFuture(code.exception("rejected")));
+          assertThat(errors(stage("m", epoch, "orders"))).containsExactly(error);
+        });
+    oldest = true;
+    ((FakeGroups) groups)
+        .verifyWith(_ -> CompletableFuture.failedFuture(ErrorCode.INVALID_TXN_STATE.exception("none")));
+    assertThat(errors(stage("", -1, "orders"))).containsExactly(Errors.INVALID_TXN_STATE);
+  }
+
+  @Test
+  void aTransactionalCommitNeedsAclsOnTheIdTheGroupAndTheTopic() {
+    caller = "alice";
+    assertThat(errors(stage("", -1, "orders"))).containsExactly(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    allow(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "t");
+    assertThat(errors(stage("", -1, "orders"))).containsExactly(Errors.GROUP_AUTHORIZATION_FAILED);
+    allow(AclOperation.READ, ResourceType.GROUP, GROUP);
+    allow(AclOperation.READ, ResourceType.TOPIC, "orders");
+    assertThat(stage("", -1, "orders", "secret").errorCounts())
+        .isEqualTo(Map.of(Errors.NONE, 1, Errors.TOPIC_AUTHORIZATION_FAILED, 1));
+
+    caller = "admin";
+    assertThat(errors(stage("", -1, "secret"))).isEmpty();
+    transactionalId = AtomicWrite.ID_PREFIX + "1";
+    assertThat(errors(stage("", -1, "orders"))).containsExactly(Errors.INVALID_PRODUCER_ID_MAPPING);
+    caller = "alice";
+    requireStable = true;
+    assertThat(fetched()).containsExactly("orders -1 UNSTABLE_OFFSET_COMMIT");
   }
 
   @Test
