@@ -1,0 +1,116 @@
+package io.ottla.broker.partition;
+
+import static io.ottla.broker.log.TransactionalLogs.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.log.TransactionalLogs;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.TransactionMarker;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class TransactionalPartitionTest {
+  private final GuardedCluster cluster = new GuardedCluster();
+  private final DecompressionLimit decompression = DecompressionLimit.rejecting();
+
+  private DirectPartition leader() {
+    return cluster.leader().partition.direct();
+  }
+
+  private CompletableFuture<AppendOutcome> send(ByteBuffer batch, long verifiedSerial) {
+    return leader().append(batch, false, new DirectPartition.AppendOptions(1, 1_000, HeldMemory.unlimited()),
+        decompression, null, verifiedSerial);
+  }
+
+  private CompletableFuture<AppendOutcome> end(long serial, boolean commit) {
+    return leader().appendMarker(new TransactionMarker(1, (short) 0, 0, serial, commit), 1_000);
+  }
+
+  private long latest(boolean readCommitted) {
+    return leader().lookUp(new OffsetQuery.Latest(), DirectPartition.NO_EPOCH, readCommitted, decompression)
+        .orElseThrow().offset();
+  }
+
+  private void assertCommittedEverywhere(String... records) {
+    for (int broker : GuardedCluster.IDS) {
+      GuardedCluster.Node node = cluster.node(broker);
+      assertThat(node.log.lastStableOffset(node.replica.highWatermark())).isEqualTo(node.log.logEndOffset());
+      assertThat(TransactionalLogs.readCommitted(node.log, 0, node.replica.highWatermark(), 1).values())
+          .containsExactly(records);
+    }
+  }
+
+  @Test
+  void aMarkerAndItsCopyAreAcknowledgedOnlyWhenTheMarkerIsCommitted() {
+    var data = send(batch(1, 0, 0, "a=1"), 1);
+    cluster.replicate();
+    var requests = List.of(end(1, true), end(1, true));
+    cluster.leader().replica.flush();
+    assertThat(requests).noneMatch(CompletableFuture::isDone);
+    assertThat(latest(true)).isZero();
+    assertThat(latest(false)).isEqualTo(1);
+    assertThat(leader().lookUp(new OffsetQuery.AtTime(0), DirectPartition.NO_EPOCH, true, decompression)).isEmpty();
+
+    cluster.replicate();
+    assertThat(data).isCompletedWithValueMatching(AppendOutcome.Ok.class::isInstance);
+    assertThat(requests).allMatch(request -> request.isDone() && request.join() instanceof AppendOutcome.Ok);
+    assertThat(latest(true)).isEqualTo(2);
+    assertCommittedEverywhere("a=1");
+  }
+
+  @Test
+  void aMarkerThatALeaderChangeLosesHasAnUnknownOutcomeAndItsRetryIsAppended() {
+    var _ = send(batch(1, 0, 0, "a=1"), 1);
+    cluster.replicate();
+    var requests = List.of(end(1, false), end(1, false));
+    cluster.elect(2);
+    cluster.replicate();
+    assertThat(requests).allMatch(request -> request.isDone() && request.join() instanceof AppendOutcome.Failed failed
+        && failed.code() == ErrorCode.INDETERMINATE);
+    assertThat(cluster.node(1).log.abortedTransactions(0, 2)).isEmpty();
+    assertThat(latest(true)).isZero();
+    assertThat(leader().needsVerification(batch(1, 0, 1, "a=2"))).isFalse();
+
+    var _ = end(1, false);
+    var _ = send(batch(1, 0, 1, "b=1"), 2);
+    var _ = end(2, true);
+    cluster.replicate();
+    assertCommittedEverywhere("b=1");
+  }
+
+  @Test
+  void aReplicaThatCopiesACompactedLogKnowsItsTransactions() {
+    for (int serial = 1; serial <= 30; serial++) {
+      var _ = send(batch(1, 0, serial - 1, "k" + serial % 2 + "=" + serial), serial);
+      var _ = end(serial, serial % 3 != 0);
+    }
+    var _ = send(batch(1, 0, 30, "k0=open"), 31);
+    cluster.replicate();
+    cluster.leader().compact();
+    cluster.replaceDisk(3);
+    cluster.elect(3);
+    cluster.replicate();
+    assertThat(latest(true)).isEqualTo(60);
+    var _ = end(30, true);
+    assertThat(cluster.leader().log.logEndOffset()).isEqualTo(61);
+
+    var aborted = leader().abortHanging(1, (short) 0, 1_000);
+    cluster.replicate();
+    assertThat(aborted).isCompletedWithValueMatching(AppendOutcome.Ok.class::isInstance);
+    assertThat(TransactionalLogs.readCommitted(cluster.leader().log, 0, 62, 200).values()).endsWith("k0=28", "k1=29")
+        .doesNotContain("k1=27", "k0=2");
+  }
+
+  @Test
+  void aFollowerRejectsAMarker() {
+    assertThatThrownBy(
+        () -> cluster.node(2).partition.direct().appendMarker(new TransactionMarker(1, (short) 0, 0, 1, true), 1_000)
+            .join())
+        .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
+  }
+}
