@@ -141,12 +141,13 @@ final class LogTruncation {
   private void restart(long newStartOffset) throws IOException {
     resetPending = true;
     guards.reset();
+    producers.aborts().reset(newStartOffset);
     try {
       try {
         segments.restart(newStartOffset);
       } finally {
-        // This follows the new view, so that a concurrent reader never sees old records without their transactions.
-        producers.reset(newStartOffset);
+        // This follows the new view, so that a concurrent reader never takes the old records for stable.
+        producers.reset();
         epochs.clear();
       }
       finishReset();

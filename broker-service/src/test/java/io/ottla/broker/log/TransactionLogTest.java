@@ -12,6 +12,7 @@ import io.ottla.broker.log.producer.AbortIndex;
 import io.ottla.broker.log.producer.ProducerSnapshots;
 import io.ottla.broker.log.producer.UnknownProducerException;
 import io.ottla.broker.log.segment.SegmentNames;
+import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AbortedTransaction;
@@ -24,12 +25,15 @@ import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TransactionLogTest {
   private static final long NOW = Batches.NOW;
@@ -355,6 +359,47 @@ class TransactionLogTest {
     disk.losePower(new Random(1));
     open();
     assertThat(end(1, 0, 1, false)).isFalse();
+  }
+
+  @Test
+  void aSnapshotFromBeforeADeletedMarkerDoesNotReopenItsTransaction() {
+    write(batch(2, 0, 0, "a=1"));
+    write(batch(4, 0, 0, "b=1"));
+    restart();
+    end(2, 1, 1, true);
+    log.segments().roll();
+    plain("c=1");
+    write(batch(4, 0, 1, "b=2"));
+    plain("d=1");
+    log.raiseLogStart(3, 3);
+    log.truncateTo(5); // removes the newer snapshots
+    assertThat(stable()).isEqualTo(4);
+    end(4, 1, 1, false);
+    assertThat(stable()).isEqualTo(6);
+    assertThat(committed()).containsExactly("c=1");
+  }
+
+  @Test
+  void theIndexIsShortenedAndReloadedOnARealDisk(@TempDir Path root) throws IOException {
+    store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(9, 9)), CONFIG);
+    log = create(store);
+    for (int serial = 1; serial <= 200; serial++) {
+      send(batch(1, 0, serial - 1, "a=" + serial), serial);
+      end(1, 0, serial, serial == 180);
+      if (serial == 150) {
+        log.segments().roll();
+      }
+    }
+    log.raiseLogStart(300, 400);
+    assertThat(committed()).containsExactly("a=180");
+    store.closeCleanly(1);
+
+    store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(9, 9)), CONFIG);
+    assertThat(store.start().isCorrupt()).isFalse();
+    log = store.log(Batches.ID).orElseThrow();
+    assertThat(log.abortedTransactions(0, 400)).hasSize(49);
+    assertThat(committed()).containsExactly("a=180");
+    store.closeCleanly(1);
   }
 
   @Test

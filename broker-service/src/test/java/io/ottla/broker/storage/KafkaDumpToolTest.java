@@ -20,6 +20,7 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.time.TimeInterval;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,9 +37,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -370,12 +368,9 @@ class KafkaDumpToolTest {
     assertTheToolAgrees(4);
   }
 
-  /** Nobody writes them here, but a follower takes what its leader has. */
   @Test
   void aControlBatchIsShownAsWhatItIs() throws IOException {
-    MemoryRecords marker = MemoryRecords.withEndTransactionMarker(0, NOW, 1, PRODUCER, (short) 3,
-        new EndTransactionMarker(ControlRecordType.COMMIT, 5));
-    log.appendAsFollower(marker.buffer(), 1);
+    log.appendMarker(new TransactionMarker(PRODUCER, (short) 3, 5, 1, true), 1, NOW);
     store.closeCleanly(1);
     Output output = DumpTool.run(files(".log"), "--print-data-log");
     assertThat(output.batches()).singleElement().matches(batch -> batch.control() && batch.valid());

@@ -180,27 +180,31 @@ public final class AbortIndex {
     if (stored == null || obsolete == 0 || 2 * obsolete < stored.count()) {
       return;
     }
+    AbortSlots rest;
     try {
-      AbortSlots rest = obsolete == stored.count() ? null : replace(stored, obsolete);
-      view = new View(rest, now.buffered(), firstSegmentOffset, now.generation() + 1);
-      stored.file().close();
-      if (rest == null) {
-        directory.delete(FILE);
-      }
-      directory.flush();
+      rest = obsolete == stored.count() ? null : copy(stored, obsolete);
     } catch (StorageFullException e) {
       directory.delete(TEMPORARY);
       LOG.debug("partition={} has no disk space to shorten its aborted transactions: {}", directory.metadata().id(),
           e.getMessage());
+      return;
     }
+    // The old file is closed before it is replaced, because an idle file is reopened by name.
+    view = new View(rest, now.buffered(), firstSegmentOffset, now.generation() + 1);
+    stored.file().close();
+    if (rest == null) {
+      directory.delete(FILE);
+    } else {
+      rest.file().renameTo(FILE);
+    }
+    directory.flush();
   }
 
-  private AbortSlots replace(AbortSlots stored, long fromSlot) throws IOException {
+  private AbortSlots copy(AbortSlots stored, long fromSlot) throws IOException {
     SegmentFile file = directory.open(TEMPORARY);
     try {
       AbortSlots rest = stored.copy(fromSlot, file);
       file.flush();
-      file.renameTo(FILE);
       return rest;
     } catch (IOException | RuntimeException e) {
       file.close();
@@ -208,8 +212,8 @@ public final class AbortIndex {
     }
   }
 
-  /** Empties the index for a log reset, which deletes the file. */
-  void reset(long newStartOffset) throws IOException {
+  /** Empties the index and closes its file. Must be called before a log reset deletes the file. */
+  public void reset(long newStartOffset) throws IOException {
     View now = view;
     view = new View(null, TreePVector.empty(), Math.min(Math.max(now.floor(), lastOffset(now) + 1), newStartOffset),
         now.generation() + 1);

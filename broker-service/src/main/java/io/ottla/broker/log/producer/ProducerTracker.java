@@ -172,13 +172,8 @@ public final class ProducerTracker {
     aborts.truncate(view.logEndOffset());
   }
 
-  /** Clears the state for a log reset. The reset deletes the snapshots and the index together with the segments. */
-  public void reset(long newStartOffset) throws IOException {
-    clear();
-    aborts.reset(newStartOffset);
-  }
-
-  private synchronized void clear() {
+  /** Clears the state for a log reset. The reset deletes the snapshot files together with the segments. */
+  public synchronized void reset() {
     checkpoints.clear();
     states = ProducerStates.EMPTY;
     sinceCheckpoint = 0;
