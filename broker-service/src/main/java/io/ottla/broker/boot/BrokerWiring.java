@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.gateway.AppliedEverywhere;
+import io.ottla.broker.gateway.AtomicWriteGateway;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GatewayLimits;
@@ -131,6 +132,11 @@ public class BrokerWiring {
         clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
         producerIds, metrics::queued, peers.eventLoop(), schemas);
+  }
+
+  @Bean
+  AtomicWriteGateway atomicWriteGateway(ClusterRecordGateway records, TransactionGateway transactions) {
+    return records.atomicWrites(transactions);
   }
 
   @Bean

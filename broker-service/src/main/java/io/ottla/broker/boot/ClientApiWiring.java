@@ -60,7 +60,8 @@ import org.springframework.util.function.SingletonSupplier;
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
     SchemaController.class,
-    AdminApiWiring.class, QueueApiWiring.class, TailWiring.class, ConsoleWiring.class, ErrorAdvice.class,
+    AdminApiWiring.class, AtomicWriteWiring.class, QueueApiWiring.class, TailWiring.class, ConsoleWiring.class,
+    ErrorAdvice.class,
     MetadataController.class,
     AdminController.class,
     ProduceController.class,

@@ -10,6 +10,7 @@ import io.ottla.broker.gateway.fetch.RecordPage;
 import io.ottla.broker.gateway.fetch.TopicRead;
 import io.ottla.broker.gateway.fetch.TopicReadCommand;
 import io.ottla.broker.gateway.fetch.TopicReadResult;
+import io.ottla.broker.gateway.produce.AtomicRequest;
 import io.ottla.broker.gateway.produce.BatchSender;
 import io.ottla.broker.gateway.produce.GuardedRequest;
 import io.ottla.broker.gateway.produce.InFlightBatch;
@@ -140,10 +141,9 @@ public final class ClusterRecordGateway implements RecordGateway {
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     MetadataImage image = view.image();
     if (command.guard() != null && image.level() < MetadataLevel.KAFKA_PROTOCOL) {
-      throw unsupportedLevel(image);
+      throw unsupportedLevel("Idempotency keys, producer sessions and conditional writes", image);
     }
-    TopicImage topic = topic(image, command.topic());
-    requireNotInternal(image, topic);
+    TopicImage topic = ProduceRules.writableTopic(image, command.topic());
     return topic.hasSchema()
         ? SchemaCheck.countingRejections(schemas, command, () -> produce(command, image, topic, memory))
         : produce(command, image, topic, memory);
@@ -158,9 +158,21 @@ public final class ClusterRecordGateway implements RecordGateway {
         .run(SchemaCheck.run(schemas, topic, command, memory), memory);
   }
 
-  private static OttlaException unsupportedLevel(MetadataImage image) {
-    return ErrorCode.UNSUPPORTED_LEVEL.exception("Idempotency keys, producer sessions and conditional writes require "
-        + "metadata level " + MetadataLevel.KAFKA_PROTOCOL + ", but the cluster has level " + image.level()
+  /** Returns the gateway of atomic writes, whose batches take the same path to the leaders as this gateway's. */
+  public AtomicWriteGateway atomicWrites(TransactionGateway transactions) {
+    return (command, caller, groups, memory) -> {
+      if (view.image().level() < MetadataLevel.KAFKA_PROTOCOL) {
+        throw unsupportedLevel("Transactions", view.image());
+      }
+      String user = caller.principal().equals(Caller.ANONYMOUS) ? "" : caller.principal();
+      return new AtomicRequest(command, new AtomicRequest.Context(router.forCallers(List.of(caller)), sender, schemas,
+          transactions, groups, user, view.brokerEpoch())).run(memory);
+    };
+  }
+
+  private static OttlaException unsupportedLevel(String features, MetadataImage image) {
+    return ErrorCode.UNSUPPORTED_LEVEL.exception(features + " require metadata level " + MetadataLevel.KAFKA_PROTOCOL
+        + ", but the cluster has level " + image.level()
         + ". Upgrade all nodes, then run: ottla features upgrade");
   }
 
@@ -175,13 +187,6 @@ public final class ClusterRecordGateway implements RecordGateway {
       rules.put(topic.id(), known);
     }
     return known;
-  }
-
-  private static void requireNotInternal(MetadataImage image, TopicImage topic) {
-    if (image.isInternal(topic)) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "Topic " + topic.name() + " is internal: only the cluster writes to it.");
-    }
   }
 
   @Override
@@ -338,7 +343,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   public long deleteRecords(String topic, int partition, long offset) {
     TopicIdPartition id = partition(topic, partition);
     MetadataImage image = view.image();
-    image.topic(id.topicId()).ifPresent(known -> requireNotInternal(image, known));
+    image.topic(id.topicId()).ifPresent(known -> ProduceRules.requireNotInternal(image, known));
     // The offset is resolved once, so that a retry deletes no more than the first attempt.
     long keepFrom = offset < 0 ? offsets(topic, partition).end() : offset;
     return router.deleteRecords(id, keepFrom, clock.millis() + limits.leaderWaitMs());

@@ -94,6 +94,11 @@ public final class GroupCoordinator {
     return Murmur2.partition(group.getBytes(StandardCharsets.UTF_8), partitions);
   }
 
+  /** Throws INVALID_GROUP_ID unless a group or a consumer can have this name. */
+  public static void requireName(String name) {
+    CoordinatorContext.requireName(name);
+  }
+
   public GroupMembers members() {
     return members;
   }

@@ -41,6 +41,12 @@ public final class ClientGateways {
     return applies;
   }
 
+  /** Creates the missing topics, and returns false if none is missing or one is not created on first use. */
+  boolean autoCreateMissing(RequestContext context, List<String> topics) {
+    List<String> missing = topics.stream().filter(topic -> view.image().topic(topic).isEmpty()).toList();
+    return !missing.isEmpty() && missing.stream().allMatch(topic -> autoCreate(context, topic));
+  }
+
   public AutoTopicCreation autoTopicCreation() {
     return autoTopicCreation;
   }

@@ -23,6 +23,7 @@ import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordsRejectedException;
+import io.ottla.common.record.TransactionMarker;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -120,6 +121,15 @@ public class FakePartitions implements PartitionService {
       acknowledge.run();
     }
     return answer;
+  }
+
+  /** Ends a transaction in the producer state. A record without a key or a value takes the marker's offset. */
+  synchronized void appendMarker(TopicIdPartition partition, TransactionMarker marker) {
+    List<Record> log = logs.computeIfAbsent(partition, _ -> new ArrayList<>());
+    ByteBuffer batch = marker.toBatch(nowMs);
+    BatchFormat.stamp(batch, batch.position(), log.size(), 0);
+    producers.put(partition, producers.getOrDefault(partition, ProducerStates.EMPTY).after(batch));
+    log.add(new Record(log.size(), nowMs, null, null, List.of()));
   }
 
   /** Takes over what another leader has, as a follower does. */

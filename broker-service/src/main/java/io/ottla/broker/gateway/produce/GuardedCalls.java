@@ -26,7 +26,7 @@ final class GuardedCalls {
 
   private final LeaderRouter router;
   private final BatchSender sender;
-  private final long deadlineMs;
+  private long deadlineMs;
   private final Thread thread = Thread.currentThread();
   private final Queue<GuardedCall> calls = new ArrayDeque<>();
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -40,6 +40,19 @@ final class GuardedCalls {
   /** Adds a call for {@link #run}. A call's listener may add further calls. */
   void add(GuardedCall call) {
     calls.add(call);
+  }
+
+  /** Ends each call with the outcome of its current or next attempt. */
+  void stopRetrying() {
+    deadlineMs = Math.min(deadlineMs, router.nowMs());
+  }
+
+  /** Like {@link #run()}, and runs a task while the first attempts are in flight. */
+  void run(Runnable meanwhile) {
+    sendDue();
+    meanwhile.run();
+    LockSupport.unpark(thread); // a task that blocks can consume the wake-up of an outcome
+    run();
   }
 
   /** Blocks until all calls have ended. */

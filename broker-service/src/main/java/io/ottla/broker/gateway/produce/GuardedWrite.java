@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.transaction.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.record.BatchBuilder;
@@ -77,8 +78,24 @@ final class GuardedWrite {
   }
 
   ByteBuffer encode(WriteGuard marker, Compression compression) {
-    BatchBuilder builder = new BatchBuilder((int) Math.min(batchBytes, Integer.MAX_VALUE - 16L));
+    BatchBuilder builder = newBuilder();
     builder.guard(marker);
+    return encode(builder, compression);
+  }
+
+  /** Encodes the current batch as part of a transaction, in which a record's ordinal is its sequence number. */
+  ByteBuffer encode(Producer producer, Compression compression) {
+    BatchBuilder builder = newBuilder();
+    builder.producer(producer.id(), producer.epoch(), from);
+    builder.transactional();
+    return encode(builder, compression);
+  }
+
+  private BatchBuilder newBuilder() {
+    return new BatchBuilder((int) Math.min(batchBytes, Integer.MAX_VALUE - 16L));
+  }
+
+  private ByteBuffer encode(BatchBuilder builder, Compression compression) {
     for (int ordinal = from; ordinal < to; ordinal++) {
       if (all.timestamp(indexes[ordinal]) == ProducerRecords.NONE) {
         builder.leaderGivesTimes();

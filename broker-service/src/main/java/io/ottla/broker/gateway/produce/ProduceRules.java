@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.produce;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.TopicSettings;
@@ -20,6 +21,25 @@ public record ProduceRules(long imageIndex, int maxBatchBytes, boolean compacted
     return new ProduceRules(image.index(), settings.maxMessageBytes(), settings.compacts(),
         Compression.ofTopicSetting(settings.compressionType()).orElse(Compression.NONE),
         settings.idempotencyWindowMs());
+  }
+
+  /**
+   * Returns a topic to which clients may produce.
+   *
+   * @throws OttlaException if the topic does not exist or is internal
+   */
+  public static TopicImage writableTopic(MetadataImage image, String name) {
+    TopicImage topic =
+        image.topic(name).orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC.exception("Topic " + name + " not found."));
+    requireNotInternal(image, topic);
+    return topic;
+  }
+
+  public static void requireNotInternal(MetadataImage image, TopicImage topic) {
+    if (image.isInternal(topic)) {
+      throw ErrorCode.INVALID_REQUEST
+          .exception("Topic " + topic.name() + " is internal: only the cluster writes to it.");
+    }
   }
 
   /** Returns the failure of an invalid record, or null if the record may be sent to this partition. */

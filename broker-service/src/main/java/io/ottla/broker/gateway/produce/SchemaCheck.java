@@ -5,8 +5,10 @@ import io.ottla.broker.schema.Violation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,8 @@ public final class SchemaCheck {
   /** The result for a request in which every value may be written. */
   public static final SchemaCheck PASSED = new SchemaCheck(Map.of());
   private static final int MESSAGE_OVERHEAD = 100;
+  private static final String ERRORS = "errors";
+  private static final String RECORD = "record";
 
   private final Map<Integer, String> messages;
 
@@ -40,10 +44,9 @@ public final class SchemaCheck {
     ProducerRecords records = ProducerRecords.of(command.records());
     SchemaValidator.Session session = validator.open(memory);
     Map<Integer, String> messages = new HashMap<>();
-    List<Map<String, Object>> errors = new ArrayList<>();
-    String first = null;
+    Rejection rejection = new Rejection();
     try {
-      for (int i = 0; i < records.size() && errors.size() < Violation.MAX_REPORTED; i++) {
+      for (int i = 0; i < records.size() && !rejection.isFull(); i++) {
         List<Violation> violations = session.violations(topic, records.value(i), records.headers(i));
         if (violations.isEmpty()) {
           continue;
@@ -53,19 +56,46 @@ public final class SchemaCheck {
           memory.add(MESSAGE_OVERHEAD + 2L * message.length());
           messages.put(i, message);
         } else {
-          first = first != null ? first
-              : "The value of record " + i + " does not match the topic's schema" + violations.getFirst().location();
-          addErrors(errors, i, violations);
+          rejection.add(i, violations);
         }
       }
     } finally {
       session.releaseMemory();
     }
-    if (first != null) {
-      throw new OttlaException(ErrorCode.SCHEMA_VIOLATION, first + ". No record of this request was written.",
-          Map.of("errors", errors));
-    }
+    rejection.throwIfAny();
     return messages.isEmpty() ? PASSED : new SchemaCheck(messages);
+  }
+
+  /**
+   * Validates the values of an atomic write.
+   *
+   * @param byTopic the indexes of each topic's records; the topics must exist
+   * @throws OttlaException SCHEMA_VIOLATION with the first violations as {@code errors}
+   */
+  static void requireAll(SchemaValidator validator, MetadataImage image, Map<String, List<Integer>> byTopic,
+      ProducerRecords records, HeldMemory memory) {
+    SchemaValidator.Session session = validator.open(memory);
+    Rejection rejection = new Rejection();
+    try {
+      byTopic.forEach((name, indexes) -> {
+        TopicImage topic = image.topic(name).orElseThrow();
+        for (int i = 0; topic.hasSchema() && i < indexes.size() && !rejection.isFull(); i++) {
+          int index = indexes.get(i);
+          rejection.add(index, session.violations(topic, records.value(index), records.headers(index)));
+        }
+      });
+    } finally {
+      session.releaseMemory();
+    }
+    rejection.throwIfAny();
+  }
+
+  /** If an atomic write has failed because of a schema, counts its records for the topic of the first violation. */
+  static void countRejection(SchemaValidator validator, List<String> topics, OttlaException failure) {
+    if (failure.details().get(ERRORS) instanceof List<?> errors && errors.getFirst() instanceof Map<?, ?> first
+        && first.get(RECORD) instanceof Integer index) {
+      validator.recordRejected(topics.get(index), Collections.frequency(topics, topics.get(index)));
+    }
   }
 
   /**
@@ -96,14 +126,33 @@ public final class SchemaCheck {
     return results;
   }
 
-  private static void addErrors(List<Map<String, Object>> errors, int index, List<Violation> violations) {
-    for (Violation violation : violations) {
-      if (errors.size() < Violation.MAX_REPORTED) {
-        Map<String, Object> error = new LinkedHashMap<>();
-        error.put("record", index);
-        error.put("path", violation.path());
-        error.put("message", violation.message());
-        errors.add(error);
+  /** Collects the first violations of a request that fails as a whole. */
+  private static final class Rejection {
+    private final List<Map<String, Object>> errors = new ArrayList<>();
+    private @Nullable String first;
+
+    boolean isFull() {
+      return errors.size() == Violation.MAX_REPORTED;
+    }
+
+    void add(int index, List<Violation> violations) {
+      for (Violation violation : violations) {
+        first = first != null ? first
+            : "The value of record " + index + " does not match the topic's schema" + violation.location();
+        if (!isFull()) {
+          Map<String, Object> error = new LinkedHashMap<>();
+          error.put(RECORD, index);
+          error.put("path", violation.path());
+          error.put("message", violation.message());
+          errors.add(error);
+        }
+      }
+    }
+
+    void throwIfAny() {
+      if (first != null) {
+        throw new OttlaException(ErrorCode.SCHEMA_VIOLATION, first + ". No record of this request was written.",
+            Map.of(ERRORS, errors));
       }
     }
   }

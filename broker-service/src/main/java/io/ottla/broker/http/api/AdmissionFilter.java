@@ -63,7 +63,8 @@ public final class AdmissionFilter extends HttpFilter {
   private @Nullable OttlaException admit(HttpServletRequest request, Permit permit, HeldMemory memory)
       throws IOException {
     permit.allowExpiry();
-    boolean produce = request.getMethod().equals("POST") && request.getRequestURI().startsWith("/topics/");
+    boolean produce = request.getMethod().equals("POST") && (request.getRequestURI().startsWith("/topics/")
+        || ApiPath.normalise(request.getRequestURI()).equals("/transactions"));
     if (!produce) {
       permit.release(); // long polls and streams must not block produce requests
     }

@@ -33,7 +33,7 @@ final class Fingerprint {
     parts.add(route.id());
     parts.add(partition == null ? null : partition.toString());
     parts.add(mediaType(request));
-    if (route == ProduceRoute.ENVELOPE || route == ProduceRoute.ANY_BODY) {
+    if (route == ProduceRoute.ENVELOPE || route == ProduceRoute.ANY_BODY || route == ProduceRoute.ATOMIC_WRITE) {
       parts.add(Boolean.toString(QueryParameters.flag(request, "text_keys", false)));
     }
     if (route == ProduceRoute.ANY_BODY) {

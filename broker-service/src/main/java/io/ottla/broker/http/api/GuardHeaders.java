@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardHeaders {
   private static final String KEY = "Idempotency-Key";
-  private static final String REPLAYED = "Idempotency-Replayed";
+  public static final String REPLAYED = "Idempotency-Replayed";
   private static final String ID = "Producer-Id";
   private static final String EPOCH = "Producer-Epoch";
   private static final String SEQUENCE = "Producer-Seq";
@@ -72,6 +72,27 @@ public final class GuardHeaders {
         : new GuardHeaders(partition, key == null ? null : name(KEY, key), session, condition, null);
   }
 
+  /**
+   * Returns the idempotency key of an atomic write, or null.
+   *
+   * @throws OttlaException 400 if the key is malformed, or the request has a session or a condition
+   */
+  public static @Nullable String onlyKey(HttpServletRequest request) {
+    for (String header : List.of(ID, EPOCH, SEQUENCE, EXPECTED_OFFSET, IF_MATCH, IF_NONE_MATCH)) {
+      if (request.getHeader(header) != null) {
+        throw invalid(
+            "An atomic write does not support the header " + header + ". Use " + KEY + " or 'expected_offset'.");
+      }
+    }
+    return of(request, null).key;
+  }
+
+  /** Returns a key with the request's fingerprint. Must be called before a parser can modify the body. */
+  public static ProduceGuard.IdempotencyKey identity(String key, HttpServletRequest request, ProduceRoute route,
+      @Nullable Integer partition, byte[] body) {
+    return new ProduceGuard.IdempotencyKey(key, Fingerprint.of(request, route, partition, body));
+  }
+
   public boolean isPresent() {
     return key != null || session != null || condition != null;
   }
@@ -82,7 +103,7 @@ public final class GuardHeaders {
       return this;
     }
     ProduceGuard.Identity identity =
-        key == null ? session : new ProduceGuard.IdempotencyKey(key, Fingerprint.of(request, route, partition, body));
+        key == null ? session : identity(key, request, route, partition, body);
     return new GuardHeaders(partition, key, session, condition, new ProduceGuard(identity, condition));
   }
 

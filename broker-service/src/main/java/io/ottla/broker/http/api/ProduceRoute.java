@@ -5,7 +5,8 @@ public enum ProduceRoute {
   ENVELOPE("v2"),
   ANY_BODY("records"),
   V3_RECORDS("v3"),
-  V3_BATCH("v3:batch");
+  V3_BATCH("v3:batch"),
+  ATOMIC_WRITE("transactions");
 
   private final String id;
 

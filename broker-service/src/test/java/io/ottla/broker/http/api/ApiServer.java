@@ -7,6 +7,7 @@ import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.broker.boot.BrokerAutoConfiguration;
 import io.ottla.broker.boot.BrokerHealthWiring;
 import io.ottla.broker.boot.ClientApiWiring;
+import io.ottla.broker.gateway.AtomicWriteGateway;
 import io.ottla.broker.gateway.QueueGatewayFactory;
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
@@ -84,6 +85,11 @@ final class ApiServer {
     @Bean
     QueueGatewayFactory queues(FakeCluster cluster) {
       return callers -> cluster.queues.queues(callers);
+    }
+
+    @Bean
+    AtomicWriteGateway atomicWrites(FakeCluster cluster) {
+      return (command, _, _, _) -> cluster.write(command);
     }
 
     /** Also passes the cluster's metadata changes to the event streams. */

@@ -22,9 +22,12 @@ import io.ottla.broker.gateway.fetch.ReadCommand;
 import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.gateway.fetch.TopicReadCommand;
 import io.ottla.broker.gateway.fetch.TopicReadResult;
+import io.ottla.broker.gateway.produce.AtomicWriteCommand;
+import io.ottla.broker.gateway.produce.AtomicWriteResult;
 import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.gateway.produce.RecordResults;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
@@ -96,6 +99,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +115,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   static final String DEAD_LETTERS = "dead";
 
   final List<ProduceCommand> produced = new CopyOnWriteArrayList<>();
+  final List<AtomicWriteCommand> atomicWrites = new CopyOnWriteArrayList<>();
   final List<ReadCommand> reads = new CopyOnWriteArrayList<>();
   final List<TopicReadCommand> topicReads = new CopyOnWriteArrayList<>();
   final List<CreateTopicRequest> created = new CopyOnWriteArrayList<>();
@@ -157,6 +162,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   void reset() {
     nodes.reset();
     produced.clear();
+    atomicWrites.clear();
     reads.clear();
     topicReads.clear();
     created.clear();
@@ -253,6 +259,15 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
       results.add(append(logOf(command.topic()), produced));
     }
     return results;
+  }
+
+  /** Appends the records, and reports a replay if an earlier write had the same key and fingerprint. */
+  AtomicWriteResult write(AtomicWriteCommand command) {
+    failIfAsked();
+    boolean replayed = command.key() != null && atomicWrites.stream().anyMatch(one -> command.key().equals(one.key()));
+    atomicWrites.add(command);
+    return new AtomicWriteResult(RecordResults.of(IntStream.range(0, command.records().size())
+        .mapToObj(i -> append(logOf(command.topics().get(i)), command.records().get(i))).toList()), replayed);
   }
 
   private List<Record> logOf(String topic) {

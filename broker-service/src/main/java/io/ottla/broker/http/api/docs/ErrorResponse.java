@@ -58,6 +58,15 @@ public enum ErrorResponse {
       + "(40901).", ErrorCode.IDEMPOTENCY_KEY_IN_USE,
       "An earlier request with this key is still in progress. Retry the request.", RETRY_AFTER,
       ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ),
+  WRITE_TARGET_NOT_FOUND("A topic (40401), a partition (40402) or the consumer (40403) does not exist.",
+      ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
+  WRITE_CONFLICT(
+      "The consumer does not own a partition, the group has consumers but the request names none, or the committed "
+          + "offset is not the expected one (40903). Or an earlier request with this idempotency key is still in "
+          + "progress (40910), another transaction is committing the same offsets (40913), or the cluster's metadata "
+          + "level is below 3 (40901).",
+      ErrorCode.IDEMPOTENCY_KEY_IN_USE, "An earlier request with this key is still in progress. Retry the request.",
+      RETRY_AFTER),
   FENCED("No ACL allows the request (40301), or the producer session has a higher epoch (40310).",
       ErrorCode.SESSION_FENCED, "The producer has epoch 0, but its id has since been used with epoch 1.",
       ResponseHeader.PRODUCER_EPOCH),

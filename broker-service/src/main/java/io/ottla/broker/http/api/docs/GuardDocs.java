@@ -14,7 +14,8 @@ import java.util.Set;
  * prefilled values, because Swagger UI would send them with every example and the broker would reject the second one.
  */
 final class GuardDocs {
-  private static final Set<String> TO_TOPIC = Set.of("produce", "produceBody", "produceRecords", "produceBatch");
+  private static final Set<String> TO_TOPIC =
+      Set.of("produce", "produceBody", "produceRecords", "produceBatch", "writeAtomically");
   private static final Set<String> TO_PARTITION = Set.of("produceToPartition", "produceBodyToPartition");
 
   private GuardDocs() {

@@ -118,6 +118,12 @@ public final class RecordSchemas {
         new JsonSchema().description("An array with base64 values, or an object with text values.")
             .addOneOfItem(type("array").items(new JsonSchema().$ref("ProducedHeader")))
             .addOneOfItem(type("object").additionalProperties(type("string", "null"))).addOneOfItem(type("null")));
+    JsonSchema atomic = type("object");
+    atomic.addProperty("topic", type("string")).addRequiredItem("topic");
+    io.swagger.v3.oas.models.media.Schema<?> produced =
+        Objects.requireNonNull(components.getSchemas().get("ProduceRecord"));
+    produced.getProperties().forEach(atomic::addProperty);
+    components.addSchemas("AtomicRecord", atomic);
   }
 
   private static JsonSchema type(String... types) {

@@ -177,13 +177,18 @@ public final class ConsumerBody {
     List<OffsetCommit> commits = new ArrayList<>();
     for (JsonNode entry : commitList()) {
       rejectMisspellings(entry);
-      long next = entry.has("next_offset")
-          ? wholeNumber(entry, "next_offset", Long.MAX_VALUE)
-          : wholeNumber(entry, "offset", Long.MAX_VALUE - 1) + (ofLastRecord ? 1 : 0);
-      commits.add(new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asText(""), false,
-          expectedOffset(entry)));
+      commits.add(commit(entry, ofLastRecord));
     }
     return commits;
+  }
+
+  /** Parses one entry of a commit. */
+  static OffsetCommit commit(JsonNode entry, boolean ofLastRecord) {
+    long next = entry.has("next_offset")
+        ? wholeNumber(entry, "next_offset", Long.MAX_VALUE)
+        : wholeNumber(entry, "offset", Long.MAX_VALUE - 1) + (ofLastRecord ? 1 : 0);
+    return new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asText(""), false,
+        expectedOffset(entry));
   }
 
   private static @Nullable Long expectedOffset(JsonNode entry) {

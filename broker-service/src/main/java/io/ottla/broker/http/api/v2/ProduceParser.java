@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +40,17 @@ final class ProduceParser {
   private final @Nullable Integer urlPartition;
   private final boolean allowsRepeatedPartition;
   private final int maxRecords;
-  private final RecordDelays delays;
+  private final Supplier<RecordDelays> delays;
+  private final @Nullable AtomicWriteBody atomic;
   private final HeldMemory memory;
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
   private int index;
 
   private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
-      boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays, HeldMemory memory) {
+      boolean allowsRepeatedPartition, int maxRecords, Supplier<RecordDelays> delays, @Nullable AtomicWriteBody atomic,
+      HeldMemory memory) {
+    this.atomic = atomic;
     this.allowsRepeatedPartition = allowsRepeatedPartition;
     this.body = body;
     this.format = format;
@@ -70,15 +74,24 @@ final class ProduceParser {
   static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays,
       HeldMemory memory) {
+    return new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, () -> delays,
+        null, memory).parse();
+  }
+
+  /** Like {@link #parse}, for an atomic write, which needs no records if it commits offsets. */
+  static List<ProducerRecord> parseAtomic(byte[] body, EmbeddedFormat format, boolean textKeys, int maxRecords,
+      AtomicWriteBody atomic, HeldMemory memory) {
+    return new ProduceParser(body, format, textKeys, null, true, maxRecords, atomic::endRecord, atomic, memory).parse();
+  }
+
+  private List<ProducerRecord> parse() {
     long parsing = CostliestRecord.in(body);
     if (memory.bytes() + parsing > memory.largest()) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory "
           + "budget.");
     }
     memory.add(parsing);
-    List<ProducerRecord> records = JsonInput.read(body,
-        new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, delays,
-            memory)::request);
+    List<ProducerRecord> records = JsonInput.read(body, this::request);
     memory.add(-parsing);
     return records;
   }
@@ -99,12 +112,16 @@ final class ProduceParser {
         case "records" -> records = token == JsonToken.VALUE_NULL ? records : records(json, token);
         case "key_schema", "key_schema_id", "value_schema", "value_schema_id" -> requireNoSchema(json, token, name);
         default -> {
-          unknown = name;
-          json.skipChildren();
+          if (atomic != null && name.equals("commit")) {
+            atomic.readCommit(json);
+          } else {
+            unknown = name;
+            json.skipChildren();
+          }
         }
       }
     }
-    if (records.isEmpty()) {
+    if (records.isEmpty() && (atomic == null || !atomic.hasCommit())) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'records' is missing or empty.");
     }
     if (unknown != null) {
@@ -168,8 +185,12 @@ final class ProduceParser {
         case "deliver_at" -> deliverAtMs = timestamp(json, token, name);
         case "headers" -> headers = new HeaderFields(json, this::malformed).read(token);
         default -> {
-          unknown = name;
-          json.skipChildren();
+          if (atomic != null && name.equals("topic")) {
+            atomic.readTopic(json);
+          } else {
+            unknown = name;
+            json.skipChildren();
+          }
         }
       }
     }
@@ -178,7 +199,7 @@ final class ProduceParser {
           ? malformed("Unknown field '" + unknown + "'")
           : ErrorCode.INCOMPLETE_REQUEST.exception(inRecord("Neither 'key' nor 'value'"));
     }
-    Header delay = delays.header(delayMs, deliverAtMs);
+    Header delay = delays.get().header(delayMs, deliverAtMs);
     if (delay != null) {
       headers = Stream.concat(headers.stream(), Stream.of(delay)).toList();
     }
