@@ -16,6 +16,7 @@ import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.Subscription;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.fault.NodeFaults;
@@ -75,7 +76,7 @@ class ConsumerFailoverTest {
   @Test
   void aConsumerThatPollsAgainMissesNothingAndSeesNoError() throws Exception {
     ConsumerSettings settings = new ConsumerSettings("JSON", OffsetReset.EARLIEST, OffsetReset.EARLIEST, 1,
-        Integer.MAX_VALUE, 1_000, 0, true, "");
+        Integer.MAX_VALUE, 1_000, 0, true, "", Isolation.READ_COMMITTED);
     try (InProcessCluster cluster = new InProcessCluster(root);
         StreamLoop peers = new StreamLoop(NodeFaults.OFF, cluster.credentials())) {
       BrokerFront first = BrokerFront.of(cluster.broker(101), peers);

@@ -3,6 +3,7 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -91,8 +92,10 @@ class InProcessClusterTest {
         appendAtLeader(cluster, compacted, now, "key-" + i % 3, "value-" + i + " of some length".repeat(5));
       }
       PartitionService leader = partitions(cluster, leader(cluster, deleted, 101));
-      ReadOutcome found = leader.read(deleted, new OffsetSpec.AtTime(now + 30), 1, 0, 0, HeldMemory.unlimited()).get(10,
-          TimeUnit.SECONDS);
+      ReadOutcome found = leader
+          .read(deleted, new OffsetSpec.AtTime(now + 30), Isolation.READ_COMMITTED, 1, 0, 0, HeldMemory.unlimited())
+          .get(10,
+              TimeUnit.SECONDS);
       assertThat(found).isInstanceOfSatisfying(ReadOutcome.Ok.class, ok -> assertThat(ok.startOffset()).isEqualTo(30));
       assertThat(cluster.deleteRecords(leader(cluster, deleted, 101), deleted, 25)).isEqualTo(25);
 
@@ -219,7 +222,8 @@ class InProcessClusterTest {
     Map<Long, String> found = new TreeMap<>();
     long offset = 0;
     while (true) {
-      ReadOutcome outcome = leader.read(partition, new OffsetSpec.At(offset), 4_096, 1, 0, HeldMemory.unlimited())
+      ReadOutcome outcome = leader
+          .read(partition, new OffsetSpec.At(offset), Isolation.READ_COMMITTED, 4_096, 1, 0, HeldMemory.unlimited())
           .join();
       assertThat(outcome).isInstanceOf(ReadOutcome.Ok.class);
       ReadOutcome.Ok ok = (ReadOutcome.Ok) outcome;

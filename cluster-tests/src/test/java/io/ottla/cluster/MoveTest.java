@@ -3,6 +3,7 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.cluster.kit.Waiting;
@@ -123,7 +124,8 @@ class MoveTest {
     long offset = 0;
     while (true) {
       ReadOutcome outcome = Objects.requireNonNull(cluster.broker(state(cluster, partition, 101).leader()).partitions())
-          .read(partition, new OffsetSpec.At(offset), 1 << 20, 1, 0, HeldMemory.unlimited()).get(10, TimeUnit.SECONDS);
+          .read(partition, new OffsetSpec.At(offset), Isolation.READ_COMMITTED, 1 << 20, 1, 0, HeldMemory.unlimited())
+          .get(10, TimeUnit.SECONDS);
       assertThat(outcome).isInstanceOf(ReadOutcome.Ok.class);
       ReadOutcome.Ok ok = (ReadOutcome.Ok) outcome;
       if (ok.batches().remaining() == 0) {

@@ -198,7 +198,8 @@ public final class QueueAdmin {
       offsets.add(switch (start) {
         case QueueStart.AtTime(long time) -> records.offsetAt(topic.name(), partition, time).offset();
         case QueueStart.AtOffsets(List<Long> given) ->
-            Math.clamp(partition < given.size() ? given.get(partition) : 0, range.get().beginning(), range.get().end());
+            Math.clamp(partition < given.size() ? given.get(partition) : 0, range.get().beginning(),
+                range.get().highWatermark());
         case QueueStart.Named _ when start.equals(QueueStart.LATEST) -> range.get().end();
         // A partition without a leader starts at 0, and its coordinator skips the offsets that are gone.
         case QueueStart.Named _ -> ranges.containsKey(partition) ? range.get().beginning() : 0;

@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.gateway.fetch.ReadCommand;
+import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.queue.QueueMemory;
 import io.ottla.broker.runtime.BrokerView;
@@ -57,9 +58,15 @@ public record QueueServices(BrokerView view, RecordGateway records, AdminGateway
   @Nullable
   Record read(TopicImage topic, int partition, long offset, HeldMemory held) {
     try {
-      List<Record> found = records
-          .read(new ReadCommand(topic.name(), partition, new OffsetSpec.At(offset), 1, 1, 1, 0, topic.id()), held)
-          .records();
+      ReadResult result =
+          records.read(new ReadCommand(topic.name(), partition, new OffsetSpec.At(offset), 1, 1, 1, 0, topic.id()),
+              held);
+      if (result.nextOffset() <= offset) {
+        // A new leader's high watermark and last stable offset can be lower than those of its predecessor.
+        throw ErrorCode.OFFSET_NOT_AVAILABLE
+            .exception("Offset " + offset + " of " + topic.name() + "-" + partition + " is not readable yet.");
+      }
+      List<Record> found = result.records();
       return found.isEmpty() || found.getFirst().offset() != offset ? null : found.getFirst();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_TRIMMED || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {

@@ -23,6 +23,7 @@ import io.ottla.broker.gateway.produce.ProducerKind;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.SchemaCheck;
 import io.ottla.broker.partition.DecompressionLimit;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -194,16 +195,19 @@ public final class ClusterRecordGateway implements RecordGateway {
     TopicIdPartition partition = partition(command.topic(), command.partition());
     requireId(command.topic(), command.topicId(), partition.topicId());
     long waitUntilMs = clock.millis() + command.timeoutMs();
+    long skipUntilMs = clock.millis() + Math.max(command.timeoutMs(), TopicRead.MAX_SKIP_MS);
     OffsetSpec from = command.from();
     long before = memory.bytes();
     while (true) {
       ReadOutcome.Ok found = fetch(command, partition, from, waitUntilMs, memory);
       ReadResult result = page(command, partition.topicId(), found, before, memory);
-      if (!result.records().isEmpty() || !found.batches().hasRemaining()) {
+      if (!result.records().isEmpty() || !found.batches().hasRemaining() || clock.millis() > skipUntilMs
+          || command.check().isClientGone()) {
         return result;
       }
-      // Compaction has emptied these batches, so the read continues after them.
-      from = new OffsetSpec.At(RecordBatches.verified(found.batches()).getLast().nextOffset());
+      // These offsets hold markers or aborted records, or compaction has emptied them. The read continues after them.
+      command.check().run();
+      from = new OffsetSpec.At(result.nextOffset());
       memory.hold(before);
     }
   }
@@ -237,7 +241,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       long leftMs = router.pollsEnded() || (retry && command.check().isClientGone()) ? 0
           : Math.max(0, waitUntilMs - beganMs);
       long waitMs = from instanceof OffsetSpec.At ? command.check().untilNextMs(leftMs) : 0;
-      switch (router.read(partition, from, command.maxBytes(), command.minBytes(), waitMs,
+      switch (router.read(partition, from, command.isolation(), command.maxBytes(), command.minBytes(), waitMs,
           beganMs + Math.max(leftMs, limits.leaderWaitMs()), memory, command.check())) {
         case ReadOutcome.Ok found -> {
           // The leader responds early with fewer than minBytes when the page is full.
@@ -256,8 +260,9 @@ public final class ClusterRecordGateway implements RecordGateway {
           }
           if (leftMs == 0) {
             PartitionOffsets range = offsets(command.topic(), command.partition());
-            long next = from instanceof OffsetSpec.At(long offset) ? offset : range.end();
-            return new ReadOutcome.Ok(next, ByteBuffer.allocate(0), range.end(), range.beginning(), NO_LEADER_EPOCH);
+            long next = from instanceof OffsetSpec.At(long offset) ? offset : range.end(command.isolation());
+            return new ReadOutcome.Ok(next, ByteBuffer.allocate(0), range.highWatermark(), range.end(),
+                range.beginning(), NO_LEADER_EPOCH);
           }
           Futures.sleep(Math.min(leftMs, BEYOND_END_POLL_MS));
         }
@@ -318,21 +323,31 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   @Override
   public PartitionOffsets offsets(String topic, int partition) {
-    ReadOutcome.Ok found = firstBatch(topic, partition, OffsetSpec.latest());
-    return new PartitionOffsets(found.logStartOffset(), found.highWatermark());
+    return PartitionOffsets.of(firstBatch(topic, partition, OffsetSpec.latest()));
   }
 
   @Override
   public OffsetLookup offsetAt(String topic, int partition, long timestamp) {
-    ReadOutcome.Ok found = firstBatch(topic, partition, new OffsetSpec.AtTime(timestamp));
-    List<Record> records = new ArrayList<>(1);
-    visit(found, one -> !records.add(one.record()));
-    return new OffsetLookup(new PartitionOffsets(found.logStartOffset(), found.highWatermark()), found.startOffset(),
-        records.isEmpty() ? null : records.getFirst().timestamp());
+    long skipUntilMs = clock.millis() + TopicRead.MAX_SKIP_MS;
+    OffsetSpec from = new OffsetSpec.AtTime(timestamp);
+    while (true) {
+      ReadOutcome.Ok found = firstBatch(topic, partition, from);
+      List<Record> records = new ArrayList<>(1);
+      visit(found, one -> !records.add(one.record()));
+      if (!records.isEmpty()) {
+        return new OffsetLookup(PartitionOffsets.of(found), records.getFirst().offset(),
+            records.getFirst().timestamp());
+      }
+      if (!found.batches().hasRemaining() || clock.millis() > skipUntilMs) {
+        return new OffsetLookup(PartitionOffsets.of(found), found.nextOffset(), null);
+      }
+      from = new OffsetSpec.At(found.nextOffset()); // the timestamp has matched an aborted record
+    }
   }
 
   private ReadOutcome.Ok firstBatch(String topic, int partition, OffsetSpec from) {
-    return switch (router.read(partition(topic, partition), from, 1, 0, 0, clock.millis() + limits.leaderWaitMs(),
+    return switch (router.read(partition(topic, partition), from, Isolation.READ_COMMITTED, 1, 0, 0,
+        clock.millis() + limits.leaderWaitMs(),
         HeldMemory.unlimited(), AccessCheck.NONE)) {
       case ReadOutcome.Failed failed -> throw new OttlaException(failed.code(), failed.message());
       case ReadOutcome.Ok found -> found;
@@ -368,11 +383,15 @@ public final class ClusterRecordGateway implements RecordGateway {
   private static ReadResult page(ReadCommand command, UUID topicId, ReadOutcome.Ok found, long before,
       HeldMemory memory) {
     RecordPage page = new RecordPage(command.maxBytes(), command.maxRecords(), memory);
-    visit(found, page::add);
+    long[] firstOmitted = {-1};
+    visit(found, record -> {
+      boolean taken = page.add(record);
+      firstOmitted[0] = taken ? -1 : record.offset();
+      return taken;
+    });
     memory.hold(before + page.sizeInMemory());
-    List<Record> records = page.records();
-    long next = records.isEmpty() ? found.startOffset() : page.lastOffset() + 1;
-    return new ReadResult(records, next, found.highWatermark(), found.logStartOffset(), topicId);
+    return new ReadResult(page.records(), firstOmitted[0] >= 0 ? firstOmitted[0] : found.nextOffset(),
+        PartitionOffsets.of(found), topicId);
   }
 
   public static void visit(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {

@@ -2,6 +2,7 @@ package io.ottla.broker.gateway;
 
 import io.ottla.broker.gateway.consumer.PollWaits;
 import io.ottla.broker.gateway.produce.InFlightBatch;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -104,7 +105,8 @@ public final class LeaderRouter {
     any.complete(true);
   }
 
-  ReadOutcome read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
+  ReadOutcome read(TopicIdPartition partition, OffsetSpec from, Isolation isolation, int maxBytes, int minBytes,
+      long maxWaitMs,
       long deadlineMs, HeldMemory memory, AccessCheck check) {
     long before = memory.bytes();
     RetryBackoff backoff = backoff();
@@ -115,9 +117,10 @@ public final class LeaderRouter {
       ReadOutcome outcome = switch (target) {
         case Target.None none -> new ReadOutcome.Failed(none.code(), none.message());
         case Target.At at -> {
-          CompletableFuture<ReadOutcome> response = at.access().read(partition, from, maxBytes, minBytes, wait, memory);
+          CompletableFuture<ReadOutcome> response =
+              at.access().read(partition, from, isolation, maxBytes, minBytes, wait, memory);
           if (wait > 0 && !comesBeforePollsEnd(response, deadlineMs)) {
-            response = at.access().read(partition, from, maxBytes, minBytes, 0, memory);
+            response = at.access().read(partition, from, isolation, maxBytes, minBytes, 0, memory);
           }
           yield Futures.await(response, remaining(deadlineMs) + RESPONSE_GRACE_MS) ? response.join()
               : new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not respond in time.");

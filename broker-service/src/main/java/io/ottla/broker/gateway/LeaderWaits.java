@@ -1,11 +1,11 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,18 +19,18 @@ public final class LeaderWaits {
 
   private final Map<Integer, CompletableFuture<?>> overdue = new ConcurrentHashMap<>();
 
-  private record Wait(int leader, UUID topicId, List<ReadPosition> ends) {}
+  private record Wait(int leader, UUID topicId, List<ReadPosition> ends, Isolation isolation) {}
 
   /** Returns a future that completes when the leader has new records, or after the timeout. */
   public CompletableFuture<Boolean> await(int leader, PartitionService access, UUID topicId, List<ReadPosition> ends,
-      long maxWaitMs) {
-    Wait wait = new Wait(leader, topicId, ends);
+      Isolation isolation, long maxWaitMs) {
+    Wait wait = new Wait(leader, topicId, ends, isolation);
     CompletableFuture<Boolean> created = new CompletableFuture<>();
     CompletableFuture<Boolean> shared = waits.putIfAbsent(wait, created);
     if (shared != null) {
       return shared;
     }
-    access.awaitRecords(topicId, ends, maxWaitMs).whenComplete((hasRecords, failure) -> {
+    access.awaitRecords(topicId, ends, isolation, maxWaitMs).whenComplete((hasRecords, failure) -> {
       waits.remove(wait, created);
       created.complete(true);
     });

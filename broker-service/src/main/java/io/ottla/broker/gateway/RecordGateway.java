@@ -72,7 +72,8 @@ public interface RecordGateway {
   PartitionOffsets offsets(String topic, int partition);
 
   /**
-   * Finds the first committed record whose timestamp is at or after the given time.
+   * Finds the first committed record whose timestamp is at or after the given time. If an aborted record matches first,
+   * the result is the next committed record.
    *
    * @param timestamp milliseconds since the epoch, from 0 to
    *     {@link io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#MAX_TIMESTAMP}
@@ -82,7 +83,7 @@ public interface RecordGateway {
   /**
    * Deletes the records of a partition below an offset.
    *
-   * @param offset the first offset to keep, or -1 to delete all records that are currently committed
+   * @param offset the first offset to keep, or -1 to delete all records below the last stable offset
    * @return the new log start offset
    * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE if the offset is beyond the high watermark
    */

@@ -1,9 +1,5 @@
 package io.ottla.broker.partition;
 
-import java.nio.ByteBuffer;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.log.LogSlice;
 import io.ottla.broker.log.OffsetAtTimestamp;
@@ -12,27 +8,37 @@ import io.ottla.broker.log.SliceGoneException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.RecordBatches;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A point-in-time view of the part of a leader's log that consumers may read: the records below the high watermark.
- * Thread-safe.
+ * A point-in-time view of the part of a leader's log that consumers may read: the records below the high watermark,
+ * or below the last stable offset for a consumer of committed transactions. Thread-safe.
  *
+ * @param lastStable the last stable offset that belongs to {@code highWatermark}
  * @param proven whether the high watermark is known to be current; a newly elected leader may still have an outdated
  *     value
  */
-record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long highWatermark, long logEnd,
-    int leaderEpoch, boolean proven) {
+record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long highWatermark, long lastStable,
+    long logEnd, int leaderEpoch, boolean proven) {
+  /** The size of the reads that search for the next visible record. */
+  private static final int SKIP_PAGE_BYTES = 64 * 1024;
+  /** One read skips about this many bytes of aborted records, and leaves the rest to the next read. */
+  private static final int MAX_SKIPPED_BYTES = 4 * 1024 * 1024;
 
-  long startOffset(OffsetSpec from) {
+  long startOffset(OffsetSpec from, Isolation isolation) {
     long offset = switch (from) {
       case OffsetSpec.At at -> at.offset();
       case OffsetSpec.Earliest _ -> logStart;
-      case OffsetSpec.BeforeEnd end -> Math.max(logStart, end() - end.count());
-      case OffsetSpec.AtTime time -> log.offsetForTimestamp(time.timestamp(), highWatermark)
-          .map(OffsetAtTimestamp::offset).orElseGet(this::end);
+      case OffsetSpec.BeforeEnd end -> Math.max(logStart, end(isolation) - end.count());
+      case OffsetSpec.AtTime time -> log.offsetForTimestamp(time.timestamp(), limit(isolation))
+          .map(OffsetAtTimestamp::offset).orElseGet(() -> end(isolation));
     };
     if (offset < logStart) {
       throw new OttlaException(ErrorCode.OFFSET_TRIMMED, "offset " + offset + " is below log start " + logStart);
@@ -53,6 +59,20 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     return highWatermark;
   }
 
+  /** Returns the last stable offset, which is exclusive. Throws like {@link #end()}. */
+  long stableEnd() {
+    return Math.min(end(), lastStable);
+  }
+
+  private long end(Isolation isolation) {
+    return isolation.end(stableEnd(), highWatermark);
+  }
+
+  /** Returns the offset below which a consumer may read. Unlike {@link #end()}, the value may be outdated. */
+  long limit(Isolation isolation) {
+    return isolation.end(lastStable, highWatermark);
+  }
+
   /**
    * Throws NOT_LEADER if the broker's lease from the controllers has expired, because another broker may have become
    * leader and appended beyond this log's end.
@@ -70,39 +90,82 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    *
    * @param minBytes the minimum size of the result, or 0 to return any amount
    */
-  ReadOutcome.@Nullable Ok read(long offset, int maxBytes, int minBytes, HeldMemory memory) {
-    if (offset >= highWatermark) {
+  ReadOutcome.@Nullable Ok read(long offset, Isolation isolation, int maxBytes, int minBytes, HeldMemory memory) {
+    if (offset >= limit(isolation)) {
       return minBytes > 0 ? null : found(offset, ByteBuffer.allocate(0));
     }
     int page = memory.page(maxBytes);
     try {
-      LogSlice slice = log.read(offset, page, highWatermark);
+      LogSlice slice = log.read(offset, page, limit(isolation));
       if (slice.sizeInBytes() < Math.min(minBytes, page)) {
         return null;
       }
       memory.add(slice.sizeInBytes());
-      return found(offset, withoutControlBatches(slice));
+      return found(offset, visible(slice, offset, isolation, memory));
     } catch (SliceGoneException e) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "the leadership ended");
     }
   }
 
   /**
-   * Reads a slice, and returns the control batches that compaction leaves for markers as empty batches. A log can have
-   * one for each idempotency key. If the slice has no records, the result therefore extends to the next record, so that
-   * a read with a small size limit does not need one request for each control batch.
+   * Reads a slice, and returns its control batches and aborted batches as empty batches. If that leaves no records, the
+   * result extends towards the next record, so that a read with a small size limit does not need one request for each
+   * hidden batch.
    */
-  private ByteBuffer withoutControlBatches(LogSlice slice) {
+  private ByteBuffer visible(LogSlice slice, long offset, Isolation isolation, HeldMemory memory) {
     ByteBuffer batches = log.verified(slice);
-    if (!RecordBatches.vacateControl(batches) || RecordBatches.anyData(batches)) {
+    AbortedRanges aborted = aborted(batches, offset, slice, isolation);
+    if (!BatchFilter.vacateHidden(batches, aborted) || RecordBatches.anyData(batches)) {
       return batches;
     }
-    long base = BatchFormat.baseOffset(batches, batches.position());
-    long last = Math.min(log.skipEmpty(slice.nextOffset(), highWatermark) - 1, base + Integer.MAX_VALUE);
-    return BatchCleaning.vacancy(base, last, BatchFormat.partitionLeaderEpoch(batches, batches.position()));
+    long base = slice.baseOffset();
+    long next = aborted.isEmpty() ? log.skipEmpty(slice.nextOffset(), limit(isolation))
+        : skipAborted(slice.nextOffset(), memory);
+    return BatchCleaning.vacancy(base, Math.min(next - 1, base + Integer.MAX_VALUE),
+        BatchFormat.partitionLeaderEpoch(batches, batches.position()));
+  }
+
+  /** Returns an offset, not below {@code from}, before which the log has no further committed record. */
+  private long skipAborted(long from, HeldMemory memory) {
+    long next = from;
+    for (long skipped = 0; next < lastStable && skipped < MAX_SKIPPED_BYTES;) {
+      LogSlice slice = log.read(next, SKIP_PAGE_BYTES, lastStable);
+      if (slice.isEmpty() || !memory.tryAdd(slice.sizeInBytes())) {
+        break;
+      }
+      try {
+        ByteBuffer batches = log.verified(slice);
+        long visible = BatchFilter.firstVisible(batches, aborted(batches, next, slice, Isolation.READ_COMMITTED));
+        if (visible >= 0) {
+          return Math.max(next, visible);
+        }
+      } finally {
+        memory.add(-slice.sizeInBytes());
+      }
+      next = slice.nextOffset();
+      skipped += slice.sizeInBytes();
+    }
+    return next;
+  }
+
+  /**
+   * Returns the aborted transactions that have records in a slice. A slice without transactional records costs no
+   * lookup.
+   *
+   * @param batches the slice's batches, which were read from {@code offset}
+   * @throws OttlaException OFFSET_TRIMMED if the offset was deleted meanwhile
+   */
+  AbortedRanges aborted(ByteBuffer batches, long offset, LogSlice slice, Isolation isolation) {
+    Set<Long> producers =
+        isolation == Isolation.READ_COMMITTED ? BatchFilter.transactionalProducers(batches) : Set.of();
+    if (producers.isEmpty()) {
+      return AbortedRanges.NONE;
+    }
+    List<AbortedTransaction> overlapping = log.abortedTransactions(offset, slice.nextOffset());
+    return new AbortedRanges(overlapping.stream().filter(one -> producers.contains(one.producerId())).toList());
   }
 
   private ReadOutcome.Ok found(long offset, ByteBuffer batches) {
-    return new ReadOutcome.Ok(offset, batches, highWatermark, logStart, leaderEpoch);
+    return new ReadOutcome.Ok(offset, batches, highWatermark, lastStable, logStart, leaderEpoch);
   }
 }

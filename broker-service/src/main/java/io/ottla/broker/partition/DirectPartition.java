@@ -203,7 +203,7 @@ public final class DirectPartition {
   public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, boolean readCommitted,
       DecompressionLimit decompression) {
     CommittedLog committed = committed(leaderEpoch);
-    LongSupplier end = () -> readCommitted ? log.lastStableOffset(committed.end()) : committed.end();
+    LongSupplier end = () -> readCommitted ? committed.stableEnd() : committed.end();
     return switch (query) {
       case OffsetQuery.Earliest _ -> Optional
           .of(new OffsetAtTimestamp(committed.logStart(), TimestampRules.NONE, log.epochOf(committed.logStart())));

@@ -7,7 +7,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.BatchFormat;
-import io.ottla.common.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,11 @@ public final class FetchAttempt {
   private boolean hasRecords;
 
   /** @param index the index of the partition's result */
-  record Source(int index, DirectPartition partition, CommittedLog committed, FetchPosition position) {}
+  record Source(int index, DirectPartition partition, CommittedLog committed, FetchPosition position) {
+    long limit() {
+      return committed.limit(position.isolation());
+    }
+  }
 
   public FetchAttempt(int partitions) {
     results = new ArrayList<>(partitions);
@@ -43,16 +46,17 @@ public final class FetchAttempt {
           .orElseThrow(() -> new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE, "the last fetched epoch is unknown"));
       if (end.epoch() < position.lastFetchedEpoch() || end.endOffset() < position.offset()) {
         results.add(
-            new FetchResult.Diverged(end.epoch(), end.endOffset(), committed.highWatermark(), committed.logStart()));
+            new FetchResult.Diverged(end.epoch(), end.endOffset(), committed.highWatermark(), committed.lastStable(),
+                committed.logStart()));
         return;
       }
     }
     Source source = new Source(results.size(), partition, committed, position);
-    if (committed.startOffset(new OffsetSpec.At(position.offset())) < committed.highWatermark()) {
+    if (committed.startOffset(new OffsetSpec.At(position.offset()), position.isolation()) < source.limit()) {
       readable.add(source);
     }
     sources.add(source);
-    results.add(found(committed, NO_BATCHES));
+    results.add(nothing(source));
   }
 
   public void addFailed(ErrorCode code) {
@@ -77,7 +81,7 @@ public final class FetchAttempt {
     bytesLeft = minBytes;
     boolean failed = !forEachReadable(source -> {
       LogSlice slice = slice(source, source.position().offset(), source.position().maxBytes());
-      bytesLeft = slice.nextOffset() < source.committed().highWatermark() ? 0 : bytesLeft - slice.sizeInBytes();
+      bytesLeft = slice.nextOffset() < source.limit() ? 0 : bytesLeft - slice.sizeInBytes();
     });
     return failed || bytesLeft <= 0;
   }
@@ -91,9 +95,10 @@ public final class FetchAttempt {
       bytesLeft = Math.max(1, memory.page(maxBytes));
       forEachReadable(source -> {
         long startNanos = System.nanoTime();
-        ByteBuffer batches = read(source, memory);
+        FetchResult.Ok found = read(source, memory);
+        ByteBuffer batches = found.batches();
         source.partition().recordRead(batches.remaining(), System.nanoTime() - startNanos);
-        results.set(source.index(), found(source.committed(), batches));
+        results.set(source.index(), found);
         bytesLeft -= batches.remaining();
         hasRecords |= batches.hasRemaining();
       });
@@ -102,39 +107,45 @@ public final class FetchAttempt {
   }
 
   /**
-   * Reads the first batches that have records. Some clients do not advance past a response that has only the empty
-   * batches that compaction leaves, so those are returned only if nothing follows them.
+   * Reads the first batches that have records or transaction markers. Some clients do not advance past a response that
+   * has only the empty batches that compaction leaves, so those are returned only if nothing follows them.
    */
-  private ByteBuffer read(Source source, HeldMemory memory) {
+  private FetchResult.Ok read(Source source, HeldMemory memory) {
     int limit = Math.clamp(bytesLeft, 0, Math.max(0, source.position().maxBytes()));
     long offset = source.position().offset();
     while (true) {
       LogSlice slice = slice(source, offset, limit);
       long held = memory.bytes();
       if (slice.isEmpty() || (hasRecords && slice.sizeInBytes() > limit)) {
-        return NO_BATCHES;
+        return nothing(source);
       }
       if (!memory.tryHold(held + slice.sizeInBytes())) {
         if (!hasRecords) {
           throw HeldMemory.busy();
         }
-        return NO_BATCHES;
+        return nothing(source);
       }
       ByteBuffer batches = source.committed().log().verified(slice);
-      if (RecordBatches.removeEmpty(batches) || slice.nextOffset() >= source.committed().highWatermark()) {
-        return batches;
+      if (BatchFilter.removeEmpty(batches) || slice.nextOffset() >= source.limit()) {
+        return found(source.committed(), batches,
+            source.committed().aborted(batches, offset, slice, source.position().isolation()));
       }
       memory.hold(held);
-      offset = source.committed().log().skipEmpty(slice.nextOffset(), source.committed().highWatermark());
+      offset = source.committed().log().skipEmpty(slice.nextOffset(), source.limit());
     }
   }
 
   private static LogSlice slice(Source source, long offset, int maxBytes) {
-    return source.committed().log().read(offset, maxBytes, source.committed().highWatermark());
+    return source.committed().log().read(offset, maxBytes, source.limit());
   }
 
-  private static FetchResult found(CommittedLog committed, ByteBuffer batches) {
-    return new FetchResult.Ok(batches, committed.highWatermark(), committed.logStart());
+  private static FetchResult.Ok nothing(Source source) {
+    return found(source.committed(), NO_BATCHES, AbortedRanges.NONE);
+  }
+
+  private static FetchResult.Ok found(CommittedLog committed, ByteBuffer batches, AbortedRanges aborted) {
+    return new FetchResult.Ok(batches, committed.highWatermark(), committed.lastStable(), committed.logStart(),
+        aborted.transactions());
   }
 
   /**

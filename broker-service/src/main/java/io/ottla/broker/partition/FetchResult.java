@@ -1,15 +1,22 @@
 package io.ottla.broker.partition;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.record.AbortedTransaction;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The result of a consumer's fetch for one partition. */
 public sealed interface FetchResult {
-  /** @param batches whole batches below the high watermark, owned by the caller */
-  record Ok(ByteBuffer batches, long highWatermark, long logStartOffset) implements FetchResult {}
+  /**
+   * @param batches whole batches, owned by the caller, including aborted records and transaction markers
+   * @param aborted for READ_COMMITTED, the aborted transactions that have records in the batches, by first offset
+   */
+  record Ok(ByteBuffer batches, long highWatermark, long lastStableOffset, long logStartOffset,
+      List<AbortedTransaction> aborted) implements FetchResult {}
 
   /** The consumer has read records after the end of an epoch that the leader's log no longer has. */
-  record Diverged(int epoch, long endOffset, long highWatermark, long logStartOffset) implements FetchResult {}
+  record Diverged(int epoch, long endOffset, long highWatermark, long lastStableOffset,
+      long logStartOffset) implements FetchResult {}
 
   record Failed(ErrorCode code) implements FetchResult {}
 }

@@ -36,13 +36,13 @@ public final class FetchWait {
       block(new CompletableFuture<>(), Math.min(maxWaitMs, PartitionService.POLL_INTERVAL_MS));
       return;
     }
-    DelayedPoll poll = new DelayedPoll(purgatory);
+    DelayedPoll poll = new DelayedPoll(purgatory, attempt.sources().getFirst().position().isolation());
     current = poll;
     Set<Partition> watched = new HashSet<>();
     try {
       for (FetchAttempt.Source source : attempt.sources()) {
         Partition partition = source.partition().partition();
-        if (watched.add(partition) && !partition.await(poll, source.committed().highWatermark())) {
+        if (watched.add(partition) && !partition.await(poll, source.limit())) {
           return;
         }
       }

@@ -459,7 +459,13 @@ public final class LocalReplica {
   void settle() {
     idle = false;
     dir.offsetsMoved();
-    waiters.settle(log.logStartOffset(), log.logEndOffset());
+    waiters.settle(log.logStartOffset(), log.logEndOffset(), readableEnd(Isolation.READ_COMMITTED));
+  }
+
+  /** Returns the offset below which a consumer with this isolation level may read. */
+  long readableEnd(Isolation isolation) {
+    long highWatermark = core.highWatermark();
+    return isolation.end(log.lastStableOffset(highWatermark), highWatermark);
   }
 
   private void asLeader(Consumer<LeaderReplica> action) {

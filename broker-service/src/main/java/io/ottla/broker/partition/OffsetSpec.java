@@ -13,11 +13,11 @@ public sealed interface OffsetSpec {
 
   record Earliest() implements OffsetSpec {}
 
-  /** Starts {@code count} offsets before the high watermark, but not before the log start offset. */
+  /** Starts {@code count} offsets before the end of the readable offsets, but not before the log start offset. */
   record BeforeEnd(long count) implements OffsetSpec {}
 
   /**
-   * Starts at the first record whose timestamp is at least the given one, or at the high watermark if there is no such
+   * Starts at the first record whose timestamp is at least the given one, or at the end if there is no such
    * record.
    *
    * @param timestamp milliseconds since the Unix epoch, from 0 to {@link ForwardReadRequest#MAX_TIMESTAMP}
@@ -28,7 +28,7 @@ public sealed interface OffsetSpec {
     return new Earliest();
   }
 
-  /** Returns a specification that starts at the high watermark. */
+  /** Returns a specification that starts at the end of the readable offsets. */
   static OffsetSpec latest() {
     return new BeforeEnd(0);
   }

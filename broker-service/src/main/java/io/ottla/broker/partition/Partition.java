@@ -214,26 +214,29 @@ public final class Partition {
   // ---- consumers
 
   /**
-   * Reads records below the high watermark if this replica is the leader. The future completes immediately or once
-   * enough data is available. See {@link PartitionService#read}.
+   * Reads the records that the isolation level allows if this replica is the leader. The future completes immediately
+   * or once enough data is available. See {@link PartitionService#read}.
    */
-  public CompletableFuture<ReadOutcome> read(OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
+  public CompletableFuture<ReadOutcome> read(OffsetSpec from, Isolation isolation, int maxBytes, int minBytes,
+      long maxWaitMs,
       HeldMemory memory) {
     try {
       CommittedLog committed = committed();
       long offset = from instanceof OffsetSpec.AtTime
-          ? io.request(() -> committed.startOffset(from))
-          : committed.startOffset(from);
-      ReadOutcome.Ok found = find(committed, offset, maxBytes, maxWaitMs <= 0 ? 0 : Math.max(1, minBytes), memory);
+          ? io.request(() -> committed.startOffset(from, isolation))
+          : committed.startOffset(from, isolation);
+      ReadOutcome.Ok found =
+          find(committed, offset, isolation, maxBytes, maxWaitMs <= 0 ? 0 : Math.max(1, minBytes), memory);
       if (found != null) {
         return CompletableFuture.completedFuture(found);
       }
       if (!context.purgatory().admit()) {
         throw new OttlaException(ErrorCode.BUSY, "too many reads are waiting on this broker");
       }
-      Retry retry = (now, expired) -> find(now, offset, maxBytes, expired ? 0 : Math.max(1, minBytes), memory);
-      DelayedRead read = new DelayedRead(context.purgatory(), waiting -> resume(waiting, retry, false));
-      if (delay(read, committed.highWatermark())) {
+      Retry retry =
+          (now, expired) -> find(now, offset, isolation, maxBytes, expired ? 0 : Math.max(1, minBytes), memory);
+      DelayedRead read = new DelayedRead(context.purgatory(), isolation, waiting -> resume(waiting, retry, false));
+      if (delay(read, committed.limit(read.isolation()))) {
         read.expireAfter(maxWaitMs, () -> Thread.startVirtualThread(() -> resume(read, retry, true)));
       } else {
         resume(read, retry, false);
@@ -249,12 +252,13 @@ public final class Partition {
     ReadOutcome.@Nullable Ok read(CommittedLog committed, boolean expired);
   }
 
-  private ReadOutcome.@Nullable Ok find(CommittedLog committed, long offset, int maxBytes, int minBytes,
+  private ReadOutcome.@Nullable Ok find(CommittedLog committed, long offset, Isolation isolation, int maxBytes,
+      int minBytes,
       HeldMemory memory) {
     long startNanos = System.nanoTime();
-    ReadOutcome.Ok found = offset >= committed.highWatermark()
-        ? committed.read(offset, maxBytes, minBytes, memory)
-        : io.<ReadOutcome.@Nullable Ok>request(() -> committed.read(offset, maxBytes, minBytes, memory));
+    ReadOutcome.Ok found = offset >= committed.limit(isolation)
+        ? committed.read(offset, isolation, maxBytes, minBytes, memory)
+        : io.<ReadOutcome.@Nullable Ok>request(() -> committed.read(offset, isolation, maxBytes, minBytes, memory));
     if (found != null) {
       context.observer().read(replica.topic(), found.batches().remaining(), System.nanoTime() - startNanos);
     }
@@ -265,14 +269,17 @@ public final class Partition {
     return forClient(() -> {
       LeaderReplica leader = replica.requireLeader();
       return new CommittedLog(log, context.session(), log.logStartOffset(), replica.highWatermark(),
-          log.logEndOffset(), leader.leaderEpoch(), leader.latestOffset().isPresent());
+          replica.readableEnd(Isolation.READ_COMMITTED), log.logEndOffset(), leader.leaderEpoch(),
+          leader.latestOffset().isPresent());
     });
   }
 
-  /** Registers a delayed read and returns true, unless the high watermark has advanced or the leadership has ended. */
-  private boolean delay(DelayedRead read, long knownHighWatermark) {
+  /**
+   * Registers a delayed read and returns true, unless more offsets have become readable or the leadership has ended.
+   */
+  private boolean delay(DelayedRead read, long knownEnd) {
     return replica.lock().call(() -> {
-      boolean waits = replica.leader() != null && replica.highWatermark() <= knownHighWatermark;
+      boolean waits = replica.leader() != null && replica.readableEnd(read.isolation()) <= knownEnd;
       if (waits) {
         replica.waiters().add(read);
       }
@@ -281,14 +288,14 @@ public final class Partition {
   }
 
   /**
-   * Registers a wait that ends when the high watermark exceeds {@code end} or this replica is no longer the leader. If
+   * Registers a wait that ends when the offset {@code end} becomes readable or this replica is no longer the leader. If
    * either is already the case, the wait ends immediately.
    *
    * @return whether the wait was registered, in which case the caller must remove it later
    */
   boolean await(DelayedPoll poll, long end) {
     boolean waits = replica.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
-      boolean quiet = replica.leader() != null && replica.highWatermark() <= end;
+      boolean quiet = replica.leader() != null && replica.readableEnd(poll.isolation()) <= end;
       if (quiet) {
         replica.waiters().add(poll);
       }
@@ -313,7 +320,7 @@ public final class Partition {
         if (found != null) {
           replica.lock().runOrDefer(() -> replica.waiters().remove(read));
           read.complete(found);
-        } else if (delay(read, committed.highWatermark())) {
+        } else if (delay(read, committed.limit(read.isolation()))) {
           return;
         }
       }

@@ -62,7 +62,7 @@ public interface PartitionService {
   }
 
   /**
-   * Reads committed batches.
+   * Reads committed batches. The leader replaces those that the consumer must not see with empty batches.
    *
    * @param from the position at which to start
    * @param maxBytes the size limit for the batches; one whole batch is returned even if it is larger
@@ -71,7 +71,8 @@ public interface PartitionService {
    * @param memory the reservation to which the batches are charged; low memory reduces the result, and no memory fails
    *     it with BUSY
    */
-  CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
+  CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation, int maxBytes,
+      int minBytes,
       long maxWaitMs, HeldMemory memory);
 
   /**
@@ -81,11 +82,12 @@ public interface PartitionService {
    * @param maxBytes the total size limit, shared equally; one whole batch is returned even if it is larger
    * @return the results in the order of the positions; trailing positions are omitted once the size limit is reached
    */
-  default CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
-      HeldMemory memory) {
+  default CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      int maxBytes, HeldMemory memory) {
     int share = Math.max(1, maxBytes / Math.max(1, positions.size()));
     List<CompletableFuture<ReadOutcome>> reads = positions.stream()
-        .map(one -> read(new TopicIdPartition(topicId, one.partition()), one.from(), share, 0, 0, memory)).toList();
+        .map(one -> read(new TopicIdPartition(topicId, one.partition()), one.from(), isolation, share, 0, 0, memory))
+        .toList();
     return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
         .thenApply(_ -> reads.stream().map(CompletableFuture::join).toList());
   }
@@ -108,7 +110,8 @@ public interface PartitionService {
    *
    * @param maxWaitMs the maximum time until the future completes
    */
-  default CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+  default CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      long maxWaitMs) {
     return new CompletableFuture<Boolean>().completeOnTimeout(true, Math.min(maxWaitMs, POLL_INTERVAL_MS),
         TimeUnit.MILLISECONDS);
   }

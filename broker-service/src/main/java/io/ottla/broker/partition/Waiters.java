@@ -23,12 +23,21 @@ final class Waiters {
   private final Queue<DelayedProduce> allAcks = new PriorityQueue<>(
       Comparator.comparingLong(DelayedProduce::endOffset));
   private final List<DelayedFetch> fetches = new ArrayList<>();
-  private List<DelayedRead> reads = new ArrayList<>();
-  private List<DelayedPoll> polls = new ArrayList<>();
+  /** The consumers that wait for the last stable offset, which an open transaction holds back. */
+  private final Consumers stable = new Consumers();
+  private final Consumers uncommitted = new Consumers();
   private List<Runnable> completions = List.of();
   private long logStartOffset;
   private long logEndOffset;
   private long highWatermark;
+
+  /** The waiting consumers of one isolation level. */
+  private static final class Consumers {
+    private List<DelayedRead> reads = new ArrayList<>();
+    private List<DelayedPoll> polls = new ArrayList<>();
+    /** The end of their readable offsets at the last change. */
+    private long end;
+  }
 
   Waiters(PartitionReplica replica) {
     this.replica = replica;
@@ -65,24 +74,28 @@ final class Waiters {
     }
   }
 
+  private Consumers consumers(Isolation isolation) {
+    return isolation == Isolation.READ_COMMITTED ? stable : uncommitted;
+  }
+
   void add(DelayedRead read) {
-    reads.add(read);
+    consumers(read.isolation()).reads.add(read);
   }
 
   void remove(DelayedRead read) {
-    reads.remove(read);
+    consumers(read.isolation()).reads.remove(read);
   }
 
   void add(DelayedPoll waiting) {
-    polls.add(waiting);
+    consumers(waiting.isolation()).polls.add(waiting);
   }
 
   void remove(DelayedPoll waiting) {
-    polls.remove(waiting);
+    consumers(waiting.isolation()).polls.remove(waiting);
   }
 
   /** Completes the operations that are satisfied after a change to the log, the high watermark or the role. */
-  void settle(long newLogStartOffset, long newLogEndOffset) {
+  void settle(long newLogStartOffset, long newLogEndOffset, long lastStableOffset) {
     settle(leaderAcks);
     settle(allAcks);
     boolean committed = replica.highWatermark() > highWatermark;
@@ -91,17 +104,24 @@ final class Waiters {
     } else if (committed || newLogStartOffset > logStartOffset) {
       fetches.forEach(DelayedFetch::wakeSoon);
     }
-    if (committed && !reads.isEmpty()) {
-      List<DelayedRead> ready = reads;
-      reads = new ArrayList<>();
-      completeAfterUnlock(() -> ready.forEach(read -> NodeThreads.startVirtual("ottla-read", read::resume)));
-    }
-    if (committed) {
-      wakePolls();
-    }
+    settle(stable, lastStableOffset);
+    settle(uncommitted, replica.highWatermark());
     logStartOffset = newLogStartOffset;
     logEndOffset = newLogEndOffset;
     highWatermark = replica.highWatermark();
+  }
+
+  private void settle(Consumers consumers, long end) {
+    if (end == consumers.end) {
+      return;
+    }
+    consumers.end = end;
+    if (!consumers.reads.isEmpty()) {
+      List<DelayedRead> ready = consumers.reads;
+      consumers.reads = new ArrayList<>();
+      completeAfterUnlock(() -> ready.forEach(read -> NodeThreads.startVirtual("ottla-read", read::resume)));
+    }
+    wakePolls(consumers);
   }
 
   private void settle(Queue<DelayedProduce> produces) {
@@ -139,15 +159,17 @@ final class Waiters {
     allAcks.clear();
     fetches.forEach(DelayedFetch::wake);
     ReadOutcome.Failed moved = new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leadership ended");
-    reads.forEach(read -> completeAfterUnlock(() -> read.complete(moved)));
-    reads.clear();
-    wakePolls();
+    for (Consumers consumers : List.of(stable, uncommitted)) {
+      consumers.reads.forEach(read -> completeAfterUnlock(() -> read.complete(moved)));
+      consumers.reads.clear();
+      wakePolls(consumers);
+    }
   }
 
-  private void wakePolls() {
-    if (!polls.isEmpty()) {
-      List<DelayedPoll> woken = polls;
-      polls = new ArrayList<>();
+  private void wakePolls(Consumers consumers) {
+    if (!consumers.polls.isEmpty()) {
+      List<DelayedPoll> woken = consumers.polls;
+      consumers.polls = new ArrayList<>();
       completeAfterUnlock(() -> woken.forEach(DelayedPoll::wake));
     }
   }

@@ -23,6 +23,7 @@ import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.GuardedPartition;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
@@ -212,17 +213,18 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   @Override
-  public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
+  public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation,
+      int maxBytes, int minBytes,
       long maxWaitMs, HeldMemory memory) {
     Partition hosted = partitions.get(partition);
     return hosted == null
         ? CompletableFuture.completedFuture(new ReadOutcome.Failed(ErrorCode.NOT_LEADER, notHere(partition)))
-        : hosted.read(from, maxBytes, minBytes, maxWaitMs, memory);
+        : hosted.read(from, isolation, maxBytes, minBytes, maxWaitMs, memory);
   }
 
   @Override
-  public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
-      HeldMemory memory) {
+  public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      int maxBytes, HeldMemory memory) {
     List<ReadOutcome> outcomes = new ArrayList<>(positions.size());
     int left = maxBytes;
     for (ReadPosition one : positions) {
@@ -231,8 +233,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       }
       int share = Math.max(1, left / (positions.size() - outcomes.size()));
       // A read with no wait time completes immediately, so join() does not block.
-      ReadOutcome outcome = read(new TopicIdPartition(topicId, one.partition()), one.from(), share, 0, 0, memory)
-          .join();
+      ReadOutcome outcome =
+          read(new TopicIdPartition(topicId, one.partition()), one.from(), isolation, share, 0, 0, memory)
+              .join();
       left -= outcome instanceof ReadOutcome.Ok found ? found.batches().remaining() : 0;
       outcomes.add(outcome);
     }
@@ -240,7 +243,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   @Override
-  public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+  public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      long maxWaitMs) {
     Map<Partition, Long> ends = new LinkedHashMap<>();
     for (ReadPosition one : positions) {
       Partition hosted = partitions.get(new TopicIdPartition(topicId, one.partition()));
@@ -249,8 +253,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       }
       ends.put(hosted, end);
     }
-    CompletableFuture<Boolean> wait = DelayedPoll.await(ends, maxWaitMs, purgatory);
-    return wait == null ? PartitionService.super.awaitRecords(topicId, positions, maxWaitMs) : wait;
+    CompletableFuture<Boolean> wait = DelayedPoll.await(ends, isolation, maxWaitMs, purgatory);
+    return wait == null ? PartitionService.super.awaitRecords(topicId, positions, isolation, maxWaitMs) : wait;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.gateway.fetch.BatchPage;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.gateway.fetch.ReadCommand;
 import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.gateway.produce.Acks;
@@ -14,6 +15,7 @@ import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.Validation;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -236,7 +238,7 @@ class ClusterRecordGatewayTest {
     BatchPage page = batches(1, 1, 2, 0);
 
     assertThat(RecordBatches.records(page.batches(), 0, 9)).extracting(Record::offset).containsExactly(1L, 2L);
-    assertThat(List.of(page.startOffset(), page.nextOffset(), page.highWatermark())).containsExactly(1L, 3L, 4L);
+    assertThat(List.of(page.startOffset(), page.nextOffset(), page.range().end())).containsExactly(1L, 3L, 4L);
   }
 
   @Test
@@ -719,18 +721,19 @@ class ClusterRecordGatewayTest {
             e -> assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE));
     assertThat(
         gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(5), 1000, 1, 10, 80, null), HeldMemory.unlimited()))
-        .isEqualTo(new ReadResult(List.of(), 5, 0, 0, TOPIC));
+        .isEqualTo(new ReadResult(List.of(), 5, new PartitionOffsets(0, 0), TOPIC));
   }
 
   @Test
   void whoWaitsForRecordsIsAnsweredWhenTheBrokerStops() {
     PartitionService parking = new PartitionService() {
       @Override
-      public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes,
+      public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation,
+          int maxBytes,
           int minBytes,
           long maxWaitMs, HeldMemory memory) {
         if (maxWaitMs == 0) {
-          return local.read(partition, from, maxBytes, minBytes, 0, memory);
+          return local.read(partition, from, isolation, maxBytes, minBytes, 0, memory);
         }
         stopping.endPolls();
         return new CompletableFuture<>();

@@ -4,6 +4,7 @@ import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -160,7 +161,8 @@ public class FakePartitions implements PartitionService {
   }
 
   @Override
-  public synchronized CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes,
+  public synchronized CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from,
+      Isolation isolation, int maxBytes,
       int minBytes, long maxWaitMs, HeldMemory memory) {
     long end = Math.max(vacantBelow, logs.getOrDefault(partition, List.of()).size());
     long offset = switch (from) {
@@ -201,14 +203,16 @@ public class FakePartitions implements PartitionService {
   }
 
   @Override
-  public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
+  public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      int maxBytes,
       HeldMemory memory) {
     calls.incrementAndGet();
     if (forbidden) {
       return CompletableFuture.completedFuture(positions.stream()
           .<ReadOutcome>map(_ -> new ReadOutcome.Failed(ErrorCode.NOT_AUTHORIZED, "forbidden")).toList());
     }
-    return frozen ? new CompletableFuture<>() : PartitionService.super.readMany(topicId, positions, maxBytes, memory);
+    return frozen ? new CompletableFuture<>()
+        : PartitionService.super.readMany(topicId, positions, isolation, maxBytes, memory);
   }
 
   @Override

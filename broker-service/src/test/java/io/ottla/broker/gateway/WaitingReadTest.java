@@ -7,6 +7,7 @@ import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.broker.gateway.fetch.ReadCommand;
 import io.ottla.broker.gateway.fetch.TopicReadCommand;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
@@ -78,21 +79,25 @@ class WaitingReadTest {
     }
 
     @Override
-    public synchronized CompletableFuture<ReadOutcome> read(TopicIdPartition id, OffsetSpec from, int maxBytes,
+    public synchronized CompletableFuture<ReadOutcome> read(TopicIdPartition id, OffsetSpec from, Isolation isolation,
+        int maxBytes,
         int minBytes, long maxWaitMs, HeldMemory memory) {
-      ReadOutcome.Ok found = (ReadOutcome.Ok) super.read(id, from, maxBytes, minBytes, 0, memory).join();
+      ReadOutcome.Ok found = (ReadOutcome.Ok) super.read(id, from, isolation, maxBytes, minBytes, 0, memory).join();
       for (long waited = 0; waited < maxWaitMs && found.batches().remaining() < minBytes; waited++) {
         advance();
         if (clockMs == failoverMs) {
           return CompletableFuture.completedFuture(new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "moved"));
         }
-        found = (ReadOutcome.Ok) super.read(id, new OffsetSpec.At(found.startOffset()), maxBytes, 0, 0, memory).join();
+        found =
+            (ReadOutcome.Ok) super.read(id, new OffsetSpec.At(found.startOffset()), isolation, maxBytes, 0, 0, memory)
+                .join();
       }
       return CompletableFuture.completedFuture(found);
     }
 
     @Override
-    public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+    public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+        long maxWaitMs) {
       long endMs = clockMs + maxWaitMs;
       do {
         advance();
@@ -106,7 +111,7 @@ class WaitingReadTest {
     leader.append();
     int maxBytes = 10 * MANY_BYTES;
     ReadCommand one = new ReadCommand("orders", 0, OffsetSpec.latest(), maxBytes, minBytes, 10, TIMEOUT_MS, null,
-        access);
+        access, Isolation.READ_COMMITTED);
     TopicReadCommand all = new TopicReadCommand("orders", List.of(), OffsetSpec.latest(), maxBytes, minBytes, 10,
         TIMEOUT_MS, null, access);
     HeldMemory memory = HeldMemory.unlimited();

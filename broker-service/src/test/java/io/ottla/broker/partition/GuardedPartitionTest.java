@@ -172,7 +172,8 @@ class GuardedPartitionTest {
 
   private List<RecordBatch> read(long offset, int maxBytes) {
     ReadOutcome found =
-        cluster.leader().partition.read(new OffsetSpec.At(offset), maxBytes, 0, 0, HeldMemory.unlimited()).join();
+        cluster.leader().partition
+            .read(new OffsetSpec.At(offset), Isolation.READ_COMMITTED, maxBytes, 0, 0, HeldMemory.unlimited()).join();
     return RecordBatches.verified(((ReadOutcome.Ok) found).batches());
   }
 
@@ -199,7 +200,8 @@ class GuardedPartitionTest {
     long second = compactAndReturnTheSecondRecordsOffset();
 
     FetchAttempt fetch = new FetchAttempt(1);
-    fetch.add(cluster.leader().partition.direct(), new FetchPosition("orders", 0, 1, 1, -1, -1));
+    fetch.add(cluster.leader().partition.direct(),
+        new FetchPosition("orders", 0, 1, 1, -1, -1, Isolation.READ_COMMITTED));
     ByteBuffer batches = ((FetchResult.Ok) fetch.read(1, HeldMemory.unlimited()).getFirst()).batches();
     assertThat(RecordBatches.verified(batches).getFirst().baseOffset()).isEqualTo(second);
     assertThat(cluster.leader().log.skipEmpty(1, 99)).isEqualTo(second);

@@ -13,6 +13,7 @@ import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -155,9 +156,10 @@ class FailoverTest {
     }
 
     @Override
-    public CompletableFuture<ReadOutcome> read(TopicIdPartition asked, OffsetSpec from, int maxBytes, int minBytes,
+    public CompletableFuture<ReadOutcome> read(TopicIdPartition asked, OffsetSpec from, Isolation isolation,
+        int maxBytes, int minBytes,
         long maxWaitMs, HeldMemory memory) {
-      return host(id).manager.read(asked, from, maxBytes, minBytes, maxWaitMs, memory);
+      return host(id).manager.read(asked, from, isolation, maxBytes, minBytes, maxWaitMs, memory);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.storage.FaultyLogDirectory;
@@ -122,7 +123,8 @@ class HungDiskTest {
   }
 
   private ReadOutcome read(TopicIdPartition partition) {
-    return onVirtualThread(() -> broker(1).read(partition, OffsetSpec.earliest(), 1_000, 1, 0, HeldMemory.unlimited()))
+    return onVirtualThread(() -> broker(1).read(partition, OffsetSpec.earliest(), Isolation.READ_COMMITTED, 1_000, 1, 0,
+        HeldMemory.unlimited()))
         .join();
   }
 

@@ -8,6 +8,7 @@ import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
@@ -287,12 +288,15 @@ class ReplicaManagerTest {
 
   private static CompletableFuture<Boolean> awaitNews(TestHost host, UUID topic, long... ends) {
     return host.manager.awaitRecords(topic, IntStream.range(0, ends.length)
-        .mapToObj(partition -> new ReadPosition(partition, new OffsetSpec.At(ends[partition]))).toList(), 60_000);
+        .mapToObj(partition -> new ReadPosition(partition, new OffsetSpec.At(ends[partition]))).toList(),
+        Isolation.READ_COMMITTED, 60_000);
   }
 
   private static ReadOutcome read(TestHost host, UUID topic, long offset) throws Exception {
     return host.manager
-        .read(new TopicIdPartition(topic, 0), new OffsetSpec.At(offset), 1_000, 1, 0, HeldMemory.unlimited()).get();
+        .read(new TopicIdPartition(topic, 0), new OffsetSpec.At(offset), Isolation.READ_COMMITTED, 1_000, 1, 0,
+            HeldMemory.unlimited())
+        .get();
   }
 
   /** Settings reach the replicas they are for, entry by entry and in a jump. */

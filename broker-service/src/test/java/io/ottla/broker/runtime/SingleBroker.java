@@ -9,9 +9,11 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
@@ -82,6 +84,13 @@ public final class SingleBroker implements AutoCloseable {
     UUID id = log.create(TOPIC, partitions, 1);
     apply();
     return id;
+  }
+
+  /** Creates the topic with a given id and one partition, and returns a writer for that partition. */
+  public TransactionWriter transactional(UUID id) {
+    change(List.of(new MetadataRecord.TopicRecord(id, TOPIC), new MetadataRecord.PartitionRecord(id, 0,
+        PartitionState.created(List.of(1), List.of(1), List.of(new UUID(2, 1))))));
+    return new TransactionWriter(host.manager, new TopicIdPartition(id, 0));
   }
 
   /** Adds partitions as the controller does. */
@@ -208,9 +217,16 @@ public final class SingleBroker implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
+    public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation,
+        int maxBytes, int minBytes,
         long maxWaitMs, HeldMemory memory) {
-      return host.manager.read(partition, from, maxBytes, minBytes, maxWaitMs, memory);
+      return host.manager.read(partition, from, isolation, maxBytes, minBytes, maxWaitMs, memory);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+        long maxWaitMs) {
+      return host.manager.awaitRecords(topicId, positions, isolation, maxWaitMs);
     }
 
     @Override

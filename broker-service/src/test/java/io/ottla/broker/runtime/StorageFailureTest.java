@@ -11,6 +11,7 @@ import io.ottla.broker.maintenance.LogRetention;
 import io.ottla.broker.maintenance.OfflineReplicas;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
@@ -104,7 +105,8 @@ class StorageFailureTest {
   }
 
   private ErrorCode readError(TestHost host, int partition) throws Exception {
-    ReadOutcome outcome = host.manager.read(id(partition), OffsetSpec.earliest(), 1_000, 1, 0, HeldMemory.unlimited())
+    ReadOutcome outcome = host.manager
+        .read(id(partition), OffsetSpec.earliest(), Isolation.READ_COMMITTED, 1_000, 1, 0, HeldMemory.unlimited())
         .get();
     assertThat(outcome).isInstanceOf(ReadOutcome.Failed.class);
     return ((ReadOutcome.Failed) outcome).code();
@@ -115,7 +117,9 @@ class StorageFailureTest {
   }
 
   private void assertReadable(TestHost host, int partition) throws Exception {
-    assertThat(host.manager.read(id(partition), OffsetSpec.earliest(), 1_000, 1, 0, HeldMemory.unlimited()).get())
+    assertThat(host.manager
+        .read(id(partition), OffsetSpec.earliest(), Isolation.READ_COMMITTED, 1_000, 1, 0, HeldMemory.unlimited())
+        .get())
         .isInstanceOfSatisfying(ReadOutcome.Ok.class,
             ok -> assertThat(ok.batches().remaining()).isPositive());
   }

@@ -13,6 +13,7 @@ import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.gateway.fetch.ReadCommand;
 import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.gateway.produce.Acks;
@@ -45,7 +46,7 @@ import org.pcollections.TreePSet;
 /** The checks of the record operations, without HTTP. */
 class AuthorizedRecordsTest {
   private static final Caller ALICE = Caller.user("alice", "127.0.0.1");
-  private static final ReadResult NOTHING = new ReadResult(List.of(), 0, 0, 0, new UUID(0, 1));
+  private static final ReadResult NOTHING = new ReadResult(List.of(), 0, new PartitionOffsets(0, 0), new UUID(0, 1));
   private static final ProduceCommand PRODUCE = new ProduceCommand("a", List.of(), Acks.ALL, 1);
   private static final SecurityImage ALLOWED = new SecurityImage(1, TreePMap.empty(), TreePMap.empty(),
       TreePSet.singleton(new Acl(ResourceType.TOPIC, "a", PatternType.LITERAL, "User:alice", Acl.ANY, AclOperation.ALL,

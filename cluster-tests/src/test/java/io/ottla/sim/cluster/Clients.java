@@ -1,6 +1,7 @@
 package io.ottla.sim.cluster;
 
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.runtime.BrokerTurns;
@@ -246,7 +247,8 @@ final class Clients extends SimProcess {
       if (replicas != null) {
         ReadOutcome beyond = beyond(replicas, id, offset);
         if (beyond == null) {
-          var _ = replicas.manager().read(id, OffsetSpec.ofWire(offset), maxBytes, 0, 0, HeldMemory.unlimited())
+          var _ = replicas.manager()
+              .read(id, OffsetSpec.ofWire(offset), Isolation.READ_COMMITTED, maxBytes, 0, 0, HeldMemory.unlimited())
               .thenAccept(outcome -> {
                 if (outcome instanceof ReadOutcome.Ok ok) {
                   cluster.checker().answered(from, id, ok.leaderEpoch());
@@ -311,8 +313,9 @@ final class Clients extends SimProcess {
     long known = history.acknowledgedEnd();
     cluster.calls().<Long>call(this, from, PATIENCE_MS, answer -> {
       BrokerTurns replicas = from.turns();
-      if (replicas != null && replicas.manager().read(id, OffsetSpec.latest(), 1, 0, 0, HeldMemory.unlimited())
-          .join() instanceof ReadOutcome.Ok ok) {
+      if (replicas != null
+          && replicas.manager().read(id, OffsetSpec.latest(), Isolation.READ_COMMITTED, 1, 0, 0, HeldMemory.unlimited())
+              .join() instanceof ReadOutcome.Ok ok) {
         cluster.checker().answered(from, id, ok.leaderEpoch());
         boolean current = cluster.truth().partition(id).map(state -> state.leaderEpoch() == ok.leaderEpoch())
             .orElse(false);

@@ -54,6 +54,11 @@ public final class HeldMemory implements AutoCloseable {
     }
   }
 
+  /** Increases the held amount by {@code bytes}. Returns false, changing nothing, if the budget denies the increase. */
+  public boolean tryAdd(long bytes) {
+    return change(bytes, true);
+  }
+
   /** Like {@link #add}, but caps the total at {@link #largest()} minus the memory of the open connections. */
   public void addUpToAll(long bytes) {
     add(Math.clamp(largest() - budget.connectionBytes() - bytes(), 0, bytes));

@@ -68,58 +68,6 @@ public final class RecordBatches {
   }
 
   /**
-   * Replaces each control batch in a buffer of verified batches with a {@link BatchCleaning#vacancy}, in place, and
-   * reduces the buffer's limit.
-   *
-   * @return whether the buffer had a control batch
-   */
-  public static boolean vacateControl(ByteBuffer buffer) {
-    int end = buffer.limit();
-    int kept = buffer.position();
-    for (int at = kept, size; at < end; at += size) {
-      size = BatchFormat.sizeInBytes(buffer, at);
-      if ((BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) != 0) {
-        buffer.put(kept, BatchCleaning.vacancy(BatchFormat.baseOffset(buffer, at), BatchFormat.lastOffset(buffer, at),
-            BatchFormat.partitionLeaderEpoch(buffer, at)), 0, BatchFormat.RECORDS);
-        kept += BatchFormat.RECORDS;
-      } else {
-        if (kept < at) {
-          buffer.put(kept, buffer, at, size);
-        }
-        kept += size;
-      }
-    }
-    buffer.limit(kept);
-    return kept < end;
-  }
-
-  /**
-   * Removes the empty batches and the control batches from a buffer of verified batches, in place, and reduces the
-   * buffer's limit. If no batch has records, the buffer is unchanged.
-   *
-   * @return whether any batch has records
-   */
-  public static boolean removeEmpty(ByteBuffer buffer) {
-    int kept = buffer.position();
-    int at = kept;
-    while (at < buffer.limit()) {
-      int size = BatchFormat.sizeInBytes(buffer, at);
-      if (BatchFormat.hasData(buffer, at)) {
-        if (kept < at) {
-          buffer.put(kept, buffer, at, size);
-        }
-        kept += size;
-      }
-      at += size;
-    }
-    if (kept == buffer.position()) {
-      return false;
-    }
-    buffer.limit(kept);
-    return true;
-  }
-
-  /**
    * Verifies the batches between the buffer's position and limit, and returns their records with offsets in
    * {@code [fromOffset, toOffset)}. Both ends are trimmed, because a log read starts at a batch boundary and may extend
    * beyond what the consumer is allowed to see.

@@ -94,7 +94,7 @@ class GuardFormatTest {
     assertThat(view(control).nextOffset()).isEqualTo(2);
     assertThat(view(control).maxTimestamp()).isEqualTo(NOW + 1);
     assertThat(RecordBatches.records(control, 0, 2)).isEmpty();
-    assertThat(RecordBatches.removeEmpty(control)).isFalse();
+    assertThat(RecordBatches.anyData(control)).isFalse();
   }
 
   @Test

@@ -58,6 +58,7 @@ public final class ConsumerPoll implements AutoCloseable {
   private final long id = UUID.randomUUID().getMostSignificantBits() & Long.MAX_VALUE;
   private final PollCursor cursor;
   private final List<PositionReset> resets = new ArrayList<>();
+  private List<GroupCall.Read> delivered = List.of();
   private boolean open;
   private boolean unconfirmed;
   private boolean checksReceipt;
@@ -83,7 +84,7 @@ public final class ConsumerPoll implements AutoCloseable {
     this.clock = clock;
     this.request = request;
     this.endMs = clock.millis() + request.timeoutMs();
-    this.cursor = new PollCursor(records, request.maxBytes(), request.maxRecords(), id);
+    this.cursor = new PollCursor(records, request.maxBytes(), request.maxRecords(), request.settings().isolation(), id);
   }
 
   /**
@@ -235,6 +236,7 @@ public final class ConsumerPoll implements AutoCloseable {
     List<GroupCall.Read> read = cursor.keepFirst(included);
     Set<TopicIdPartition> allowed = end(read);
     requireClient(); // the coordinator request may have taken a long time
+    delivered = read.stream().filter(one -> allowed.contains(one.partition())).toList();
     boolean whole = allowed.size() == read.size();
     if (!whole) {
       cursor.retain((partition, all) -> allowed.contains(partition) ? all.size() : 0);
@@ -269,6 +271,11 @@ public final class ConsumerPoll implements AutoCloseable {
   /** Returns this poll's offset resets, which must be reported to the client even if the poll fails later. */
   public List<PositionReset> resets() {
     return List.copyOf(resets);
+  }
+
+  /** Returns the offsets that {@link #deliver} has moved the consumer over after the last record of each partition. */
+  public List<Skip> skips() {
+    return cursor.skips(delivered);
   }
 
   /** Returns the records that may be sent to the client. */
@@ -309,6 +316,14 @@ public final class ConsumerPoll implements AutoCloseable {
     confirm(false);
     if (open) {
       var _ = groups.begin(new GroupCall.Deliver(request.group(), request.member(), id, List.of()));
+    }
+  }
+
+  /** A range of offsets, excluding {@code to}, that holds only markers, aborted records or compacted records. */
+  public record Skip(String topic, int partition, long from, long to) {
+    /** Returns the range in the format {@code orders-0;from=2;to=10}, which clients parse. */
+    public String text() {
+      return topic + "-" + partition + ";from=" + from + ";to=" + to;
     }
   }
 

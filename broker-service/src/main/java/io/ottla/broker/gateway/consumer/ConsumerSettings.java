@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.consumer;
 
 import io.ottla.broker.group.MemberSettings;
+import io.ottla.broker.partition.Isolation;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,13 +20,14 @@ import java.util.TreeMap;
  * @param creation a unique value by which a retried create request recognizes the consumer that it has created
  */
 public record ConsumerSettings(String format, String offsetReset, String trimmedReset, int minBytes, int maxRecords,
-    int timeoutMs, int sessionMs, boolean autoCommit, String creation) {
+    int timeoutMs, int sessionMs, boolean autoCommit, String creation, Isolation isolation) {
   private static final String FORMAT = "format";
   private static final String OFFSET_RESET = "auto.offset.reset";
   private static final String TRIMMED_RESET = "trimmed.offset.reset";
   private static final String MIN_BYTES = "fetch.min.bytes";
   private static final String MAX_RECORDS = "max.poll.records";
   private static final String TIMEOUT_MS = "consumer.request.timeout.ms";
+  private static final String ISOLATION = "isolation.level";
   private static final String CREATION = "creation";
 
   public static ConsumerSettings of(MemberSettings stored) {
@@ -35,7 +37,8 @@ public record ConsumerSettings(String format, String offsetReset, String trimmed
         properties.getOrDefault(TRIMMED_RESET, offsetReset), number(properties, MIN_BYTES, 1),
         number(properties, MAX_RECORDS, Integer.MAX_VALUE), number(properties, TIMEOUT_MS, 1_000),
         number(properties, MemberSettings.SESSION_TIMEOUT_MS, 0), stored.autoCommit(),
-        properties.getOrDefault(CREATION, ""));
+        properties.getOrDefault(CREATION, ""),
+        Isolation.valueOf(properties.getOrDefault(ISOLATION, Isolation.READ_COMMITTED.name())));
   }
 
   private static int number(Map<String, String> properties, String name, int absent) {
@@ -46,7 +49,7 @@ public record ConsumerSettings(String format, String offsetReset, String trimmed
   /** Returns a copy with a different {@code minBytes} and {@code timeoutMs}. */
   public ConsumerSettings waiting(int forBytes, int atMostMs) {
     return new ConsumerSettings(format, offsetReset, trimmedReset, forBytes, maxRecords, atMostMs, sessionMs,
-        autoCommit, creation);
+        autoCommit, creation, isolation);
   }
 
   public MemberSettings toStored() {
@@ -60,6 +63,9 @@ public record ConsumerSettings(String format, String offsetReset, String trimmed
     }
     if (sessionMs != 0) {
       properties.put(MemberSettings.SESSION_TIMEOUT_MS, Integer.toString(sessionMs));
+    }
+    if (isolation != Isolation.READ_COMMITTED) {
+      properties.put(ISOLATION, isolation.name());
     }
     return new MemberSettings(autoCommit, properties);
   }

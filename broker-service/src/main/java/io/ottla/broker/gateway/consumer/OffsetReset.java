@@ -9,6 +9,7 @@ import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.Position;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.common.error.ErrorCode;
@@ -62,7 +63,8 @@ public final class OffsetReset {
     Map<String, List<Part>> byTopic = new LinkedHashMap<>();
     parts.forEach(part -> byTopic.computeIfAbsent(part.topic(), _ -> new ArrayList<>()).add(part));
     List<GroupCall.Start> starts = new ArrayList<>();
-    byTopic.forEach((topic, topicParts) -> starts.addAll(starts(topic, topicParts, from(settings.offsetReset()))));
+    byTopic.forEach((topic, topicParts) -> starts
+        .addAll(starts(topic, topicParts, from(settings.offsetReset()), settings.isolation())));
     return starts.isEmpty() ? assignment : groups.call(new GroupCall.StartAt(group, member, starts));
   }
 
@@ -76,7 +78,7 @@ public final class OffsetReset {
     int partition = part.id().partition();
     PartitionOffsets range = records.offsets(part.topic(), partition);
     boolean trimmed = offset < range.beginning();
-    if (!trimmed && offset <= range.end()) {
+    if (!trimmed && offset <= range.highWatermark()) {
       return Optional.empty();
     }
     String policy = trimmed ? settings.trimmedReset() : settings.offsetReset();
@@ -89,7 +91,7 @@ public final class OffsetReset {
     long to = switch (offset == 0 ? OffsetSpec.earliest() : from(policy)) {
       case OffsetSpec.Earliest _ -> range.beginning();
       case OffsetSpec.AtTime(long timestamp) -> records.offsetAt(part.topic(), partition, timestamp).offset();
-      default -> range.end();
+      default -> range.end(settings.isolation());
     };
     return Optional.of(new PositionReset(part, offset, to));
   }
@@ -109,13 +111,13 @@ public final class OffsetReset {
   }
 
   /** Looks up start positions with one request per leader, and repeats this for partitions that a response omits. */
-  private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from) {
+  private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from, Isolation isolation) {
     List<GroupCall.Start> starts = new ArrayList<>();
     List<Part> left = parts;
     int before;
     do {
       before = left.size();
-      Map<Integer, Long> offsets = offsets(topic, left, from);
+      Map<Integer, Long> offsets = offsets(topic, left, from, isolation);
       left.stream().filter(part -> offsets.containsKey(part.id().partition())).forEach(part -> starts
           .add(new GroupCall.Start(part, new Position(offsets.getOrDefault(part.id().partition(), 0L), -1))));
       left = left.stream().filter(part -> !offsets.containsKey(part.id().partition())).toList();
@@ -124,13 +126,13 @@ public final class OffsetReset {
   }
 
   /** Resolves {@code from} to an offset in each partition whose leader is available. */
-  private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from) {
+  private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from, Isolation isolation) {
     List<ReadPosition> positions = parts.stream().map(part -> new ReadPosition(part.id().partition(), from)).toList();
     Map<Integer, Long> offsets = new HashMap<>();
     try {
       // A limit of one record is enough, because the result also has the positions of the other partitions.
       TopicReadResult result = records.readNow(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
-          parts.getFirst().id().topicId()), HeldMemory.unlimited());
+          parts.getFirst().id().topicId()).with(isolation), HeldMemory.unlimited());
       result.next().forEach(at -> {
         if (at.from() instanceof OffsetSpec.At(long offset) && !result.unavailable().contains(at.partition())) {
           offsets.put(at.partition(), offset);

@@ -10,6 +10,7 @@ import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.Position;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.common.error.ErrorCode;
@@ -19,6 +20,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.PackedRecords;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ final class PollCursor {
   private final RecordGateway records;
   private final int maxBytes;
   private final int maxRecords;
+  private final Isolation isolation;
   private final long rotation;
   private final SortedMap<TopicIdPartition, PartitionCursor> cursors = new TreeMap<>();
   private Assignment assignment = new Assignment(0, false, List.of());
@@ -64,7 +67,8 @@ final class PollCursor {
   /**
    * @param rotation a non-negative random number that selects the topic and partition to read first
    */
-  PollCursor(RecordGateway records, int maxBytes, int maxRecords, long rotation) {
+  PollCursor(RecordGateway records, int maxBytes, int maxRecords, Isolation isolation, long rotation) {
+    this.isolation = isolation;
     this.records = records;
     this.maxBytes = maxBytes;
     this.maxRecords = maxRecords;
@@ -209,12 +213,12 @@ final class PollCursor {
     return rotated;
   }
 
-  private static TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count, long heapBytes,
+  private TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count, long heapBytes,
       ToLongFunction<PartitionCursor> from) {
     Part first = topic.getFirst().part;
     return new TopicReadCommand(first.topic(),
         topic.stream().map(cursor -> cursor.at(from.applyAsLong(cursor))).toList(),
-        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId(), AccessCheck.NONE, heapBytes);
+        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId(), AccessCheck.NONE, heapBytes, isolation);
   }
 
   /** Returns a future for each topic that completes when it may have new records. The caller must complete them. */
@@ -253,6 +257,23 @@ final class PollCursor {
       }
     });
     return read;
+  }
+
+  /** Returns the offsets without records at the end of the ranges that {@link #keepFirst} has returned. */
+  List<ConsumerPoll.Skip> skips(List<GroupCall.Read> delivered) {
+    Map<TopicIdPartition, Long> afterRecords = new HashMap<>();
+    found.forEach(topic -> topic.parts().stream().filter(part -> !part.records().isEmpty())
+        .forEach(part -> afterRecords.put(new TopicIdPartition(topic.topicId(), part.partition()),
+            part.records().offset(part.records().size() - 1) + 1)));
+    List<ConsumerPoll.Skip> skips = new ArrayList<>();
+    for (GroupCall.Read read : delivered) {
+      long from = afterRecords.getOrDefault(read.partition(), read.from().offset());
+      if (from < read.next().offset()) {
+        skips.add(new ConsumerPoll.Skip(Objects.requireNonNull(cursors.get(read.partition())).part.topic(),
+            read.partition().partition(), from, read.next().offset()));
+      }
+    }
+    return skips;
   }
 
   /**

@@ -13,8 +13,7 @@ import java.util.UUID;
  * @param startOffset the requested position, resolved to an offset
  * @param nextOffset the offset at which the next read continues
  */
-public record BatchPage(ByteBuffer batches, long startOffset, long nextOffset, long highWatermark, long logStartOffset,
-    UUID topicId) {
+public record BatchPage(ByteBuffer batches, long startOffset, long nextOffset, PartitionOffsets range, UUID topicId) {
 
   /** Returns the leading batches that together hold at most {@code maxRecords} records, but at least one batch. */
   public static BatchPage of(ReadOutcome.Ok found, int maxRecords, UUID topicId) {
@@ -30,6 +29,6 @@ public record BatchPage(ByteBuffer batches, long startOffset, long nextOffset, l
       next = batch.nextOffset();
     }
     return new BatchPage(found.batches().slice(found.batches().position(), bytes), found.startOffset(), next,
-        found.highWatermark(), found.logStartOffset(), topicId);
+        PartitionOffsets.of(found), topicId);
   }
 }

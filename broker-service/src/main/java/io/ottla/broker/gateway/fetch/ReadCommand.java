@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.fetch;
 
 import io.ottla.broker.gateway.AccessCheck;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +16,21 @@ import org.jspecify.annotations.Nullable;
  * @param check runs periodically while the read waits, and aborts the read by throwing
  */
 public record ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
-    int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
+    int timeoutMs, @Nullable UUID topicId, AccessCheck check, Isolation isolation) {
+  /** Creates a read of committed transactions. */
 
   public ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
       int timeoutMs, @Nullable UUID topicId) {
-    this(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);
+    this(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE,
+        Isolation.READ_COMMITTED);
   }
 
   public ReadCommand checkedBy(AccessCheck access) {
-    return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access);
+    return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access,
+        isolation);
+  }
+
+  public ReadCommand with(Isolation level) {
+    return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check, level);
   }
 }

@@ -11,5 +11,4 @@ import java.util.UUID;
  * @param nextOffset the offset at which the next read continues
  * @param topicId the id of the topic that was read; a re-created topic has a new id and unrelated offsets
  */
-public record ReadResult(List<Record> records, long nextOffset, long highWatermark, long logStartOffset,
-    UUID topicId) {}
+public record ReadResult(List<Record> records, long nextOffset, PartitionOffsets range, UUID topicId) {}

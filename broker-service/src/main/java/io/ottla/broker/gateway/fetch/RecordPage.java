@@ -20,7 +20,6 @@ public final class RecordPage {
   private final long maxHeapBytes;
   private final HeldMemory memory;
   private final PackedRecords.Builder records = new PackedRecords.Builder();
-  private long lastOffset;
   private long bytes;
   private long size;
   private long reserved;
@@ -59,7 +58,6 @@ public final class RecordPage {
     size = larger;
     bytes += more;
     records.add(record, headers);
-    lastOffset = record.offset();
     return true;
   }
 
@@ -84,10 +82,6 @@ public final class RecordPage {
 
   int count() {
     return records.count();
-  }
-
-  public long lastOffset() {
-    return lastOffset;
   }
 
   /** Returns the total size of the keys and values. */

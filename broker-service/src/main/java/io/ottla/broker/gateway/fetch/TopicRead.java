@@ -14,7 +14,6 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.record.Record;
-import io.ottla.common.record.RecordBatches;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,6 +40,8 @@ public final class TopicRead {
    * does not retry, and would mistake an empty response for the end of the topic.
    */
   private static final long SINGLE_READ_WAIT_MS = 2_000;
+  /** How long a read with a shorter timeout skips offsets without records before it returns the position reached. */
+  public static final long MAX_SKIP_MS = 5_000;
   private static final long FIRST_RETRY_MS = 10;
   private static final long MAX_RETRY_MS = 1_000;
 
@@ -60,7 +61,8 @@ public final class TopicRead {
   private static final class PartitionRead {
     private final int partition;
     private OffsetSpec next;
-    private long highWatermark;
+    /** The end of the readable offsets, at which the read waits. */
+    private long end;
     private @Nullable PartitionOffsets range;
     private boolean served;
     private boolean hasMore;
@@ -69,7 +71,7 @@ public final class TopicRead {
     PartitionRead(ReadPosition from) {
       this.partition = from.partition();
       this.next = from.from();
-      this.highWatermark = from.from() instanceof OffsetSpec.At(long offset) ? offset : 0;
+      this.end = from.from() instanceof OffsetSpec.At(long offset) ? offset : 0;
     }
 
     ReadPosition position() {
@@ -124,6 +126,9 @@ public final class TopicRead {
         OttlaException lost = round(requested);
         if (lost != null) {
           return result(page.count() == 0 ? lost : null);
+        }
+        if (router.nowMs() - beginMs > Math.max(waitMs, MAX_SKIP_MS) && reads.stream().anyMatch(read -> read.hasMore)) {
+          return result(null);
         }
         boolean hasSpace = !page.isFull() && page.bytes() < command.maxBytes() / 2;
         requested = hasSpace ? reads.stream().filter(read -> read.hasMore && read.failure == null).toList() : List.of();
@@ -187,7 +192,7 @@ public final class TopicRead {
     PartitionOffsets range = offsets.apply(read.partition);
     boolean trimmed = code == ErrorCode.OFFSET_TRIMMED;
     OffsetSpec was = read.next;
-    read.next = new OffsetSpec.At(trimmed ? range.beginning() : range.end());
+    read.next = new OffsetSpec.At(trimmed ? range.beginning() : range.end(command.isolation()));
     return "Offset " + was + " of partition " + read.partition + (trimmed ? " was removed" : " is beyond the end")
         + "; the cursor in this response continues at " + read.next + ".";
   }
@@ -205,7 +210,8 @@ public final class TopicRead {
       }
       int share = (int) Math.max(1, bytesLeft * call.reads().size() / reachable);
       responses.add(
-          call.access().readMany(topicId, call.reads().stream().map(PartitionRead::position).toList(), share, memory));
+          call.access().readMany(topicId, call.reads().stream().map(PartitionRead::position).toList(),
+              command.isolation(), share, memory));
     }
     CompletableFuture<?> all = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new));
     Futures.await(all, SLOW_LEADER_MS);
@@ -274,18 +280,11 @@ public final class TopicRead {
       read.served = true;
       batchBytes += found.batches().remaining();
     }
-    long next = firstOmitted[0] >= 0 ? firstOmitted[0] : added > 0 ? page.lastOffset() + 1 : offsetAfter(found);
+    long next = firstOmitted[0] >= 0 ? firstOmitted[0] : found.nextOffset();
     read.next = new OffsetSpec.At(next);
-    read.highWatermark = found.highWatermark();
-    read.range = new PartitionOffsets(found.logStartOffset(), found.highWatermark());
-    read.hasMore = next < found.highWatermark() && found.batches().hasRemaining();
-  }
-
-  /** Returns the offset after the fetched batches, which compaction may have left without records. */
-  private static long offsetAfter(ReadOutcome.Ok found) {
-    return found.batches().hasRemaining()
-        ? Math.max(found.startOffset(), RecordBatches.verified(found.batches()).getLast().nextOffset())
-        : found.startOffset();
+    read.end = found.end(command.isolation());
+    read.range = PartitionOffsets.of(found);
+    read.hasMore = next < read.end && found.batches().hasRemaining();
   }
 
   /** Returns a future that completes when any partition may have records beyond its position, or after the timeout. */
@@ -310,7 +309,8 @@ public final class TopicRead {
     for (LeaderCall call : calls(quiet, new HashMap<>())) {
       reachable += call.reads().size();
       ends.add(leaderWaits.await(call.leader(), call.access(), topicId, call.reads().stream()
-          .map(read -> new ReadPosition(read.partition, new OffsetSpec.At(read.highWatermark))).toList(), maxWaitMs));
+          .map(read -> new ReadPosition(read.partition, new OffsetSpec.At(read.end))).toList(), command.isolation(),
+          maxWaitMs));
     }
     return reachable;
   }

@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway.fetch;
 
 import io.ottla.broker.gateway.AccessCheck;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import java.util.List;
@@ -20,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param maxHeapBytes the limit on the heap size of the records; at least one record is returned if any is available
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
-    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes) {
+    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes, Isolation isolation) {
+  /** Creates a read of committed transactions. */
+  public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
+      int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes) {
+    this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check, maxHeapBytes,
+        Isolation.READ_COMMITTED);
+  }
 
   public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
       int maxRecords, int timeoutMs, @Nullable UUID topicId) {
@@ -34,6 +41,11 @@ public record TopicReadCommand(String topic, List<ReadPosition> positions, Offse
 
   public TopicReadCommand checkedBy(AccessCheck access) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access,
-        maxHeapBytes);
+        maxHeapBytes, isolation);
+  }
+
+  public TopicReadCommand with(Isolation level) {
+    return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check,
+        maxHeapBytes, level);
   }
 }

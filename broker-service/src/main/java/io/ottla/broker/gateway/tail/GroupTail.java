@@ -72,7 +72,7 @@ public final class GroupTail {
     this.reset = new OffsetReset(groups, records, System::currentTimeMillis);
     this.group = group;
     this.settings = new ConsumerSettings(format, offsetReset, OffsetReset.EARLIEST, 1, Integer.MAX_VALUE,
-        FINITE_POLL_MS, 0, autoCommit, member);
+        FINITE_POLL_MS, 0, autoCommit, member, session.options().isolation());
     this.recordsLeft = session.options().maxRecords();
   }
 
@@ -233,7 +233,8 @@ public final class GroupTail {
           .toList();
       if (!unknown.isEmpty()) {
         records.ranges(topic.name(), unknown, session.memory())
-            .forEach((partition, range) -> ends.put(new TopicIdPartition(topic.id(), partition), range.end()));
+            .forEach((partition, range) -> ends.put(new TopicIdPartition(topic.id(), partition),
+                range.end(settings.isolation())));
       }
     }
   }

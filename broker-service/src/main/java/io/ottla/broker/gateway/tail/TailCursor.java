@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.gateway.fetch.PartitionRecords;
 import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.gateway.tail.TailEvents.Gap;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class TailCursor {
 
   private final String topic;
   private final boolean follow;
+  private final Isolation isolation;
   private final SortedMap<Integer, Part> parts = new TreeMap<>();
   private long recordsLeft;
   private int eventsWithoutId;
@@ -70,6 +72,7 @@ public final class TailCursor {
   public TailCursor(String topic, List<ReadPosition> start, TailOptions options) {
     this.topic = topic;
     this.follow = options.follow();
+    this.isolation = options.isolation();
     this.recordsLeft = options.maxRecords();
     start.forEach(at -> parts.put(at.partition(), new Part(at.partition(), at.from())));
   }
@@ -98,13 +101,14 @@ public final class TailCursor {
     ranges.forEach((partition, range) -> {
       Part part = part(partition);
       part.range = range;
-      part.end = part.end == UNKNOWN ? range.end() : part.end;
+      part.end = part.end == UNKNOWN ? range.end(isolation) : part.end;
       part.next = switch (part.next) {
         case OffsetSpec.Earliest _ -> new OffsetSpec.At(range.beginning());
-        case OffsetSpec.BeforeEnd(long count) -> new OffsetSpec.At(Math.max(range.beginning(), range.end() - count));
+        case OffsetSpec.BeforeEnd(long count) ->
+            new OffsetSpec.At(Math.max(range.beginning(), range.end(isolation) - count));
         default -> part.next;
       };
-      part.beyondEnd = part.offset() > range.end();
+      part.beyondEnd = part.offset() > range.end(isolation);
     });
   }
 
@@ -192,8 +196,9 @@ public final class TailCursor {
       Part part = part(at.partition());
       if (recordsLeft > 0 && at.from() instanceof OffsetSpec.At(long reached)) {
         long next = follow ? reached : Math.min(reached, part.end);
-        if (next > part.offset()) { // compaction has removed the records in between
+        if (next > part.offset()) { // markers, aborted records, or records that compaction has removed
           part.next = new OffsetSpec.At(next);
+          eventsWithoutId++; // a client that resumes before these offsets would be told of a gap once they expire
           advanced = true;
         }
       }
@@ -248,7 +253,7 @@ public final class TailCursor {
   List<ReadPosition> waitPositions(List<Integer> unavailable) {
     return open(part -> part.isLocated() && !unavailable.contains(part.partition)).stream()
         .map(part -> part.beyondEnd
-            ? new ReadPosition(part.partition, new OffsetSpec.At(Objects.requireNonNull(part.range).end()))
+            ? new ReadPosition(part.partition, new OffsetSpec.At(Objects.requireNonNull(part.range).end(isolation)))
             : part.position())
         .toList();
   }

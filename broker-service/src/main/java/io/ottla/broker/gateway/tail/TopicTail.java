@@ -201,6 +201,6 @@ public final class TopicTail {
   private static TopicReadCommand command(TailSession session, List<ReadPosition> positions, int maxRecords) {
     TopicImage image = session.topics().getFirst();
     return new TopicReadCommand(image.name(), positions, OffsetSpec.latest(), PAGE_BYTES, 1, maxRecords, 1, image.id(),
-        AccessCheck.NONE, PAGE_HEAP_BYTES);
+        AccessCheck.NONE, PAGE_HEAP_BYTES, session.options().isolation());
   }
 }

@@ -23,9 +23,10 @@ import org.springframework.web.filter.CorsFilter;
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
-      "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Log-Start-Offset",
+      "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Last-Stable-Offset",
+      "Log-Start-Offset",
       "Unavailable-Partitions", "Metadata-Level",
-      "Group-Generation", "Offset-Reset", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
+      "Group-Generation", "Offset-Reset", "Offset-Skip", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
       "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location", "Schema-Version");
 
   /** Request attribute that is set if a web page of an origin that is not allowed tries to change something. */

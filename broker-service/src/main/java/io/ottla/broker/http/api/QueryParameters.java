@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.broker.partition.Isolation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.Timestamps;
@@ -51,6 +52,16 @@ public final class QueryParameters {
         .filter(format -> format.shortName().equals(name)).findFirst()
         .orElseThrow(
             () -> ErrorCode.INVALID_REQUEST.exception("Query parameter 'format' must be auto, json, text or binary."));
+  }
+
+  /** Parses {@code isolation}, whose default is {@code read_committed}. */
+  public static Isolation isolation(HttpServletRequest request) {
+    return switch (request.getParameter("isolation")) {
+      case null -> Isolation.READ_COMMITTED;
+      case "read_committed" -> Isolation.READ_COMMITTED;
+      case "read_uncommitted" -> Isolation.READ_UNCOMMITTED;
+      default -> throw invalid("isolation", "read_committed or read_uncommitted.");
+    };
   }
 
   public static @Nullable UUID uuid(HttpServletRequest request, String name) {

@@ -5,6 +5,7 @@ import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCallJson;
 import io.ottla.broker.coordinator.GroupCalls;
 import io.ottla.broker.lifecycle.BrokerSession;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
@@ -159,16 +160,20 @@ public final class ReplicaEndpoints {
     ForwardReadRequest.Many many = read.many();
     int maxBytes = many == null ? read.maxBytes() : many.maxBytes();
     authorizer.require(read.clients(), maxBytes > 1 ? AclOperation.READ : AclOperation.DESCRIBE, read.topicId());
+    Isolation isolation = read.uncommitted() ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED;
     if (many != null) {
-      readMany(call, read.topicId(), many, held);
+      readMany(call, read.topicId(), many, isolation, held);
       return;
     }
     switch (await(
         replicas.read(new TopicIdPartition(read.topicId(), read.partition()), OffsetSpec.ofWire(read.offset()),
+            isolation,
             read.maxBytes(), read.minBytes(), read.maxWaitMs(), held))) {
       case ReadOutcome.Failed(ErrorCode code, String message) -> call.reject(code, message);
-      case ReadOutcome.Ok(long start, ByteBuffer batches, long hw, long logStart, int epoch) -> respond(call,
-          new ForwardReadResponse(start, hw, logStart, epoch, batches.remaining()), List.of(batches));
+      case ReadOutcome.Ok(long start, ByteBuffer batches, long hw, long stable, long logStart, int epoch) ->
+          respond(call,
+              new ForwardReadResponse(start, hw, logStart, epoch, batches.remaining(), stable == hw ? null : stable),
+              List.of(batches));
     }
   }
 
@@ -196,23 +201,25 @@ public final class ReplicaEndpoints {
     });
   }
 
-  private void readMany(ServedCall call, UUID topicId, ForwardReadRequest.Many many, HeldMemory held) {
+  private void readMany(ServedCall call, UUID topicId, ForwardReadRequest.Many many, Isolation isolation,
+      HeldMemory held) {
     List<ReadPosition> positions = many.positions().stream()
         .map(one -> new ReadPosition(one.partition(), OffsetSpec.ofWire(one.offset()))).toList();
     if (many.newsWithinMs() > 0) {
-      replicas.awaitRecords(topicId, positions, many.newsWithinMs())
+      replicas.awaitRecords(topicId, positions, isolation, many.newsWithinMs())
           .thenRun(() -> respond(call, new ForwardReadManyResponse(List.of()), List.of()));
       return;
     }
     List<ForwardReadManyResponse.Part> parts = new ArrayList<>();
     List<ByteBuffer> batches = new ArrayList<>();
-    for (ReadOutcome outcome : await(replicas.readMany(topicId, positions, many.maxBytes(), held))) {
+    for (ReadOutcome outcome : await(replicas.readMany(topicId, positions, isolation, many.maxBytes(), held))) {
       parts.add(switch (outcome) {
         case ReadOutcome.Failed(ErrorCode code, String message) ->
-            new ForwardReadManyResponse.Part(code, message, -1, -1, -1, -1, 0);
-        case ReadOutcome.Ok(long start, ByteBuffer found, long hw, long logStart, int epoch) -> {
+            new ForwardReadManyResponse.Part(code, message, -1, -1, -1, -1, 0, null);
+        case ReadOutcome.Ok(long start, ByteBuffer found, long hw, long stable, long logStart, int epoch) -> {
           batches.add(found);
-          yield new ForwardReadManyResponse.Part(null, null, start, hw, logStart, epoch, found.remaining());
+          yield new ForwardReadManyResponse.Part(null, null, start, hw, logStart, epoch, found.remaining(),
+              stable == hw ? null : stable);
         }
       });
     }

@@ -56,7 +56,7 @@ public final class PeerGroupCalls implements GroupCalls {
   @Override
   public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
     ForwardReadRequest request = new ForwardReadRequest(clusterId, NO_TOPIC, 0, ForwardReadRequest.LATEST, 1, 0,
-        0, null, GroupCallJson.write(call), clients);
+        0, null, GroupCallJson.write(call), clients, false);
     HeldMemory held = call.hasLargeResponse() ? memory.open(MemoryUse.READ) : HeldMemory.unlimited();
     return peer.call(ReplicaCalls.READ, Duration.ofMillis(timeoutMs), held, ByteBuffer.wrap(WireJson.write(request)))
         .handle((response, failure) -> {

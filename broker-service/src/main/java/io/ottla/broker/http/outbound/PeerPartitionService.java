@@ -4,6 +4,7 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -154,11 +155,13 @@ public final class PeerPartitionService implements PartitionService {
   }
 
   @Override
-  public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
+  public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation,
+      int maxBytes, int minBytes,
       long maxWaitMs, HeldMemory memory) {
     int page = memory.page(maxBytes);
     ForwardReadRequest request = new ForwardReadRequest(clusterId, partition.topicId(), partition.partition(),
-        from.wire(), page, Math.min(minBytes, page), bounded(maxWaitMs), null, null, clients);
+        from.wire(), page, Math.min(minBytes, page), bounded(maxWaitMs), null, null, clients,
+        isolation == Isolation.READ_UNCOMMITTED);
     return peer
         .call(ReplicaCalls.READ, Duration.ofMillis(maxWaitMs + READ_GRACE_MS), memory,
             ByteBuffer.wrap(WireJson.write(request)))
@@ -185,11 +188,16 @@ public final class PeerPartitionService implements PartitionService {
         throw new IOException("the read response declares " + header.recordsLength() + " bytes, but contains "
             + frame.payload().remaining());
       }
-      return new ReadOutcome.Ok(header.startOffset(), frame.payload(), header.highWatermark(), header.logStartOffset(),
+      return new ReadOutcome.Ok(header.startOffset(), frame.payload(), header.highWatermark(),
+          lastStable(header.lastStableOffset(), header.highWatermark()), header.logStartOffset(),
           header.leaderEpoch());
     } catch (IOException e) {
       return new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's response cannot be parsed.");
     }
+  }
+
+  private static long lastStable(@Nullable Long reported, long highWatermark) {
+    return reported == null ? highWatermark : reported;
   }
 
   private static boolean mayHaveBeenSent(@Nullable Throwable failure) {
@@ -206,15 +214,15 @@ public final class PeerPartitionService implements PartitionService {
   }
 
   @Override
-  public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
-      HeldMemory memory) {
-    return many(topicId, positions, memory.page(maxBytes), 0, memory).handle((response, failure) -> {
+  public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      int maxBytes, HeldMemory memory) {
+    return many(topicId, positions, isolation, memory.page(maxBytes), 0, memory).handle((response, failure) -> {
       if (response == null || (!response.ok() && appliesToAllPartitions(response.error().code()))) {
         return CompletableFuture.completedFuture(Collections.nCopies(positions.size(), readOutcome(response, failure)));
       }
       List<ReadOutcome> outcomes = response.ok() ? outcomes(response) : null;
       return outcomes == null
-          ? PartitionService.super.readMany(topicId, positions, maxBytes, memory)
+          ? PartitionService.super.readMany(topicId, positions, isolation, maxBytes, memory)
           : CompletableFuture.completedFuture(outcomes);
     }).thenCompose(outcomes -> outcomes);
   }
@@ -228,21 +236,23 @@ public final class PeerPartitionService implements PartitionService {
   }
 
   @Override
-  public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
-    return many(topicId, positions, 1, Math.max(1, bounded(maxWaitMs)), HeldMemory.unlimited())
+  public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      long maxWaitMs) {
+    return many(topicId, positions, isolation, 1, Math.max(1, bounded(maxWaitMs)), HeldMemory.unlimited())
         .handle((response, failure) -> response != null && response.ok() && outcomes(response) != null
             ? CompletableFuture.completedFuture(true)
-            : PartitionService.super.awaitRecords(topicId, positions, maxWaitMs))
+            : PartitionService.super.awaitRecords(topicId, positions, isolation, maxWaitMs))
         .thenCompose(result -> result);
   }
 
-  private CompletableFuture<PeerResponse> many(UUID topicId, List<ReadPosition> positions, int maxBytes,
-      int newsWithinMs, HeldMemory memory) {
+  private CompletableFuture<PeerResponse> many(UUID topicId, List<ReadPosition> positions, Isolation isolation,
+      int maxBytes, int newsWithinMs, HeldMemory memory) {
     List<ForwardReadRequest.Position> wire = positions.stream()
         .map(one -> new ForwardReadRequest.Position(one.partition(), one.from().wire())).toList();
     ForwardReadRequest request = new ForwardReadRequest(clusterId, topicId, wire.getFirst().partition(),
         wire.getFirst().offset(), 1, 1, 0, new ForwardReadRequest.Many(wire, maxBytes, newsWithinMs), null,
-        newsWithinMs > 0 ? null : clients); // a long poll is shared by several clients, so it carries no identity
+        newsWithinMs > 0 ? null : clients, // a long poll is shared by several clients, so it carries no identity
+        isolation == Isolation.READ_UNCOMMITTED);
     return peer.call(ReplicaCalls.READ, Duration.ofMillis(newsWithinMs + READ_GRACE_MS), memory,
         ByteBuffer.wrap(WireJson.write(request)));
   }
@@ -287,7 +297,8 @@ public final class PeerPartitionService implements PartitionService {
         ErrorCode error = part.error();
         outcomes.add(error == null
             ? new ReadOutcome.Ok(part.startOffset(), frame.payload().slice(from, part.recordsLength()),
-                part.highWatermark(), part.logStartOffset(), part.leaderEpoch())
+                part.highWatermark(), lastStable(part.lastStableOffset(), part.highWatermark()), part.logStartOffset(),
+                part.leaderEpoch())
             : new ReadOutcome.Failed(error, String.valueOf(part.message())));
         from += part.recordsLength();
       }

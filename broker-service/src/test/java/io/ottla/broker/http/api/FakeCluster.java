@@ -29,6 +29,7 @@ import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.RecordResults;
 import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadPosition;
@@ -305,7 +306,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     }
     int to = (int) Math.min(log.size(), from + command.maxRecords());
     List<Record> found = log.subList((int) from, to);
-    return new ReadResult(List.copyOf(found), to, log.size(), logStart,
+    return new ReadResult(List.copyOf(found), to, new PartitionOffsets(logStart, log.size()),
         image().topic(command.topic())
             .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + command.topic() + " not found."))
             .id());
@@ -331,7 +332,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
       batch = builder.build();
       BatchFormat.stamp(batch, batch.position(), start, 0);
     }
-    return new BatchPage(batch, start, found.nextOffset(), found.highWatermark(), found.logStartOffset(),
+    return new BatchPage(batch, start, found.nextOffset(), found.range(),
         found.topicId());
   }
 
@@ -345,7 +346,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     }
     int led = next.getFirst().partition() == 0 ? 0 : 1;
     ReadCommand one = new ReadCommand(command.topic(), 0, next.get(led).from(), command.maxBytes(),
-        command.minBytes(), command.maxRecords(), command.timeoutMs(), command.topicId(), command.check());
+        command.minBytes(), command.maxRecords(), command.timeoutMs(), command.topicId(), command.check(),
+        Isolation.READ_COMMITTED);
     UUID id = new UUID(7, 7);
     try {
       ReadResult found = read(one, memory);

@@ -7,6 +7,7 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -146,14 +148,15 @@ class PeerPartitionServiceTest {
 
   private void serveRead(int announced) {
     peer.serve(ReplicaCalls.READ, (call, body, memory) -> call.respond(
-        ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, announced))),
+        ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, announced, null))),
         ByteBuffer.wrap(new byte[] {8, 9})));
   }
 
   @Test
   void aReadBringsTheBytesThePeerSent() {
     serveRead(2);
-    ReadOutcome outcome = service.read(PARTITION, OffsetSpec.earliest(), 100, 1, 0, HeldMemory.unlimited()).join();
+    ReadOutcome outcome = service
+        .read(PARTITION, OffsetSpec.earliest(), Isolation.READ_COMMITTED, 100, 1, 0, HeldMemory.unlimited()).join();
     assertThat(outcome).isInstanceOfSatisfying(ReadOutcome.Ok.class, ok -> {
       assertThat(ok.startOffset()).isEqualTo(5);
       assertThat(ok.highWatermark()).isEqualTo(9);
@@ -164,14 +167,16 @@ class PeerPartitionServiceTest {
   @Test
   void aReadCutShortIsNotBelieved() {
     serveRead(200);
-    assertThat(service.read(PARTITION, new OffsetSpec.At(5), 100, 1, 0, HeldMemory.unlimited()).join())
+    assertThat(service
+        .read(PARTITION, new OffsetSpec.At(5), Isolation.READ_COMMITTED, 100, 1, 0, HeldMemory.unlimited()).join())
         .isInstanceOfSatisfying(ReadOutcome.Failed.class,
             failed -> assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
   }
 
   private List<ReadOutcome> readMany() {
     return service.readMany(PARTITION.topicId(),
-        List.of(new ReadPosition(3, new OffsetSpec.At(5)), new ReadPosition(4, OffsetSpec.earliest())), 100,
+        List.of(new ReadPosition(3, new OffsetSpec.At(5)), new ReadPosition(4, OffsetSpec.earliest())),
+        Isolation.READ_COMMITTED, 100,
         HeldMemory.unlimited()).join();
   }
 
@@ -183,11 +188,24 @@ class PeerPartitionServiceTest {
           new ForwardReadRequest.Position(4, ForwardReadRequest.EARLIEST)), 100, 0));
       assertThat(WireJson.read(body, ForwardReadRequest.class).clients()).isEqualTo(ALICE);
       call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadManyResponse(List.of(
-          new ForwardReadManyResponse.Part(ErrorCode.OFFSET_TRIMMED, "gone", -1, -1, -1, -1, 0),
-          new ForwardReadManyResponse.Part(null, null, 1, 9, 1, 7, 2))))), ByteBuffer.wrap(new byte[] {8, 9}));
+          new ForwardReadManyResponse.Part(ErrorCode.OFFSET_TRIMMED, "gone", -1, -1, -1, -1, 0, null),
+          new ForwardReadManyResponse.Part(null, null, 1, 9, 1, 7, 2, null))))), ByteBuffer.wrap(new byte[] {8, 9}));
     });
     assertThat(readMany()).containsExactly(new ReadOutcome.Failed(ErrorCode.OFFSET_TRIMMED, "gone"),
         new ReadOutcome.Ok(1, ByteBuffer.wrap(new byte[] {8, 9}), 9, 1, 7));
+  }
+
+  @Test
+  void theIsolationLevelAndTheLastStableOffsetAreSentOnlyIfTheyDifferFromTheDefaults() {
+    peer.serve(ReplicaCalls.READ, (call, body, memory) -> {
+      boolean uncommitted = WireJson.read(body, ForwardReadRequest.class).uncommitted();
+      assertThat(WireJson.mapper().readTree(body).has("uncommitted")).isEqualTo(uncommitted);
+      call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, 0, uncommitted ? 6L : null))));
+    });
+    assertThat(Stream.of(Isolation.READ_COMMITTED, Isolation.READ_UNCOMMITTED)
+        .map(level -> service.read(PARTITION, OffsetSpec.earliest(), level, 100, 1, 0, HeldMemory.unlimited()).join()))
+        .containsExactly(new ReadOutcome.Ok(5, ByteBuffer.allocate(0), 9, 9, 1, 7),
+            new ReadOutcome.Ok(5, ByteBuffer.allocate(0), 9, 6, 1, 7));
   }
 
   @Test
@@ -211,13 +229,15 @@ class PeerPartitionServiceTest {
       } else if (read.partition() == 3) {
         call.reject(ErrorCode.OFFSET_TRIMMED, "gone");
       } else {
-        call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, 2))),
+        call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, 2, null))),
             ByteBuffer.wrap(new byte[] {8, 9}));
       }
     });
     assertThat(readMany()).containsExactly(new ReadOutcome.Failed(ErrorCode.OFFSET_TRIMMED, "gone"),
         new ReadOutcome.Ok(5, ByteBuffer.wrap(new byte[] {8, 9}), 9, 1, 7));
-    assertThat(service.awaitRecords(PARTITION.topicId(), List.of(new ReadPosition(4, new OffsetSpec.At(9))), 60_000)
+    assertThat(service
+        .awaitRecords(PARTITION.topicId(), List.of(new ReadPosition(4, new OffsetSpec.At(9))), Isolation.READ_COMMITTED,
+            60_000)
         .join()).as("it cannot tell, so it is time to look again soon").isTrue();
   }
 

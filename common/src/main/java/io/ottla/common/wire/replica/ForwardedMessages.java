@@ -60,21 +60,23 @@ public final class ForwardedMessages {
    * @param group set if this is not a read but a request to the group coordinator for this partition of the offsets
    *     topic; the response is then a {@link ForwardGroupResponse}
    * @param clients the clients to authorize, as in {@link ForwardAppendRequest}
+   * @param uncommitted whether to also read the records of open and aborted transactions
    */
   public record ForwardReadRequest(String clusterId, UUID topicId, int partition, long offset, int maxBytes,
       int minBytes,
       int maxWaitMs, @Nullable Many many, @Nullable JsonNode group,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean uncommitted) {
     /** The {@code offset} value that selects the first readable offset. */
     public static final long EARLIEST = Long.MIN_VALUE;
     /**
-     * The {@code offset} value that selects the high watermark. {@code LATEST - n}, down to {@link Integer#MIN_VALUE},
-     * selects the offset n records before the high watermark.
+     * The {@code offset} value that selects the end of the readable offsets. {@code LATEST - n}, down to {@link
+     * Integer#MIN_VALUE}, selects the offset n records before that end.
      */
     public static final long LATEST = -1L;
     /**
      * The base {@code offset} value for a search by time. Adding a timestamp in epoch milliseconds selects the first
-     * record at or after that time, or the high watermark if there is no such record.
+     * record at or after that time, or the end if there is no such record.
      */
     public static final long AT_TIMESTAMP = Long.MIN_VALUE + 1;
     /** The largest timestamp that can be added to {@link #AT_TIMESTAMP}. */
@@ -107,9 +109,11 @@ public final class ForwardedMessages {
    * @param highWatermark the first uncommitted offset
    * @param logStartOffset the first readable offset
    * @param recordsLength the size in bytes of the batches that follow
+   * @param lastStableOffset null if no open transaction holds it below the high watermark
    */
   public record ForwardReadResponse(long startOffset, long highWatermark, long logStartOffset, int leaderEpoch,
-      int recordsLength) {}
+      int recordsLength,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lastStableOffset) {}
 
   /**
    * The header of the response to a multi-partition read. The record batches follow in the order of {@code parts} (see
@@ -121,7 +125,8 @@ public final class ForwardedMessages {
   public record ForwardReadManyResponse(@Nullable List<Part> parts) {
     /** One partition's result, as in {@link ForwardReadResponse}. The error and message are null on success. */
     public record Part(@Nullable ErrorCode error, @Nullable String message, long startOffset, long highWatermark,
-        long logStartOffset, int leaderEpoch, int recordsLength) {}
+        long logStartOffset, int leaderEpoch, int recordsLength,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lastStableOffset) {}
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.docs;
 
 import static io.ottla.broker.http.api.docs.ResponseHeader.HIGH_WATERMARK;
+import static io.ottla.broker.http.api.docs.ResponseHeader.LAST_STABLE_OFFSET;
 import static io.ottla.broker.http.api.docs.ResponseHeader.LINK;
 import static io.ottla.broker.http.api.docs.ResponseHeader.LOG_START_OFFSET;
 import static io.ottla.broker.http.api.docs.ResponseHeader.NEXT_CURSOR;
@@ -77,7 +78,7 @@ public enum ErrorResponse {
       + "different request (42210), or a value does not match the topic's schema (42211).",
       ErrorCode.IDEMPOTENCY_KEY_REUSED, "The idempotency key was used for a different request. Use a new key."),
   TRIMMED("The offset is before the log start (41001). Continue at `Log-Start-Offset`.", ErrorCode.OFFSET_TRIMMED,
-      "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK),
+      "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK, LAST_STABLE_OFFSET),
   TRIMMED_IN_TOPIC("The position in a partition is before its log start (41001). `Next-Cursor` and `Link` continue "
       + "at the first remaining record.", ErrorCode.OFFSET_TRIMMED,
       "Offset 3 of partition 0 was removed; the cursor in this response continues at 5.", NEXT_CURSOR, TOPIC_ID, LINK),
@@ -87,7 +88,7 @@ public enum ErrorResponse {
       ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json."),
   OUT_OF_RANGE("The offset is beyond the end, and the request does not wait (41601).", ErrorCode.OFFSET_OUT_OF_RANGE,
       "Offset 99 is beyond the end; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET,
-      HIGH_WATERMARK),
+      HIGH_WATERMARK, LAST_STABLE_OFFSET),
   OUT_OF_RANGE_IN_TOPIC("The position in a partition is beyond its end, so records were lost (41601). `Next-Cursor` "
       + "and `Link` continue at the end.", ErrorCode.OFFSET_OUT_OF_RANGE,
       "Offset 99 of partition 0 is beyond the end; the cursor in this response continues at 43.", NEXT_CURSOR, TOPIC_ID,
@@ -118,7 +119,7 @@ public enum ErrorResponse {
       + "exceeds a limit (42213).", ErrorCode.INVALID_SCHEMA,
       "The schema is not usable: it does not match its meta-schema at /minimum: string found, number expected."),
   UNDECODABLE(undecodable("`Next-Offset` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
-      undecodableMessage("read from offset 8"), ResponseHeader.NEXT_OFFSET, HIGH_WATERMARK, LOG_START_OFFSET, TOPIC_ID,
+      undecodableMessage("read from offset 8"), ResponseHeader.NEXT_OFFSET, HIGH_WATERMARK, LAST_STABLE_OFFSET, LOG_START_OFFSET, TOPIC_ID,
       LINK),
   UNDECODABLE_IN_TOPIC(undecodable("`Next-Cursor` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("follow the Link header"), NEXT_CURSOR, TOPIC_ID, LINK),

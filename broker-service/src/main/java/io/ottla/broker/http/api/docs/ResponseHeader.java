@@ -11,7 +11,9 @@ public enum ResponseHeader {
   RETRY_AFTER("int32", false, "The number of seconds after which a retry may succeed."),
   START_OFFSET("int64", false, "For record batches: the requested offset. The first batch may start before it."),
   NEXT_OFFSET("int64", true, "The offset for the next request."),
-  HIGH_WATERMARK("int64", true, "The end of the readable records."),
+  HIGH_WATERMARK("int64", true, "The end of the records that are on every in-sync replica."),
+  LAST_STABLE_OFFSET("int64", true, "The end of the readable records. An open transaction holds it below the high "
+      + "watermark."),
   LOG_START_OFFSET("int64", true, "The first offset that is still in the log."),
   TOPIC_ID("uuid", true, "The topic's ID. A topic that is deleted and re-created has a new ID and its own offsets."),
   METADATA_LEVEL("int32", false, "The cluster's metadata level. At level 3 or higher, every broker honors the header "
@@ -19,6 +21,8 @@ public enum ResponseHeader {
   CONSUMER_WARNING("", false, "A part of the request has no effect or matches nothing yet, or the session expired."),
   OFFSET_RESET("", false, "The positions that were outside their logs and that this poll has reset, such as "
       + "`orders-0;from=2;to=10`, separated by commas."),
+  OFFSET_SKIP("", false, "The offsets without records that this poll has passed after the last record of a partition, "
+      + "such as `orders-0;from=9;to=10`. A client that commits explicit offsets can commit `to`."),
   POLL_ID("", false, "Identifies this response, for the parameter `last_poll_id` of the next poll. Absent while a "
       + "broker of an earlier release coordinates the group."),
   GROUP_GENERATION("int64", true, "The version of the consumer's assignment. It increases with every change."),

@@ -5,6 +5,7 @@ import io.ottla.broker.gateway.consumer.ConsumerSettings;
 import io.ottla.broker.gateway.consumer.OffsetReset;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.common.config.NodeConfig.GroupDefaults;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -87,7 +88,8 @@ final class ConsumerCreation {
     String offsetReset = resetPolicy(OFFSET_RESET, defaultReset);
     return new ConsumerSettings(format(), offsetReset, resetPolicy(TRIMMED_RESET, offsetReset), Math.max(1, minBytes),
         positive(MAX_RECORDS, Integer.MAX_VALUE), timeoutMs, sessionMs(cluster), autoCommit(),
-        UUID.randomUUID().toString());
+        UUID.randomUUID().toString(),
+        "read_uncommitted".equalsIgnoreCase(isolation) ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED);
   }
 
   private void checkNames() {

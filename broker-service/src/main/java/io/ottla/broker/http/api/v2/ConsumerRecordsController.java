@@ -38,6 +38,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
@@ -52,6 +53,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Tag(name = "Consumers")
 public final class ConsumerRecordsController {
+  /** The size limit of the header Offset-Skip, because proxies limit all headers together to about 4 KiB. */
+  private static final int MAX_SKIP_CHARACTERS = 1_000;
   private static final int SHORT_POLL_MS = 100;
   private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records", "last_poll_id");
 
@@ -78,7 +81,8 @@ public final class ConsumerRecordsController {
           + "The records of a later response are delivered again.")
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT, EmbeddedFormat.AUTO},
-      headers = {ResponseHeader.GROUP_GENERATION, ResponseHeader.OFFSET_RESET, ResponseHeader.POLL_ID,
+      headers = {ResponseHeader.GROUP_GENERATION, ResponseHeader.OFFSET_RESET, ResponseHeader.OFFSET_SKIP,
+          ResponseHeader.POLL_ID,
           ResponseHeader.CONSUMER_WARNING},
       errors = {ErrorResponse.CONSUMER_CONFLICT, ErrorResponse.UNDECODABLE_IN_POLL})
   @GetMapping("/consumers/{group}/instances/{instance}/records")
@@ -125,6 +129,7 @@ public final class ConsumerRecordsController {
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
+      reportSkips(poll.skips(), response);
       if (consumer.fenced()) {
         response.addHeader(HttpHeaders.WARNING, Warnings.value("The consumer's session had expired, and this poll "
             + "rejoined the group. Records may be "
@@ -146,6 +151,16 @@ public final class ConsumerRecordsController {
         response.setHeader("Offset-Reset",
             poll.resets().stream().map(PositionReset::text).collect(Collectors.joining(", ")));
       }
+    }
+  }
+
+  private static void reportSkips(List<ConsumerPoll.Skip> skips, HttpServletResponse response) {
+    StringJoiner text = new StringJoiner(", ");
+    for (int i = 0; i < skips.size() && text.length() < MAX_SKIP_CHARACTERS; i++) {
+      text.add(skips.get(i).text());
+    }
+    if (!skips.isEmpty()) {
+      response.setHeader("Offset-Skip", text.toString());
     }
   }
 

@@ -31,6 +31,9 @@ final class ConsumerSchemas {
           description = "The same as `session.timeout.ms`. The larger value applies.") int pollIntervalMs,
       @Schema(name = "auto.commit.enable", defaultValue = "true",
           description = "Whether a poll commits the records of the previous poll.") boolean autoCommit,
+      @Schema(name = "isolation.level", allowableValues = {"read_committed", "read_uncommitted"},
+          defaultValue = "read_committed", description = "With `read_uncommitted`, polls also return the records of "
+              + "open and aborted transactions.") String isolationLevel,
       @Schema(name = "fetch.min.bytes", defaultValue = "1",
           description = "A poll returns as soon as this many bytes are available.") int minBytes,
       @Schema(name = "consumer.request.timeout.ms", defaultValue = "1000",

@@ -106,7 +106,7 @@ public final class MetadataController {
   @Parameter(name = "timestamp", description = "Milliseconds since 1970, or an ISO-8601 time. The response then "
       + "also has the `offset` and `timestamp` of the first record at or after that time.")
   @ApiResponse(responseCode = "200", description = "From the log start to the offset of the next record.")
-  @ApiDoc(headers = ResponseHeader.ETAG)
+  @ApiDoc(headers = {ResponseHeader.ETAG, ResponseHeader.HIGH_WATERMARK, ResponseHeader.LAST_STABLE_OFFSET, ResponseHeader.LOG_START_OFFSET})
   @GetMapping("/topics/{topic}/partitions/{partition}/offsets")
   OffsetsView offsets(TopicAdmin topics, RecordGateway records, @PathVariable String topic,
       @PathVariable String partition, @RequestParam(required = false) @Nullable String timestamp,
@@ -114,18 +114,21 @@ public final class MetadataController {
     int number = partition(topics, topic, partition).partition();
     // The id is read first, so that the tag never combines a re-created topic with an offset of its predecessor.
     UUID topicId = topics.describe(topic).id();
-    OffsetsView offsets = offsets(records, topic, number, timestamp);
+    OffsetsView offsets = offsets(records, topic, number, timestamp, response);
     // Spring would return 304 for a ResponseEntity with this tag, which does not cover the beginning offset.
     response.setHeader(EntityTag.HEADER, EntityTag.of(topicId, number, offsets.endOffset()));
     return offsets;
   }
 
-  private static OffsetsView offsets(RecordGateway records, String topic, int number, @Nullable String timestamp) {
+  private static OffsetsView offsets(RecordGateway records, String topic, int number, @Nullable String timestamp,
+      HttpServletResponse response) {
     if (timestamp == null) {
       PartitionOffsets range = records.offsets(topic, number);
+      PaginationHeaders.range(range, response);
       return new OffsetsView(range.beginning(), range.end(), null, null);
     }
     OffsetLookup found = records.offsetAt(topic, number, QueryParameters.timestamp(timestamp));
+    PaginationHeaders.range(found.range(), response);
     return new OffsetsView(found.range().beginning(), found.range().end(), found.offset(), found.timestamp());
   }
 
@@ -149,7 +152,9 @@ public final class MetadataController {
   record ReplicaView(int broker, boolean leader, boolean inSync) {}
 
   @ApiDoc(example = "{'beginning_offset':0,'end_offset':43}")
-  record OffsetsView(long beginningOffset, @Schema(description = "The offset of the next record.") long endOffset,
+  record OffsetsView(long beginningOffset, @Schema(
+      description = "The offset of the next record, or the first offset of the oldest open "
+          + "transaction.") long endOffset,
       @Schema(description = OffsetsView.AT_TIME) @JsonInclude(Include.NON_NULL) @Nullable Long offset,
       @Schema(description = OffsetsView.OF_RECORD) @JsonInclude(Include.NON_NULL) @Nullable Long timestamp) {
     static final String AT_TIME = "With `timestamp`: the first record at or after that time, or else the end.";

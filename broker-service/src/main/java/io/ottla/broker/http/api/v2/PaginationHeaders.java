@@ -18,7 +18,7 @@ import java.util.UUID;
 final class PaginationHeaders {
   private static final String TOPIC_ID = "Topic-Id";
   /** The query parameters that are copied into the link to the next page. */
-  private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records");
+  private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records", "isolation");
   private static final int LONGEST_VALUE = 20;
   private static final String NEXT = ">; rel=\"next\"";
 
@@ -27,24 +27,30 @@ final class PaginationHeaders {
 
   /** Sets the response headers that tell the client to continue reading at {@code nextOffset}. */
   static void at(long nextOffset, ReadResult result, HttpServletRequest request, HttpServletResponse response) {
-    at(nextOffset, new PartitionOffsets(result.logStartOffset(), result.highWatermark()), result.topicId(), request,
+    at(nextOffset, result.range(), result.topicId(), request,
         response);
   }
 
   /** Sets the pagination headers for raw record batches. The client must skip records before {@code Start-Offset}. */
   static void at(BatchPage page, HttpServletRequest request, HttpServletResponse response) {
     response.setHeader("Start-Offset", Long.toString(page.startOffset()));
-    at(page.nextOffset(), new PartitionOffsets(page.logStartOffset(), page.highWatermark()), page.topicId(), request,
+    at(page.nextOffset(), page.range(), page.topicId(), request,
         response);
   }
 
   private static void at(long nextOffset, PartitionOffsets range, UUID topicId, HttpServletRequest request,
       HttpServletResponse response) {
     response.setHeader("Next-Offset", Long.toString(nextOffset));
-    response.setHeader("High-Watermark", Long.toString(range.end()));
-    response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
+    range(range, response);
     response.setHeader(TOPIC_ID, topicId.toString());
     response.setHeader("Link", link(request, "offset=" + nextOffset) + "&topic_id=" + topicId + NEXT);
+  }
+
+  /** Sets the response headers with the offset range of a partition. */
+  static void range(PartitionOffsets range, HttpServletResponse response) {
+    response.setHeader("High-Watermark", Long.toString(range.highWatermark()));
+    response.setHeader("Last-Stable-Offset", Long.toString(range.end()));
+    response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
   }
 
   /** Sets the response headers with the cursor for the next read of all partitions of a topic. */

@@ -51,6 +51,7 @@ public final class RawRecordController {
       schema = @Schema(implementation = String.class, allowableValues = {"auto", "json", "text", "binary"}))
   @Parameter(name = "topic_id", in = ParameterIn.QUERY, schema = @Schema(implementation = UUID.class),
       description = "The expected ID of the topic. If the name belongs to another topic, the response is 404 (40403).")
+  @ReadParameters.Isolated
   @ApiResponse(responseCode = "200", description = "The value, or with `format` the record as JSON.",
       content = @Content(mediaType = "*/*", schema = @Schema(type = "string", format = "binary")))
   @ApiResponse(responseCode = "204", description = "The record is a tombstone.")
@@ -99,7 +100,8 @@ public final class RawRecordController {
     ReadResult result;
     try {
       result = records.read(new ReadCommand(topic, partition, new OffsetSpec.At(offset), 1, 1, 1, 0,
-          QueryParameters.uuid(request, "topic_id")), ApiFilter.memory(request));
+          QueryParameters.uuid(request, "topic_id")).with(QueryParameters.isolation(request)),
+          ApiFilter.memory(request));
     } catch (OttlaException e) {
       boolean outside = e.code() == ErrorCode.OFFSET_TRIMMED || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE;
       throw outside ? outside(e.code(), offset, records.offsets(topic, partition), response) : e;
@@ -111,16 +113,21 @@ public final class RawRecordController {
     // Only a read that has moved past the offset proves a gap. The record may have been committed after an empty read.
     if (result.nextOffset() <= offset) {
       throw outside(ErrorCode.OFFSET_OUT_OF_RANGE, offset,
-          new PartitionOffsets(result.logStartOffset(), result.highWatermark()), response);
+          result.range(), response);
     }
     throw ErrorCode.RECORD_NOT_FOUND.exception("Partition " + topic + "-" + partition + " has no record at offset "
-        + offset + ", because compaction has removed it.");
+        + offset
+        + ", because compaction has removed it, its transaction was aborted, or the offset holds a transaction "
+        + "marker.");
   }
 
   private static OttlaException outside(ErrorCode code, long offset, PartitionOffsets range,
       HttpServletResponse response) {
-    response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
-    response.setHeader("High-Watermark", Long.toString(range.end()));
+    PaginationHeaders.range(range, response);
+    if (code == ErrorCode.OFFSET_OUT_OF_RANGE && offset >= range.end() && offset < range.highWatermark()) {
+      return code.exception("Offset " + offset + " is not readable yet, because the transaction that starts at offset "
+          + range.end() + " is still open.");
+    }
     return code
         .exception("Offset " + offset + (code == ErrorCode.OFFSET_TRIMMED ? " was removed" : " has no record yet")
             + "; the partition starts at offset " + range.beginning() + " and ends before " + range.end() + ".");

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the parsed {@code timestamp} parameter, or null
  */
 record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time, int timeoutMs, int maxBytes, int minBytes,
-    int maxRecords, @Nullable UUID topicId) {
+    int maxRecords, @Nullable UUID topicId, Isolation isolation) {
   static final int DEFAULT_MAX_BYTES = 1024 * 1024;
   static final String MAX_BYTES = "The limit for the bytes of keys and values. A response has at least one record if "
       + "one is available.";
@@ -42,6 +43,14 @@ record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time, int ti
               + "name now belongs to another topic, the response is 404 (40403).")})
   @interface Described {}
 
+  /** The OpenAPI description of the parameter {@code isolation}. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "isolation", in = ParameterIn.QUERY, description = "With `read_uncommitted`, the response also has "
+      + "the records of open and aborted transactions.",
+      schema = @Schema(implementation = String.class, defaultValue = "read_committed",
+          allowableValues = {"read_committed", "read_uncommitted"}))
+  @interface Isolated {}
+
   static ReadParameters of(HttpServletRequest request, HttpLimits limits) {
     String timestamp = request.getParameter("timestamp");
     return new ReadParameters(request.getParameter("offset"),
@@ -50,6 +59,6 @@ record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time, int ti
         QueryParameters.number(request, "max_bytes", DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes()),
         QueryParameters.number(request, "min_bytes", 1, 1, limits.maxBodyBytes()),
         QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE),
-        QueryParameters.uuid(request, "topic_id"));
+        QueryParameters.uuid(request, "topic_id"), QueryParameters.isolation(request));
   }
 }

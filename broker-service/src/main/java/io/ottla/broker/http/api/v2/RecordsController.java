@@ -69,12 +69,14 @@ public final class RecordsController {
       description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. The read starts at the first "
           + "record at or after that time, or else at the end.")
   @ReadParameters.Described
+  @ReadParameters.Isolated
   @ApiResponse(responseCode = "200", description = "The records in offset order. The array may be empty.",
       content = @Content(mediaType = MediaTypes.BATCHES, schema = @Schema(type = "string", format = "binary",
           description = "Whole Kafka record batches (v2) as they are stored. `max_bytes` and `max_records` end the "
               + "response between two batches.")))
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.START_OFFSET, ResponseHeader.NEXT_OFFSET, ResponseHeader.HIGH_WATERMARK,
+          ResponseHeader.LAST_STABLE_OFFSET,
           ResponseHeader.LOG_START_OFFSET, ResponseHeader.TOPIC_ID, ResponseHeader.LINK},
       errors = {ErrorResponse.TRIMMED, ErrorResponse.OUT_OF_RANGE, ErrorResponse.UNDECODABLE})
   @GetMapping("/topics/{topic}/partitions/{partition}/records")
@@ -130,7 +132,8 @@ public final class RecordsController {
           + "exclusive.");
     }
     return new ReadCommand(topic, partition, query.time() == null ? offset(query.offset()) : query.time(),
-        query.maxBytes(), query.minBytes(), query.maxRecords(), query.timeoutMs(), query.topicId());
+        query.maxBytes(), query.minBytes(), query.maxRecords(), query.timeoutMs(), query.topicId())
+        .with(query.isolation());
   }
 
   /** Parses a number, {@code earliest}, {@code latest} (the default), or {@code -N} for N records before the end. */
@@ -168,13 +171,12 @@ public final class RecordsController {
   static OttlaException outOfRange(RecordGateway records, ReadCommand command, ErrorCode cause,
       HttpServletRequest request, HttpServletResponse response) {
     PartitionOffsets range = records.offsets(command.topic(), command.partition());
-    response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
-    response.setHeader("High-Watermark", Long.toString(range.end()));
+    PaginationHeaders.range(range, response);
     ErrorCode code =
         ClientListener.of(request).treatsOutOfRangeAsBadQuery() ? ErrorCode.INVALID_QUERY_PARAMETER : cause;
     return code.exception("Offset " + command.from()
         + (cause == ErrorCode.OFFSET_TRIMMED ? " was removed" : " is beyond the end") + "; read from "
-        + range.beginning() + " (offset=earliest) to " + range.end() + " (offset=latest).");
+        + range.beginning() + " (offset=earliest) to " + range.end(command.isolation()) + " (offset=latest).");
   }
 
   /** Creates the error for a record that the requested format cannot represent, with a hint on how to skip it. */

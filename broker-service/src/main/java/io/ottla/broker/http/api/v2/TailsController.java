@@ -56,6 +56,7 @@ public final class TailsController {
       schema = @Schema(implementation = String.class, defaultValue = "latest"))
   @TailParameters.Resumable
   @TailParameters.Described
+  @ReadParameters.Isolated
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED)
   @GetMapping("/topics/{topic}/partitions/{partition}/records/")
   void partition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -73,6 +74,7 @@ public final class TailsController {
       description = "The header `Next-Cursor` of a read, or the id of an event.")
   @TailParameters.Resumable
   @TailParameters.Described
+  @ReadParameters.Isolated
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED_IN_TOPIC)
   @GetMapping("/topics/{topic}/records/")
   void topic(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
@@ -94,6 +96,7 @@ public final class TailsController {
       + "the connection. With `manual`, the client commits as the consumer that the `member` event names.",
       schema = @Schema(implementation = String.class, defaultValue = "auto"))
   @TailParameters.Described
+  @ReadParameters.Isolated
   @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @GetMapping("/consumers/{group}/records")
   void group(@Parameter(example = "dashboards") @PathVariable String group, HttpServletRequest request,

@@ -64,6 +64,7 @@ public final class TopicRecordsController {
       description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. In each partition, the read "
           + "starts at the first record at or after that time.")
   @ReadParameters.Described
+  @ReadParameters.Isolated
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
@@ -123,7 +124,8 @@ public final class TopicRecordsController {
     // partitions are new, so they are read from their first record.
     OffsetSpec start = query.time() != null ? query.time() : start(cursor == null ? query.offset() : "earliest");
     return new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start, query.maxBytes(),
-        query.minBytes(), query.maxRecords(), query.timeoutMs(), cursor == null ? query.topicId() : cursor.topicId());
+        query.minBytes(), query.maxRecords(), query.timeoutMs(), cursor == null ? query.topicId() : cursor.topicId())
+        .with(query.isolation());
   }
 
   private static OffsetSpec start(@Nullable String offset) {

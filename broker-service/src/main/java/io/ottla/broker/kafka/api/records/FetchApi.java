@@ -5,6 +5,7 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.FetchResult;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.error.ErrorCode;
 import java.nio.ByteBuffer;
@@ -50,11 +51,13 @@ public final class FetchApi implements KafkaApi.Family {
     if (!fetch.metadata().isFull()) {
       return FetchResponse.of(new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
     }
+    Isolation isolation = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id() ? Isolation.READ_COMMITTED
+        : Isolation.READ_UNCOMMITTED;
     List<FetchPosition> positions = new ArrayList<>();
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition one : topic.partitions()) {
         positions.add(new FetchPosition(topic.topic(), one.partition(), one.fetchOffset(), one.partitionMaxBytes(),
-            one.currentLeaderEpoch(), one.lastFetchedEpoch()));
+            one.currentLeaderEpoch(), one.lastFetchedEpoch(), isolation));
       }
     }
     int maxBytes = Math.min(request.maxBytes(), MAX_BYTES);
@@ -62,14 +65,15 @@ public final class FetchApi implements KafkaApi.Family {
         new FetchCommand(positions, maxBytes, Math.min(request.minBytes(), MAX_BYTES),
             Math.min(request.maxWaitMs(), MAX_WAIT_MS)),
         call.memory(), call.session().disconnected());
-    boolean readCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
+
     FetchResponseData response = new FetchResponseData();
     int index = 0;
     for (FetchTopic topic : request.topics()) {
       FetchableTopicResponse ofTopic = new FetchableTopicResponse().setTopic(topic.topic());
       for (FetchPartition one : topic.partitions()) {
-        ofTopic.partitions().add(result(results.get(index++)).setPartitionIndex(one.partition())
-            .setAbortedTransactions(readCommitted ? List.of() : null));
+        FetchResult result = results.get(index++);
+        ofTopic.partitions().add(result(result).setPartitionIndex(one.partition())
+            .setAbortedTransactions(isolation == Isolation.READ_COMMITTED ? aborted(result) : null));
       }
       response.responses().add(ofTopic);
     }
@@ -78,19 +82,25 @@ public final class FetchApi implements KafkaApi.Family {
 
   private static PartitionData result(FetchResult result) {
     return switch (result) {
-      case FetchResult.Ok(ByteBuffer batches, long highWatermark, long logStartOffset) ->
-          offsets(highWatermark, logStartOffset)
+      case FetchResult.Ok(ByteBuffer batches, long highWatermark, long lastStable, long logStartOffset, _) ->
+          offsets(highWatermark, lastStable, logStartOffset)
               .setRecords(batches.hasRemaining() ? MemoryRecords.readableRecords(batches) : MemoryRecords.EMPTY);
-      case FetchResult.Diverged(int epoch, long endOffset, long highWatermark, long logStartOffset) ->
-          offsets(highWatermark, logStartOffset)
+      case FetchResult.Diverged(int epoch, long endOffset, long highWatermark, long lastStable, long logStartOffset) ->
+          offsets(highWatermark, lastStable, logStartOffset)
               .setDivergingEpoch(new EpochEndOffset().setEpoch(epoch).setEndOffset(endOffset));
-      case FetchResult.Failed(ErrorCode code) -> offsets(-1, -1).setErrorCode(PartitionErrors.of(code).code());
+      case FetchResult.Failed(ErrorCode code) -> offsets(-1, -1, -1).setErrorCode(PartitionErrors.of(code).code());
     };
   }
 
-  /** Without transactions, the last stable offset is the high watermark. */
-  private static PartitionData offsets(long highWatermark, long logStartOffset) {
-    return new PartitionData().setHighWatermark(highWatermark).setLastStableOffset(highWatermark)
+  private static List<FetchResponseData.AbortedTransaction> aborted(FetchResult result) {
+    return result instanceof FetchResult.Ok found && !found.aborted().isEmpty()
+        ? found.aborted().stream().map(one -> new FetchResponseData.AbortedTransaction()
+            .setProducerId(one.producerId()).setFirstOffset(one.firstOffset())).toList()
+        : List.of();
+  }
+
+  private static PartitionData offsets(long highWatermark, long lastStable, long logStartOffset) {
+    return new PartitionData().setHighWatermark(highWatermark).setLastStableOffset(lastStable)
         .setLogStartOffset(logStartOffset).setRecords(MemoryRecords.EMPTY);
   }
 }

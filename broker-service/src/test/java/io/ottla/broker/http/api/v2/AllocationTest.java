@@ -19,6 +19,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -118,7 +119,8 @@ class AllocationTest {
       }
 
       @Override
-      public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes,
+      public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation,
+          int maxBytes,
           int minBytes, long maxWaitMs, HeldMemory memory) {
         throw new UnsupportedOperationException();
       }

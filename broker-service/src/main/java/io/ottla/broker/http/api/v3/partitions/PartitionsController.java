@@ -110,7 +110,7 @@ public final class PartitionsController {
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
         throw ErrorCode.INVALID_OFFSET.exception("Offset " + body.beforeOffset()
-            + " is beyond the high watermark, which is " + records.offsets(topic, number).end() + ".");
+            + " is beyond the high watermark, which is " + records.offsets(topic, number).highWatermark() + ".");
       }
       throw e;
     }
