@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,13 +42,16 @@ public final class Backup {
   private final Console console;
   private final ClusterClient client;
   private final @Nullable Credentials credentials;
+  private final Duration transactionWait;
   private final Topics topics;
   private final Maintenance maintenance;
 
   /**
    * @param credentials the client for users, API keys, ACLs and quotas, or null to exclude them from the backup
+   * @param transactionWait how long to wait for the transactions that are open when the backup starts
    */
-  public Backup(Console console, ClusterClient client, @Nullable Credentials credentials) {
+  public Backup(Console console, ClusterClient client, @Nullable Credentials credentials, Duration transactionWait) {
+    this.transactionWait = transactionWait;
     this.console = console;
     this.client = client;
     this.credentials = credentials;
@@ -70,7 +74,9 @@ public final class Backup {
     cluster.set("groups", StoredGroups.read(client));
     QueueBackup queues = QueueBackup.read(console, client);
     var described = cluster.putArray("topics");
-    for (Summary topic : topics.list().stream().filter(topic -> !topic.internal()).toList()) {
+    List<Summary> all = topics.list().stream().filter(topic -> !topic.internal()).toList();
+    boolean stable = new OpenTransactions(console, topics).await(all, transactionWait);
+    for (Summary topic : all) {
       try {
         ObjectNode one = Json.object().put("name", topic.name()).put("partitions", topic.partitions())
             .put("replication_factor", topic.replicationFactor());
@@ -96,7 +102,7 @@ public final class Backup {
     if (!storedQueues.isEmpty()) {
       console.print("the backup contains " + StoredQueue.count(storedQueues));
     }
-    return queues.isComplete() ? exitCode : ExitCode.PARTLY_DONE;
+    return queues.isComplete() && stable ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   /**
@@ -144,7 +150,8 @@ public final class Backup {
     PrintStream file = new PrintStream(directory.writeRecords(topic.name()), false, StandardCharsets.UTF_8);
     try (file) {
       Console out = new Console(InputStream.nullInputStream(), file, console.err(), Terminals.NONE, false);
-      new ConsumeRun(out, client, new ConsumeRun.Request(topic.name(), partitions, true, null, false, -1, false)).run();
+      new ConsumeRun(out, client, new ConsumeRun.Request(topic.name(), partitions, true, null, false, -1, false, false))
+          .run();
     }
     if (file.checkError()) { // also detects a failure to write the last bytes on close
       throw new IOException("the records of " + topic.name() + " could not be written to " + directory.path());

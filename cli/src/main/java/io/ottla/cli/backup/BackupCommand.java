@@ -1,10 +1,12 @@
 package io.ottla.cli.backup;
 
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,11 +25,14 @@ public final class BackupCommand extends ClientCommand {
   private Path directory = Path.of("");
   @Option(names = "--without-users", description = "Exclude users, API keys, ACLs and quotas.")
   private boolean withoutUsers;
+  @Option(names = "--transaction-wait", paramLabel = "DURATION", converter = Durations.class, defaultValue = "2m",
+      description = "How long to wait for the transactions that are open when the backup starts (default: 2m).")
+  private Duration transactionWait = Duration.ZERO;
 
   @Override
   public Integer call() throws InterruptedException {
     try {
-      return new Backup(console(), client(), withoutUsers ? null : server.credentials(context()))
+      return new Backup(console(), client(), withoutUsers ? null : server.credentials(context()), transactionWait)
           .write(directory);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the backup failed: " + e.getMessage());

@@ -86,13 +86,20 @@ public final class Topics {
         .count();
   }
 
-  /** A partition's first readable offset, and the offset that the next record will be assigned. */
-  public record Offsets(long beginning, long end) {}
+  /**
+   * A partition's offset range.
+   *
+   * @param end the last stable offset, which is the high watermark unless a transaction is open
+   */
+  public record Offsets(long beginning, long end, long highWatermark) {}
 
   public Offsets offsets(String name, int partition) {
-    JsonNode offsets = client
-        .get("/topics/" + ClusterClient.segment(name) + "/partitions/" + partition + "/offsets");
-    return new Offsets(offsets.path("beginning_offset").asLong(), offsets.path("end_offset").asLong());
+    Reply reply = ClusterClient.checked(
+        client.read("/topics/" + ClusterClient.segment(name) + "/partitions/" + partition + "/offsets", "*/*"));
+    JsonNode offsets = reply.json();
+    long end = offsets.path("end_offset").asLong();
+    return new Offsets(offsets.path("beginning_offset").asLong(), end,
+        reply.headers().firstValueAsLong("High-Watermark").orElse(end));
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,10 +47,13 @@ public final class ConsumeCommand extends ClientCommand {
   private @Nullable Long offset;
   @Option(names = "--values", description = "Print only the raw values.")
   private boolean values;
+  @Mixin
+  private IsolationOption isolation = new IsolationOption();
 
   @Override
   public Integer call() throws InterruptedException {
     validateOptions();
+    boolean uncommitted = isolation.isUncommitted();
     if (max == 0)
       return ExitCode.OK;
     ClusterClient client = client();
@@ -63,14 +67,15 @@ public final class ConsumeCommand extends ClientCommand {
             + "the end (with --from-beginning: at the first record)");
       }
       return new GroupRun(console(), client,
-          new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values)).run();
+          new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values, uncommitted)).run();
     }
     if (atEnd) {
       console().printErr("waiting for new records (--from-beginning also prints the existing records)");
     }
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
-        new Request(topic, chosen(topic, described.getFirst()), fromBeginning, offset, follow || atEnd, max, values))
+        new Request(topic, chosen(topic, described.getFirst()), fromBeginning, offset, follow || atEnd, max, values,
+            uncommitted))
         .run();
   }
 

@@ -54,9 +54,10 @@ public final class ConsumeRun {
    * @param offset the start offset for every partition, or null to start at the beginning or at the end
    * @param max the maximum total number of records; negative for no limit
    * @param values whether to print only the raw values
+   * @param uncommitted whether to also print the records of open and aborted transactions
    */
   public record Request(String topic, List<Integer> partitions, boolean fromBeginning, @Nullable Long offset,
-      boolean follow, long max, boolean values) {}
+      boolean follow, long max, boolean values, boolean uncommitted) {}
 
   public ConsumeRun(Console console, ClusterClient client, Request request) {
     this.console = console;
@@ -109,9 +110,9 @@ public final class ConsumeRun {
   private Span span(int partition) {
     Offsets offsets = topics.offsets(request.topic(), partition);
     Long requestedOffset = request.offset();
-    long start =
-        requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : offsets.end();
-    return new Span(partition, start, request.follow() ? Long.MAX_VALUE : offsets.end());
+    long end = request.uncommitted() ? offsets.highWatermark() : offsets.end();
+    long start = requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : end;
+    return new Span(partition, start, request.follow() ? Long.MAX_VALUE : end);
   }
 
   private void read(Span span) {
@@ -131,6 +132,7 @@ public final class ConsumeRun {
     long wait = request.follow() ? POLL_MS : 1000;
     String path = "/topics/" + ClusterClient.segment(request.topic()) + "/partitions/" + span.partition()
         + "/records?offset=" + offset + "&timeout=" + wait + "&max_bytes=" + PAGE_BYTES
+        + (request.uncommitted() ? "&isolation=read_uncommitted" : "")
         + (topicId.isEmpty() ? "" : "&topic_id=" + topicId);
     Reply reply;
     try {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +50,10 @@ final class GroupConsumer {
   /**
    * The result of a poll.
    *
+   * @param skippedTo by partition, the position after the poll if it is beyond the last record
    * @param succeeded false if the poll failed, in which case an empty page does not mean that there are no more records
    */
-  record Page(JsonNode records, List<OffsetReset> resets, boolean succeeded) {}
+  record Page(JsonNode records, List<OffsetReset> resets, Map<Partition, Long> skippedTo, boolean succeeded) {}
 
   /**
    * The consumer's configuration.
@@ -60,7 +62,8 @@ final class GroupConsumer {
    *     has no offset
    * @param retryTimeout how long a request is retried before it fails
    */
-  record Settings(String group, List<String> topics, boolean fromBeginning, Duration retryTimeout) {}
+  record Settings(String group, List<String> topics, boolean fromBeginning, boolean uncommitted,
+      Duration retryTimeout) {}
 
   /**
    * @param retryReasons receives the reason for each retry
@@ -79,6 +82,7 @@ final class GroupConsumer {
     lastPollId = null;
     Reply created = post(group, Json.object().put("name", name).put("format", "binary")
         .put("auto.offset.reset", settings.fromBeginning() ? "earliest" : "latest")
+        .put("isolation.level", settings.uncommitted() ? "read_uncommitted" : "read_committed")
         .put("trimmed.offset.reset", "earliest").put("auto.commit.enable", false));
     // If the instance exists, an earlier attempt created it and that response was lost.
     if (created.errorCode() != EXISTS_CODE) {
@@ -104,13 +108,18 @@ final class GroupConsumer {
       // A retry without a poll id came from an older broker, which skipped the lost records; rejoin in that case.
       if (id.isPresent() || !retried) {
         lastPollId = id.orElse(null);
-        return new Page(page.json(), OffsetReset.of(page), true);
+        return new Page(page.json(), OffsetReset.of(page), skippedTo(page), true);
       }
     } else {
       reply.ifPresent(error -> retryReasons.accept(error.errorMessage()));
     }
     join();
-    return new Page(Json.array(), List.of(), false);
+    return new Page(Json.array(), List.of(), Map.of(), false);
+  }
+
+  private static Map<Partition, Long> skippedTo(Reply page) {
+    return OffsetReset.parse(page, "Offset-Skip").stream()
+        .collect(Collectors.toMap(OffsetReset::partition, OffsetReset::to));
   }
 
   /** Returns whether a response indicates that the consumer no longer exists (404) or cannot continue (409). */

@@ -65,9 +65,10 @@ public final class GroupRun {
    * @param follow whether to keep waiting for new records after those that existed at the start
    * @param max the maximum total number of records; negative for no limit
    * @param values whether to print only the raw values
+   * @param uncommitted whether to also print the records of open and aborted transactions
    */
   public record Request(String group, List<String> topics, boolean fromBeginning, boolean follow, long max,
-      boolean values) {}
+      boolean values, boolean uncommitted) {}
 
   public GroupRun(Console console, ClusterClient client, Request request) {
     this.console = console;
@@ -76,7 +77,7 @@ public final class GroupRun {
     this.output = new RecordOutput(console, request.max(), request.values());
     this.retryTimeout = request.follow() ? FOREVER : client.timeout();
     this.consumer = new GroupConsumer(client, new GroupConsumer.Settings(request.group(), request.topics(),
-        request.fromBeginning(), retryTimeout), this::reportRetryOnce);
+        request.fromBeginning(), request.uncommitted(), retryTimeout), this::reportRetryOnce);
   }
 
   private void reportRetryOnce(String reason) {
@@ -168,9 +169,13 @@ public final class GroupRun {
       printing = true;
       boolean wanted = print(page.records());
       printing = false;
+      if (!output.isOver()) { // otherwise the page may not have been printed completely
+        page.skippedTo().forEach(this::skip);
+      }
       commit(retryTimeout);
       if (!request.follow() && !wanted
-          && isAtEnd(page.succeeded() && page.resets().isEmpty() && page.records().isEmpty())) {
+          && isAtEnd(
+              page.succeeded() && page.resets().isEmpty() && page.skippedTo().isEmpty() && page.records().isEmpty())) {
         output.end();
       }
     }
@@ -181,6 +186,14 @@ public final class GroupRun {
     console.printErr(reset.describe());
     written.put(reset.partition(), reset.to());
     ends.computeIfPresent(reset.partition(), (partition, end) -> reset.to() >= end ? null : end);
+  }
+
+  /** Includes the offsets without records in the next commit, so that the group's lag reaches 0 after a marker. */
+  private void skip(Partition partition, long to) {
+    if (request.follow() || ends.containsKey(partition)) { // the records after a finite run's end are not printed
+      written.put(partition, to);
+      ends.computeIfPresent(partition, (_, end) -> to >= end ? null : end);
+    }
   }
 
   /**
@@ -279,8 +292,9 @@ public final class GroupRun {
       for (JsonNode described : topics.describe(topic).path("partitions")) {
         Partition partition = new Partition(topic, described.path("partition").asInt());
         Topics.Offsets offsets = topics.offsets(topic, partition.number());
-        if (committed.getOrDefault(partition, offsets.beginning()) != offsets.end()) {
-          ends.put(partition, offsets.end());
+        long end = request.uncommitted() ? offsets.highWatermark() : offsets.end();
+        if (committed.getOrDefault(partition, offsets.beginning()) != end) {
+          ends.put(partition, end);
         }
       }
     }

@@ -10,7 +10,12 @@ record OffsetReset(Partition partition, long from, long to) {
   private static final Pattern ENTRY = Pattern.compile("([\\w.-]+)-(\\d+);from=(\\d+);to=(\\d+)");
 
   static List<OffsetReset> of(Reply reply) {
-    return ENTRY.matcher(String.join(",", reply.headers().allValues("Offset-Reset"))).results()
+    return parse(reply, "Offset-Reset");
+  }
+
+  /** Parses a header that has the format of {@code Offset-Reset}. */
+  static List<OffsetReset> parse(Reply reply, String header) {
+    return ENTRY.matcher(String.join(",", reply.headers().allValues(header))).results()
         .map(entry -> new OffsetReset(new Partition(entry.group(1), Integer.parseInt(entry.group(2))),
             Long.parseLong(entry.group(3)), Long.parseLong(entry.group(4))))
         .toList();

@@ -10,6 +10,7 @@ import io.ottla.cli.terminal.ExitCode;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,6 +36,8 @@ public final class TailCommand extends ClientCommand {
   private long max;
   @Option(names = "--values", description = "Print only the raw values.")
   private boolean values;
+  @Mixin
+  private IsolationOption isolation = new IsolationOption();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -43,6 +46,7 @@ public final class TailCommand extends ClientCommand {
     long back = last == null ? 0 : last;
     if (back < 0)
       throw new CommandFailure(ExitCode.USAGE, "--last must be at least 0, not " + back);
+    boolean uncommitted = isolation.isUncommitted();
     if (max == 0)
       return ExitCode.OK;
     ClusterClient client = client();
@@ -50,7 +54,7 @@ public final class TailCommand extends ClientCommand {
     if (partition != null && (partition < 0 || partition >= partitions))
       throw new CommandFailure(ExitCode.NOT_FOUND, topic + " has no partition " + partition);
     String path = topicPath() + (partition == null ? "" : "/partitions/" + partition) + "/records?offset="
-        + (fromBeginning ? "earliest" : "latest");
+        + (fromBeginning ? "earliest" : "latest") + (uncommitted ? "&isolation=read_uncommitted" : "");
     String greeting = fromBeginning || back > 0 ? ""
         : "waiting for new records (--last N or --from-beginning also prints existing records)";
     RecordOutput output = new RecordOutput(console(), max, values);
@@ -77,7 +81,8 @@ public final class TailCommand extends ClientCommand {
         "@" + probe.headers().firstValue("Topic-Id").orElseThrow(() -> TailRun.unsupported(probe.server())));
     for (int number = first; number < end; number++) {
       Offsets offsets = new Topics(client).offsets(topic, number);
-      id.add(Long.toString(Math.max(offsets.beginning(), offsets.end() - back)));
+      long readableEnd = isolation.isUncommitted() ? offsets.highWatermark() : offsets.end();
+      id.add(Long.toString(Math.max(offsets.beginning(), readableEnd - back)));
     }
     return id.toString();
   }

@@ -100,7 +100,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
         console().printErr(partition + ": skipped, because the group has no committed offset to shift");
       } else {
         Offsets range = topics.offsets(partition.topic(), partition.number());
-        long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.end());
+        long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.highWatermark());
         changes.add(new Change(partition, before, after));
       }
     }

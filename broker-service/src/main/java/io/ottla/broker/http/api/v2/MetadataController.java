@@ -106,7 +106,8 @@ public final class MetadataController {
   @Parameter(name = "timestamp", description = "Milliseconds since 1970, or an ISO-8601 time. The response then "
       + "also has the `offset` and `timestamp` of the first record at or after that time.")
   @ApiResponse(responseCode = "200", description = "From the log start to the offset of the next record.")
-  @ApiDoc(headers = {ResponseHeader.ETAG, ResponseHeader.HIGH_WATERMARK, ResponseHeader.LAST_STABLE_OFFSET, ResponseHeader.LOG_START_OFFSET})
+  @ApiDoc(headers = {ResponseHeader.ETAG, ResponseHeader.HIGH_WATERMARK, ResponseHeader.LAST_STABLE_OFFSET,
+      ResponseHeader.LOG_START_OFFSET})
   @GetMapping("/topics/{topic}/partitions/{partition}/offsets")
   OffsetsView offsets(TopicAdmin topics, RecordGateway records, @PathVariable String topic,
       @PathVariable String partition, @RequestParam(required = false) @Nullable String timestamp,
