@@ -7,6 +7,7 @@ import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
+import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.replica.AppendDecision;
@@ -122,12 +123,21 @@ public final class DirectPartition {
   /**
    * Aborts a producer's open transaction in this partition without its coordinator, and requests the flush.
    *
-   * @throws OttlaException INVALID_TXN_STATE if no transaction is open, or INVALID_PRODUCER_EPOCH if it has another
-   *     epoch
+   * @param firstOffset the offset at which the transaction starts, so that the producer's next one is never aborted
+   * @throws OttlaException INVALID_TXN_STATE if that transaction is not open, or INVALID_PRODUCER_EPOCH if it has
+   *     another epoch
    */
-  public CompletableFuture<AppendOutcome> abortHanging(long producerId, short producerEpoch, long timeoutMs) {
+  public CompletableFuture<AppendOutcome> abortHanging(long producerId, short producerEpoch, long firstOffset,
+      long timeoutMs) {
     CompletableFuture<AppendOutcome> result = appendControl(timeoutMs,
-        epoch -> log.abortHanging(producerId, producerEpoch, epoch, context.clock().forRecords()));
+        epoch -> {
+          ProducerEntry entry = log.producers().entry(producerId);
+          if (entry == null || entry.openOffset() != firstOffset) {
+            throw ErrorCode.INVALID_TXN_STATE
+                .exception("Producer " + producerId + " has no open transaction at offset " + firstOffset + ".");
+          }
+          return log.abortHanging(producerId, producerEpoch, epoch, context.clock().forRecords());
+        });
     flush();
     return result;
   }

@@ -6,16 +6,19 @@ import static io.ottla.common.security.AclOperation.IDEMPOTENT_WRITE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
+import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.direct.ActiveProducer;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.direct.FetchCommand;
 import io.ottla.broker.gateway.direct.LogPosition;
 import io.ottla.broker.gateway.direct.PartitionBatch;
 import io.ottla.broker.gateway.direct.ProduceQueue;
+import io.ottla.broker.gateway.direct.ProduceTransaction;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.OffsetQuery;
+import io.ottla.broker.transaction.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * they pause a whole connection. Not thread-safe.
  */
 public final class AuthorizedPartitions {
+  private final GatewayFactory gateways;
   private final DirectGateway direct;
   private final Access access;
   private final RequestContext context;
@@ -42,17 +46,22 @@ public final class AuthorizedPartitions {
 
   private record Denial(AclOperation operation, String topic, OttlaException error) {}
 
-  AuthorizedPartitions(DirectGateway direct, Access access, RequestContext context) {
-    this.direct = direct;
+  AuthorizedPartitions(GatewayFactory gateways, Access access, RequestContext context) {
+    this.gateways = gateways;
+    this.direct = gateways.direct();
     this.access = access;
     this.context = context;
   }
 
-  private void require(AclOperation operation, String topic) {
+  private static void requireValidLength(String topic) {
     if (topic.length() > TopicName.MAX_LENGTH) {
       // Error messages and audit records repeat the name for each partition of the request.
       throw ErrorCode.UNKNOWN_TOPIC.exception("A topic name has at most " + TopicName.MAX_LENGTH + " characters.");
     }
+  }
+
+  private void require(AclOperation operation, String topic) {
+    requireValidLength(topic);
     if (denial != null && denial.operation() == operation && denial.topic().equals(topic)) {
       throw denial.error();
     }
@@ -86,13 +95,38 @@ public final class AuthorizedPartitions {
     });
   }
 
+  /**
+   * Like the other {@code produce}, for a request with a transactional id.
+   *
+   * @throws OttlaException NOT_AUTHORIZED if the transactional id is denied
+   */
+  public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
+      DirectPartition.AppendOptions options, ProduceTransaction transaction, Consumer<PartitionBatch> check) {
+    try {
+      access.require(context, WRITE, ResourceType.TRANSACTIONAL_ID, transaction.id());
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.NOT_AUTHORIZED) {
+        throw e;
+      }
+      // The client retries these batches, so the queue must see them.
+      return direct.produce(queue, batches, options, _ -> {
+        throw e;
+      });
+    }
+    return direct.produce(queue, batches, options, transaction, gateways.transactions(), batch -> {
+      require(WRITE, batch.topic());
+      check.accept(batch);
+    });
+  }
+
   public List<FetchResult> fetch(FetchCommand command, HeldMemory memory, CompletableFuture<?> cancelled) {
     return direct.fetch(command, topic -> require(READ, topic), memory, cancelled);
   }
 
-  public Optional<LogPosition> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
+  public Optional<LogPosition> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch,
+      boolean readCommitted) {
     require(DESCRIBE, topic);
-    return direct.lookUp(topic, partition, query, leaderEpoch);
+    return direct.lookUp(topic, partition, query, leaderEpoch, readCommitted);
   }
 
   public Optional<LogPosition> endOfEpoch(String topic, int partition, int epoch, int leaderEpoch) {
@@ -110,5 +144,16 @@ public final class AuthorizedPartitions {
     return AuditedChanges.run(context.caller(),
         List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
         () -> direct.deleteRecords(topic, partition, offset));
+  }
+
+  /** See {@link DirectGateway#abortTransaction}. As in Kafka, it requires ALTER on the cluster. */
+  public void abortTransaction(String topic, int partition, Producer producer) {
+    access.requireOnCluster(context, AclOperation.ALTER);
+    requireValidLength(topic);
+    AuditedChanges.run(context.caller(),
+        List.of("abort the transaction of producer " + producer.id() + " in " + topic + "-" + partition), () -> {
+          direct.abortTransaction(topic, partition, producer, gateways.transactions());
+          return true;
+        });
   }
 }

@@ -53,7 +53,7 @@ public final class ClientGateways {
 
   /** Returns the operations on the partitions that this broker leads, for clients that find the leaders themselves. */
   public AuthorizedPartitions partitions(RequestContext context) {
-    return new AuthorizedPartitions(gateways.direct(), access, context);
+    return new AuthorizedPartitions(gateways, access, context);
   }
 
   public GroupGateway groups(RequestContext context) {
@@ -83,6 +83,10 @@ public final class ClientGateways {
 
   public AuthorizedTransactions transactions(RequestContext context) {
     return new AuthorizedTransactions(gateways.transactions(), view, access, context);
+  }
+
+  public AuthorizedKafkaTransactions kafkaTransactions(RequestContext context) {
+    return new AuthorizedKafkaTransactions(gateways.transactions(), view, access, context);
   }
 
   public AuthorizedAdmin admin(RequestContext context) {

@@ -99,7 +99,7 @@ class TransactionalPartitionTest {
     var _ = end(30, true);
     assertThat(cluster.leader().log.logEndOffset()).isEqualTo(61);
 
-    var aborted = leader().abortHanging(1, (short) 0, 1_000);
+    var aborted = leader().abortHanging(1, (short) 0, 60, 1_000);
     cluster.replicate();
     assertThat(aborted).isCompletedWithValueMatching(AppendOutcome.Ok.class::isInstance);
     assertThat(TransactionalLogs.readCommitted(cluster.leader().log, 0, 62, 200).values()).endsWith("k0=28", "k1=29")

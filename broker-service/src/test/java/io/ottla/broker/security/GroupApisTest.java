@@ -550,11 +550,9 @@ class GroupApisTest {
   }
 
   @Test
-  void transactionsAndShareGroupsAreRejectedWithAnErrorThatClientsDoNotRetry() {
-    for (int type = 1; type <= 2; type++) {
-      FindCoordinatorResponseData.Coordinator result = find(type).coordinators().getFirst();
-      assertThat(error(result.errorCode())).isEqualTo("UNSUPPORTED_VERSION");
-      assertThat(result.errorMessage()).contains("not supported");
-    }
+  void shareGroupsAreRejectedWithAnErrorThatClientsDoNotRetry() {
+    FindCoordinatorResponseData.Coordinator result = find(2).coordinators().getFirst();
+    assertThat(error(result.errorCode())).isEqualTo("UNSUPPORTED_VERSION");
+    assertThat(result.errorMessage()).contains("not supported");
   }
 }

@@ -4,7 +4,6 @@ import static io.ottla.cluster.kafka.KafkaTarget.uniqueName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -41,7 +40,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -350,14 +348,5 @@ class KafkaGroupsIT {
     admin.deleteConsumerGroups(List.of(group)).all().get();
     assertThat(committed()).isEmpty();
     assertThatThrownBy(this::describe).hasCauseInstanceOf(GroupIdNotFoundException.class);
-  }
-
-  @Test
-  void aTransactionalProducerFailsWithAClearMessage() {
-    assumeTrue(TARGET.isOttla());
-    try (KafkaProducer<String, String> producer = producer(Map.of("transactional.id", uniqueName("payments")))) {
-      assertThatThrownBy(producer::initTransactions).isInstanceOf(KafkaException.class)
-          .hasMessageContaining("Transactions are not supported");
-    }
   }
 }

@@ -1,6 +1,8 @@
 package io.ottla.broker.gateway.direct;
 
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.gateway.Futures;
+import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.produce.ProducerIdSource;
 import io.ottla.broker.gateway.produce.ProducerKind;
 import io.ottla.broker.partition.AppendOutcome;
@@ -13,6 +15,7 @@ import io.ottla.broker.partition.FetchWait;
 import io.ottla.broker.partition.OffsetQuery;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
+import io.ottla.broker.transaction.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -90,11 +93,26 @@ public final class DirectGateway {
    */
   public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
       DirectPartition.AppendOptions options, Consumer<PartitionBatch> check) {
+    return enqueue(queue, batches, options, null, check);
+  }
+
+  /** Like the other {@code produce}, for a request that may have transactional batches. */
+  public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
+      DirectPartition.AppendOptions options, ProduceTransaction transaction, TransactionVerifier verifier,
+      Consumer<PartitionBatch> check) {
+    return enqueue(queue, batches, options, new Verification(transaction, verifier), check);
+  }
+
+  private CompletableFuture<List<AppendOutcome>> enqueue(ProduceQueue queue, List<PartitionBatch> batches,
+      DirectPartition.AppendOptions options, @Nullable Verification verification, Consumer<PartitionBatch> check) {
     MetadataImage image = view.image();
-    QueuedProduce request = new QueuedProduce(batches, options, schemas, batch -> {
+    QueuedProduce request = new QueuedProduce(batches, options, schemas, verification, batch -> {
       check.accept(batch);
       TopicImage topic = writableTopic(image, batch.topic());
       requireClientProducerId(image, batch.batch());
+      if (verification == null && batch.isTransactional()) {
+        throw ErrorCode.INVALID_REQUEST.exception("A transactional batch requires a transactional id in the request.");
+      }
       return new QueuedProduce.Target(topic, partition(topic, batch.partition()));
     });
     queue.add(request);
@@ -158,8 +176,9 @@ public final class DirectGateway {
   }
 
   /** See {@link DirectPartition#lookUp}. */
-  public Optional<LogPosition> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch) {
-    return partition(topic(view.image(), topic), partition).lookUp(query, leaderEpoch, lookups)
+  public Optional<LogPosition> lookUp(String topic, int partition, OffsetQuery query, int leaderEpoch,
+      boolean readCommitted) {
+    return partition(topic(view.image(), topic), partition).lookUp(query, leaderEpoch, readCommitted, lookups)
         .map(found -> new LogPosition(found.offset(), found.timestamp(), found.leaderEpoch()));
   }
 
@@ -172,7 +191,8 @@ public final class DirectGateway {
   public List<ActiveProducer> producers(String topic, int partition) {
     List<ActiveProducer> producers = new ArrayList<>();
     partition(topic(view.image(), topic), partition).producers().entries().forEach((id, entry) -> producers
-        .add(new ActiveProducer(id, entry.epoch(), entry.lastSequence(), entry.lastTimestamp())));
+        .add(new ActiveProducer(id, entry.epoch(), entry.lastSequence(), entry.lastTimestamp(), entry.openOffset(),
+            entry.marker() == null ? -1 : entry.marker().coordinatorEpoch())));
     return producers;
   }
 
@@ -191,6 +211,17 @@ public final class DirectGateway {
           "The cleanup.policy of topic " + topicName + " does not allow deleting records.");
     }
     return target.deleteRecords(offset);
+  }
+
+  /**
+   * Aborts the producer's open transaction in a partition, and in all its other partitions unless it is hanging.
+   *
+   * @throws OttlaException INVALID_TXN_STATE if the transaction has ended or is committing
+   */
+  public void abortTransaction(String topicName, int partition, Producer producer, TransactionGateway transactions) {
+    TopicImage topic = writableTopic(view.image(), topicName);
+    PartitionAbort.run(partition(topic, partition), new TopicIdPartition(topic.id(), partition), producer,
+        transactions);
   }
 
   private static TopicImage writableTopic(MetadataImage image, String name) {

@@ -14,4 +14,8 @@ public record PartitionBatch(String topic, int partition, ByteBuffer batch) {
         ? ProducerHeader.of(batch, batch.position())
         : null;
   }
+
+  boolean isTransactional() {
+    return batch.remaining() >= BatchFormat.RECORDS && BatchFormat.isTransactional(batch, batch.position());
+  }
 }

@@ -1,5 +1,6 @@
 package io.ottla.broker.gateway.direct;
 
+import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.log.producer.UnknownProducerException;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
@@ -7,6 +8,7 @@ import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
@@ -39,6 +41,9 @@ final class QueuedProduce {
   private final AppendOutcome[] outcomes;
   private final AtomicInteger pending = new AtomicInteger(1);
   private final CompletableFuture<List<AppendOutcome>> result = new CompletableFuture<>();
+  /** Null if the request has no transactional id. */
+  private final @Nullable Verification verification;
+  private boolean verificationStarted;
   private long cost;
   private int recordErrors;
   /** Created for the first batch whose topic has a schema. */
@@ -49,7 +54,8 @@ final class QueuedProduce {
 
   /** @param resolve returns a batch's partition, or throws {@link OttlaException} to reject the batch */
   QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options,
-      SchemaValidator schemas, Function<PartitionBatch, Target> resolve) {
+      SchemaValidator schemas, @Nullable Verification verification, Function<PartitionBatch, Target> resolve) {
+    this.verification = verification;
     this.schemas = schemas;
     this.batches = batches;
     this.options = options;
@@ -79,6 +85,31 @@ final class QueuedProduce {
     return result;
   }
 
+  /**
+   * Starts the verification of the batches that would open a transaction. The earlier requests of the connection must
+   * have been appended. Returns null if {@link #append} need not wait, as on a second call. Never throws.
+   */
+  @Nullable
+  CompletableFuture<?> verify() {
+    if (verification == null || verificationStarted) {
+      return null;
+    }
+    verificationStarted = true;
+    for (int i = 0; i < targets.length; i++) {
+      PartitionBatch batch = batches.get(i);
+      Target target = targets[i];
+      ProducerHeader producer = batch.producer();
+      try {
+        if (target != null && producer != null && target.partition().needsVerification(batch.batch())) {
+          verification.add(i, new TopicIdPartition(target.topic().id(), batch.partition()), producer);
+        }
+      } catch (OttlaException e) {
+        reject(i, e);
+      }
+    }
+    return verification.send();
+  }
+
   /** Appends the batches in order, and then requests one flush for all of them. Never throws. */
   void append(RetryDetector retries, DecompressionLimit decompression, MonotonicClock clock) {
     for (int i = 0; i < targets.length; i++) {
@@ -88,7 +119,7 @@ final class QueuedProduce {
       try {
         if (target != null) {
           await(i, target.partition().append(batch.batch(), oldest, options, decompression,
-              valueCheck(target.topic(), decompression)));
+              valueCheck(target.topic(), decompression), verification == null ? 0 : verification.serial(i)));
         }
       } catch (UnknownProducerException e) {
         retries.onUnknownProducer(batch, clock.millis());

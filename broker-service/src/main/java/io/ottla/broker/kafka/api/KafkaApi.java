@@ -1,6 +1,7 @@
 package io.ottla.broker.kafka.api;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -22,7 +23,19 @@ public record KafkaApi(ApiKeys key, short minVersion, short maxVersion, boolean 
   /** A set of related APIs. The listener serves the APIs of all beans of this type. */
   public interface Family {
     List<KafkaApi> apis();
+
+    /** Returns the features that ApiVersions currently reports as finalized. */
+    default List<Feature> features() {
+      return List.of();
+    }
   }
+
+  /**
+   * A feature that changes which requests clients send. A feature is never lowered or removed once it is reported.
+   *
+   * @param requires the API versions that clients need for the feature; without one of them, it is not reported
+   */
+  public record Feature(String name, short level, Map<ApiKeys, Integer> requires) {}
 
   /** Creates an API whose handler may block. It runs alone, after all earlier requests of its connection. */
   public static <R extends AbstractRequest> KafkaApi blocking(ApiKeys key, int minVersion, int maxVersion,

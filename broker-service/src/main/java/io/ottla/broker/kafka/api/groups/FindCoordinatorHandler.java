@@ -3,9 +3,13 @@ package io.ottla.broker.kafka.api.groups;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaNodes;
 import io.ottla.broker.security.AuthorizedKafkaGroups;
+import io.ottla.broker.security.AuthorizedKafkaTransactions;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.BrokerRegistration;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -28,45 +32,68 @@ final class FindCoordinatorHandler {
 
   FindCoordinatorResponse find(KafkaCall call, FindCoordinatorRequest request) {
     FindCoordinatorRequestData data = request.data();
-    AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+    Function<String, Coordinator> lookup = lookup(call, data.keyType());
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
     if (call.version() >= FindCoordinatorRequest.MIN_BATCHED_VERSION) {
       call.memory().add(ENTRY_BYTES * data.coordinatorKeys().size());
-      data.coordinatorKeys().forEach(key -> response.coordinators().add(find(call, groups, data.keyType(), key)));
+      data.coordinatorKeys().forEach(key -> response.coordinators().add(lookup.apply(key)));
     } else {
-      Coordinator found = find(call, groups, data.keyType(), data.key());
+      Coordinator found = lookup.apply(data.key());
       response.setErrorCode(found.errorCode()).setErrorMessage(found.errorMessage()).setNodeId(found.nodeId())
           .setHost(found.host()).setPort(found.port());
     }
     return new FindCoordinatorResponse(response);
   }
 
-  private static Coordinator find(KafkaCall call, AuthorizedKafkaGroups groups, byte type, String key) {
+  private Function<String, Coordinator> lookup(KafkaCall call, byte type) {
     return switch (type) {
-      case GROUP -> findGroup(groups, key, call.context().listener());
-      // librdkafka sends version 2 at most, and retries every error but an authorization failure. Newer Java clients
-      // would show that error without its message.
-      case TRANSACTION -> failure(key,
-          call.version() <= 2 ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : Errors.UNSUPPORTED_VERSION,
-          "Transactions are not supported by Ottla. Remove transactional.id from the producer's configuration.");
-      case SHARE -> failure(key, Errors.UNSUPPORTED_VERSION,
+      case GROUP -> {
+        AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+        yield group -> findGroup(call, groups, group);
+      }
+      case TRANSACTION -> {
+        AuthorizedKafkaTransactions transactions = gateways.kafkaTransactions(call.context());
+        yield id -> findTransaction(call, transactions, id);
+      }
+      case SHARE -> key -> failure(key, Errors.UNSUPPORTED_VERSION,
           "Share groups are not supported by Ottla. Use a consumer group.");
-      default -> failure(key, Errors.INVALID_REQUEST, "The coordinator type " + type + " is unknown.");
+      default -> key -> failure(key, Errors.INVALID_REQUEST, "The coordinator type " + type + " is unknown.");
     };
   }
 
-  private static Coordinator findGroup(AuthorizedKafkaGroups groups, String group, String listener) {
+  private static Coordinator findGroup(KafkaCall call, AuthorizedKafkaGroups groups, String group) {
     try {
-      return groups.coordinator(group).flatMap(broker -> KafkaNodes.of(broker, listener))
-          .map(node -> new Coordinator().setKey(group).setNodeId(node.id()).setHost(node.host()).setPort(node.port())
-              .setErrorMessage(null))
-          .orElseGet(() -> failure(group, Errors.COORDINATOR_NOT_AVAILABLE,
-              "The group has no coordinator on listener " + listener + " at the moment. Retry the request."));
+      return found(call, "group", group, groups.coordinator(group));
     } catch (OttlaException e) {
       boolean denied = e.code() == ErrorCode.NOT_AUTHORIZED;
       return failure(group, denied ? Errors.GROUP_AUTHORIZATION_FAILED : Errors.COORDINATOR_NOT_AVAILABLE,
           GroupAdminHandlers.message(e));
     }
+  }
+
+  private static Coordinator findTransaction(KafkaCall call, AuthorizedKafkaTransactions transactions, String id) {
+    try {
+      return found(call, "transactional id", id, transactions.coordinator(id));
+    } catch (OttlaException e) {
+      Errors error = switch (e.code()) {
+        case NOT_AUTHORIZED -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        // librdkafka sends version 2 at most, and retries every error but an authorization failure. Newer Java clients
+        // would show that error without its message.
+        case UNSUPPORTED_LEVEL ->
+            call.version() <= 2 ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : Errors.UNSUPPORTED_VERSION;
+        default -> Errors.COORDINATOR_NOT_AVAILABLE;
+      };
+      return failure(id, error, GroupAdminHandlers.message(e));
+    }
+  }
+
+  private static Coordinator found(KafkaCall call, String kind, String key, Optional<BrokerRegistration> coordinator) {
+    String listener = call.context().listener();
+    return coordinator.flatMap(broker -> KafkaNodes.of(broker, listener))
+        .map(node -> new Coordinator().setKey(key).setNodeId(node.id()).setHost(node.host()).setPort(node.port())
+            .setErrorMessage(null))
+        .orElseGet(() -> failure(key, Errors.COORDINATOR_NOT_AVAILABLE,
+            "The " + kind + " has no coordinator on listener " + listener + " at the moment. Retry the request."));
   }
 
   private static Coordinator failure(String key, Errors error, String message) {

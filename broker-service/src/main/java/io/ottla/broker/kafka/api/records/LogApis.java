@@ -11,6 +11,7 @@ import io.ottla.common.error.OttlaException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -65,6 +66,7 @@ public final class LogApis implements KafkaApi.Family {
 
   private ListOffsetsResponse listOffsets(KafkaCall call, ListOffsetsRequest request) {
     AuthorizedPartitions partitions = gateways.partitions(call.context());
+    boolean readCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED;
     ListOffsetsResponseData response = new ListOffsetsResponseData();
     for (ListOffsetsTopic topic : request.topics()) {
       ListOffsetsTopicResponse ofTopic = new ListOffsetsTopicResponse().setName(topic.name());
@@ -73,7 +75,7 @@ public final class LogApis implements KafkaApi.Family {
             request.duplicatePartitions().contains(new TopicPartition(topic.name(), one.partitionIndex()));
         ListOffsetsPartitionResponse result = duplicate
             ? new ListOffsetsPartitionResponse().setErrorCode(Errors.INVALID_REQUEST.code())
-            : listOffset(partitions, topic.name(), one, call.version());
+            : listOffset(partitions, topic.name(), one, call.version(), readCommitted);
         ofTopic.partitions().add(result.setPartitionIndex(one.partitionIndex()));
       }
       response.topics().add(ofTopic);
@@ -82,14 +84,14 @@ public final class LogApis implements KafkaApi.Family {
   }
 
   private static ListOffsetsPartitionResponse listOffset(AuthorizedPartitions partitions, String topic,
-      ListOffsetsPartition requested, short version) {
+      ListOffsetsPartition requested, short version, boolean readCommitted) {
     ListOffsetsPartitionResponse result = new ListOffsetsPartitionResponse();
     OffsetQuery query = query(requested.timestamp(), version);
     if (query == null) {
       return result.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
     }
     try {
-      partitions.lookUp(topic, requested.partitionIndex(), query, requested.currentLeaderEpoch())
+      partitions.lookUp(topic, requested.partitionIndex(), query, requested.currentLeaderEpoch(), readCommitted)
           .ifPresent(found -> result.setOffset(found.offset()).setTimestamp(found.timestamp())
               .setLeaderEpoch(version >= 4 ? found.leaderEpoch() : -1));
       return result;
@@ -170,7 +172,8 @@ public final class LogApis implements KafkaApi.Family {
           List<ActiveProducer> producers = partitions.producers(topic.name(), partition);
           call.memory().add(PRODUCER_BYTES * producers.size());
           producers.forEach(one -> result.activeProducers()
-              .add(new ProducerState().setProducerId(one.id()).setProducerEpoch(one.epoch()).setCoordinatorEpoch(-1)
+              .add(new ProducerState().setProducerId(one.id()).setProducerEpoch(one.epoch())
+                  .setCoordinatorEpoch(one.coordinatorEpoch()).setCurrentTxnStartOffset(one.openOffset())
                   .setLastSequence(one.lastSequence()).setLastTimestamp(one.lastTimestamp())));
         } catch (OttlaException e) {
           result.setErrorCode(PartitionErrors.of(e.code()).code());

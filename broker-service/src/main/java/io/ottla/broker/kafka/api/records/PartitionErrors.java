@@ -26,6 +26,7 @@ final class PartitionErrors {
     return switch (code) {
       case INVALID_REQUEST -> Errors.INVALID_RECORD;
       case STORAGE_ERROR -> Errors.REQUEST_TIMED_OUT;
+      case INVALID_TXN_STATE -> version < 11 ? Errors.INVALID_TXN_STATE : Errors.TRANSACTION_ABORTABLE;
       // Clients that use version 3 do not know KAFKA_STORAGE_ERROR.
       case STORAGE_FULL -> version < 4 ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.KAFKA_STORAGE_ERROR;
       default -> of(code);

@@ -2,9 +2,9 @@ package io.ottla.broker.kafka.api.records;
 
 import io.ottla.broker.gateway.direct.PartitionBatch;
 import io.ottla.broker.gateway.direct.ProduceQueue;
+import io.ottla.broker.gateway.direct.ProduceTransaction;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.kafka.api.KafkaErrors;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.DirectPartition;
@@ -18,10 +18,9 @@ import io.ottla.common.record.RecordError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -32,14 +31,13 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponseC
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.InitProducerIdRequest;
-import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 
-/** The handlers of Produce and InitProducerId. */
+/** The handler of Produce. */
 public final class ProduceApis implements KafkaApi.Family {
   private static final int FIRST_VERSION_WITH_ZSTD = 7;
+  private static final int FIRST_VERSION_THAT_ADDS_PARTITIONS = 12;
   /** Kafka ignores the timeout unless acks=all, so clients may send 0, but Ottla still waits for its flush. */
   private static final int MIN_FLUSH_TIMEOUT_MS = 30_000;
 
@@ -51,14 +49,11 @@ public final class ProduceApis implements KafkaApi.Family {
 
   @Override
   public List<KafkaApi> apis() {
-    return List.of(KafkaApi.pipelined(ApiKeys.PRODUCE, 3, 9, ProduceRequest.class, this::produce),
-        KafkaApi.blocking(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequest.class, this::initProducerId));
+    return List.of(KafkaApi.pipelined(ApiKeys.PRODUCE, 3, 12, ProduceRequest.class, this::produce));
   }
 
   private CompletableFuture<ProduceResponse> produce(KafkaCall call, ProduceRequest request) {
-    if (request.transactionalId() != null) {
-      return rejectAll(request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "Ottla does not support transactions.");
-    }
+
     int acks = request.acks();
     if (acks < -1 || acks > 1) {
       return rejectAll(request, Errors.INVALID_REQUIRED_ACKS, "acks must be 0, 1 or -1 (all), but is " + acks + ".");
@@ -73,10 +68,23 @@ public final class ProduceApis implements KafkaApi.Family {
     short version = call.version();
     int timeoutMs = acks == -1 ? request.timeout() : Math.max(request.timeout(), MIN_FLUSH_TIMEOUT_MS);
     AuthorizedPartitions partitions = gateways.partitions(call.context());
-    return partitions
-        .produce(call.session().state(ProduceQueue.class, partitions::newProduceQueue), batches,
-            new DirectPartition.AppendOptions(acks, timeoutMs, call.memory()), batch -> checkCodec(batch, version))
-        .thenApply(outcomes -> response(request, i -> result(outcomes.get(i), version)));
+    ProduceQueue queue = call.session().state(ProduceQueue.class, partitions::newProduceQueue);
+    var options = new DirectPartition.AppendOptions(acks, timeoutMs, call.memory());
+    Consumer<PartitionBatch> check = batch -> checkCodec(batch, version);
+    CompletableFuture<List<AppendOutcome>> appended;
+    if (request.transactionalId() == null) {
+      appended = partitions.produce(queue, batches, options, check);
+    } else {
+      var transaction =
+          new ProduceTransaction(request.transactionalId(), version >= FIRST_VERSION_THAT_ADDS_PARTITIONS);
+      try {
+        appended = partitions.produce(queue, batches, options, transaction, check);
+      } catch (OttlaException denied) {
+        return rejectAll(request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+            "The ACLs do not allow WRITE on the transactional id.");
+      }
+    }
+    return appended.thenApply(outcomes -> response(request, i -> result(outcomes.get(i), version)));
   }
 
   private static void checkCodec(PartitionBatch batch, short version) {
@@ -123,25 +131,5 @@ public final class ProduceApis implements KafkaApi.Family {
 
   private static PartitionProduceResponse failure(Errors error, String message) {
     return new PartitionProduceResponse().setBaseOffset(-1).setErrorCode(error.code()).setErrorMessage(message);
-  }
-
-  private InitProducerIdResponse initProducerId(KafkaCall call, InitProducerIdRequest request) {
-    if (request.data().transactionalId() != null) {
-      // This is one of the few errors that no client retries.
-      return noProducerId(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-    }
-    try {
-      OptionalLong id = gateways.partitions(call.context()).newProducerId();
-      return id.isEmpty() ? noProducerId(Errors.COORDINATOR_LOAD_IN_PROGRESS)
-          : new InitProducerIdResponse(new InitProducerIdResponseData().setProducerId(id.getAsLong()));
-    } catch (OttlaException e) {
-      return noProducerId(e.code().retriable() ? Errors.COORDINATOR_LOAD_IN_PROGRESS
-          : KafkaErrors.of(e.code(), Errors.CLUSTER_AUTHORIZATION_FAILED));
-    }
-  }
-
-  private static InitProducerIdResponse noProducerId(Errors error) {
-    return new InitProducerIdResponse(
-        new InitProducerIdResponseData().setErrorCode(error.code()).setProducerId(-1).setProducerEpoch((short) -1));
   }
 }

@@ -39,7 +39,6 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -240,26 +239,24 @@ class ProduceApisTest {
   }
 
   @Test
-  void invalidAcksAndTransactionsAreRejected() {
+  void invalidAcksAreRejected() {
     assertThat(client.produce(request("t", batch("a")).setAcks((short) 2))).extracting(TestClient::error)
         .containsExactly(Errors.INVALID_REQUIRED_ACKS);
-    assertThat(client.produce(request("t", batch("a")).setTransactionalId("tx")).getFirst().errorMessage())
-        .contains("does not support transactions");
-    assertThat(initProducerId("tx", 4).error()).isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+
     assertThat(broker.values("t")).isEmpty();
   }
 
-  private InitProducerIdResponse initProducerId(@Nullable String transactionalId, int version) {
-    return client.send(new InitProducerIdRequestData().setTransactionalId(transactionalId), version,
+  private InitProducerIdResponse initProducerId(int version) {
+    return client.send(new InitProducerIdRequestData().setTransactionalId(null), version,
         InitProducerIdResponse.class).join();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 4})
+  @ValueSource(ints = {0, 5})
   void initProducerIdWaitsForAnIdAndThenFailsRetriably(int version) {
     broker.producerIds.addAll(List.of(OptionalLong.empty(), OptionalLong.of(43)));
-    assertThat(initProducerId(null, version).data().producerId()).isEqualTo(43);
-    assertThat(initProducerId(null, version).error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(initProducerId(version).data().producerId()).isEqualTo(43);
+    assertThat(initProducerId(version).error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
   }
 
   @Test
@@ -267,9 +264,9 @@ class ProduceApisTest {
     broker.producerIds.add(OptionalLong.of(43));
     Acl allow = acl(Permission.ALLOW, AclOperation.WRITE, PatternType.PREFIXED, "future-");
     broker.acls(allow, acl(Permission.DENY, AclOperation.WRITE, PatternType.PREFIXED, "fut"));
-    assertThat(initProducerId(null, 4).error()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
+    assertThat(initProducerId(4).error()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
     broker.acls(allow, acl(Permission.DENY, AclOperation.WRITE, PatternType.LITERAL, "future-"));
-    assertThat(initProducerId(null, 4).error()).isEqualTo(Errors.NONE);
+    assertThat(initProducerId(4).error()).isEqualTo(Errors.NONE);
   }
 
   @Test

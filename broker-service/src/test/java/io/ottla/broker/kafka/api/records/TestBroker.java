@@ -8,7 +8,10 @@ import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.direct.DirectGateway;
+import io.ottla.broker.group.KafkaGroupSettings;
 import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.kafka.api.groups.GroupApis;
+import io.ottla.broker.kafka.api.transactions.TransactionApis;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.DirectoryState;
@@ -95,6 +98,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   final AtomicInteger rejectedBySchema = new AtomicInteger();
   final Queue<OptionalLong> producerIds = new ArrayDeque<>();
   final List<KafkaApi> apis = new ArrayList<>();
+  final ScriptedTransactions transactions = new ScriptedTransactions();
   /** Whether the broker has lost contact with the controllers, so that it cannot authorize requests. */
   volatile boolean aclsOutdated;
 
@@ -125,7 +129,10 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     metadata.add(new MetadataRecord.ProducerIds(1, brokerEpoch(1), ALLOCATED_IDS));
     acls(acl(Permission.ALLOW, AclOperation.ALL, PatternType.LITERAL, Acl.ANY));
     ClientGateways gateways = gateways();
-    Stream.of(new ProduceApis(gateways), new FetchApi(gateways), new LogApis(gateways))
+    Stream
+        .of(new ProduceApis(gateways), new FetchApi(gateways), new LogApis(gateways),
+            new TransactionApis(gateways, this, () -> 0, () -> NOW),
+            new GroupApis(gateways, new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0))
         .forEach(family -> apis.addAll(family.apis()));
   }
 
@@ -138,7 +145,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     }
   }
 
-  private ClientGateways gateways() {
+  ClientGateways gateways() {
     AtomicLong ticks = new AtomicLong();
     GatewayFactory factory = mock(GatewayFactory.class);
     when(factory.direct()).thenReturn(new DirectGateway(this, id -> {
@@ -149,6 +156,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
       ticks.addAndGet(3_000);
       return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
     }, ticks::incrementAndGet, loop, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records))));
+    when(factory.transactions()).thenReturn(transactions);
     Access access = new Access(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,"
             + "INTERNAL://127.0.0.1:2",
@@ -248,11 +256,11 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     }
   }
 
-  private Partition partition(TopicIdPartition id) {
+  Partition partition(TopicIdPartition id) {
     return Objects.requireNonNull(hosted.get(id));
   }
 
-  private TopicIdPartition id(String topic, int partition) {
+  TopicIdPartition id(String topic, int partition) {
     return new TopicIdPartition(image().topic(topic).orElseThrow().id(), partition);
   }
 

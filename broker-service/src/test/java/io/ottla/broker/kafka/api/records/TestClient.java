@@ -40,8 +40,9 @@ final class TestClient implements KafkaSession {
 
   private final TestBroker broker;
   private final Map<Class<?>, Object> state = new HashMap<>();
+  final ClientTransport transport = mock(ClientTransport.class);
   private final RequestContext context = new RequestContext(new Authentication(TestBroker.ALICE, true, () -> true),
-      "KAFKA", mock(ClientTransport.class), mock(RequestUsage.class));
+      "KAFKA", transport, mock(RequestUsage.class));
 
   TestClient(TestBroker broker) {
     this.broker = broker;

@@ -1,0 +1,82 @@
+package io.ottla.broker.kafka.api.records;
+
+import io.ottla.broker.coordinator.TransactionCall;
+import io.ottla.broker.gateway.TransactionGateway;
+import io.ottla.broker.transaction.Producer;
+import io.ottla.broker.transaction.TransactionDescription;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.BrokerRegistration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/** The port to the transaction coordinators. It records the requests, and the test supplies the responses. */
+final class ScriptedTransactions implements TransactionGateway {
+  /** A verification that waits for the test's response. */
+  record Pending(TransactionCall.Join call, CompletableFuture<Long> response) {}
+
+  final Queue<Pending> verifications = new ConcurrentLinkedQueue<>();
+  final List<TransactionCall<?>> calls = new ArrayList<>();
+  final List<TransactionDescription> known = new ArrayList<>();
+  /** The failure of every blocking request, or null if they succeed. */
+  @Nullable
+  ErrorCode failure;
+  /** Runs after each listing. */
+  Runnable onListed = () -> {};
+  int lookups;
+
+  @Override
+  public CompletableFuture<Long> join(TransactionCall.Join call) {
+    Pending pending = new Pending(call, new CompletableFuture<>());
+    verifications.add(pending);
+    return pending.response();
+  }
+
+  @Override
+  public Optional<BrokerRegistration> coordinator(String id) {
+    lookups++;
+    failIfScripted();
+    return Optional.empty();
+  }
+
+  @Override
+  @SuppressWarnings("unchecked")
+  public <A> A call(TransactionCall<A> call) {
+    calls.add(call);
+    failIfScripted();
+    return (A) switch (call) {
+      case TransactionCall.Join _ -> 1L;
+      case TransactionCall.Abort _ -> true;
+      case TransactionCall.Describe(String id) -> known.stream().filter(one -> one.id().equals(id)).findFirst()
+          .orElseThrow(() -> ErrorCode.TRANSACTIONAL_ID_NOT_FOUND.exception("unknown"));
+      default -> new Producer(7, (short) 9);
+    };
+  }
+
+  @Override
+  public <A> A callLocal(TransactionCall<A> call) {
+    return call(call);
+  }
+
+  @Override
+  public List<TransactionDescription> list(boolean onlyOpen) {
+    failIfScripted();
+    onListed.run();
+    return known.stream().filter(one -> !onlyOpen || one.state().isOpen()).toList();
+  }
+
+  @Override
+  public List<TransactionDescription> listLocal(boolean onlyOpen) {
+    return list(onlyOpen);
+  }
+
+  private void failIfScripted() {
+    if (failure != null) {
+      throw failure.exception("scripted");
+    }
+  }
+}
