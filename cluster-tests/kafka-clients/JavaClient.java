@@ -13,10 +13,13 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 public final class JavaClient {
   private static String[] arguments;
+  private static KafkaProducer<String, String> transactional;
 
   public static void main(String[] args) throws Exception {
     arguments = args;
@@ -36,6 +40,9 @@ public final class JavaClient {
         execute(admin, line.split(" "));
         System.out.println("done");
       }
+    }
+    if (transactional != null) {
+      transactional.close();
     }
   }
 
@@ -61,6 +68,13 @@ public final class JavaClient {
       case "consume" -> consume(name, words[2], Integer.parseInt(words[3]));
       case "groups" -> admin.listConsumerGroups().all().get().forEach(group -> System.out.println(group.groupId()));
       case "delete" -> admin.deleteTopics(List.of(name)).all().get();
+      case "init" -> init(name);
+      case "begin" -> transactional.beginTransaction();
+      case "send" ->
+        transactional.send(record(name, Integer.valueOf(words[2]), "none", Integer.parseInt(words[3]))).get();
+      case "offset" -> sendOffset(name, words[2], Long.parseLong(words[3]));
+      case "commit" -> commit();
+      case "abort" -> transactional.abortTransaction();
       default -> throw new IllegalArgumentException("Unknown command " + words[0]);
     }
   }
@@ -87,9 +101,7 @@ public final class JavaClient {
     try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       List<Future<?>> results = new ArrayList<>();
       for (int n = first; n < first + count; n++) {
-        var record = new ProducerRecord<>(topic, "key-" + n, ("value-" + n + ".").repeat(200));
-        record.headers().add("codec", codec.getBytes(UTF_8));
-        results.add(producer.send(record));
+        results.add(producer.send(record(topic, null, codec, n)));
       }
       for (Future<?> result : results) {
         result.get();
@@ -97,9 +109,48 @@ public final class JavaClient {
     }
   }
 
+  private static ProducerRecord<String, String> record(String topic, Integer partition, String codec, int n) {
+    var record = new ProducerRecord<>(topic, partition, "key-" + n, ("value-" + n + ".").repeat(200));
+    record.headers().add("codec", codec.getBytes(UTF_8));
+    return record;
+  }
+
+  private static void init(String id) {
+    if (transactional != null) {
+      transactional.close();
+    }
+    Map<String, Object> settings = settings();
+    settings.put("transactional.id", id);
+    transactional = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    transactional.initTransactions();
+  }
+
+  /** Uses reflection, because 2.1 takes only the group's name and 4.0 takes only {@code ConsumerGroupMetadata}. */
+  private static void sendOffset(String topic, String name, long offset) throws Exception {
+    Object group;
+    try {
+      group = Class.forName("org.apache.kafka.clients.consumer.ConsumerGroupMetadata").getConstructor(String.class)
+          .newInstance(name);
+    } catch (ClassNotFoundException e) {
+      group = name;
+    }
+    KafkaProducer.class.getMethod("sendOffsetsToTransaction", Map.class, group.getClass()).invoke(transactional,
+        Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)), group);
+  }
+
+  private static void commit() {
+    try {
+      transactional.commitTransaction();
+      System.out.println("committed");
+    } catch (ProducerFencedException e) {
+      System.out.println("fenced");
+    }
+  }
+
   private static void consume(String topic, String group, int count) {
     Map<String, Object> settings = settings();
     settings.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest", "enable.auto.commit", false));
+    settings.put("isolation.level", "read_committed");
     if (arguments.length > 1) {
       settings.put("group.protocol", arguments[1]);
     }

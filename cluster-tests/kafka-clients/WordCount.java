@@ -1,3 +1,4 @@
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.serialization.Serdes;
@@ -8,21 +9,25 @@ import org.apache.kafka.streams.StreamsConfig;
 
 /**
  * A Kafka Streams word count with a repartition topic and a changelog topic. It counts the words of the topic ID-input
- * into ID-output until standard input is closed. The arguments are the bootstrap servers, ID and the state directory.
+ * into ID-output until standard input is closed. The arguments are the bootstrap servers, ID, the state directory,
+ * and any settings as NAME=VALUE.
  */
 public final class WordCount {
   public static void main(String[] args) throws Exception {
     var builder = new StreamsBuilder();
     builder.<String, String>stream(args[1] + "-input").flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((key, word) -> word).count().toStream().mapValues(count -> count.toString()).to(args[1] + "-output");
-    var settings = new StreamsConfig(Map.of(
+    var settings = new HashMap<String, Object>(Map.of(
         "bootstrap.servers", args[0],
         "application.id", args[1],
         "state.dir", args[2],
         "default.key.serde", Serdes.StringSerde.class,
         "default.value.serde", Serdes.StringSerde.class,
         "commit.interval.ms", 200));
-    try (var streams = new KafkaStreams(builder.build(), settings)) {
+    for (String setting : List.of(args).subList(3, args.length)) {
+      settings.put(setting.split("=")[0], setting.split("=")[1]);
+    }
+    try (var streams = new KafkaStreams(builder.build(), new StreamsConfig(settings))) {
       streams.setUncaughtExceptionHandler(failure -> {
         failure.printStackTrace();
         Runtime.getRuntime().halt(1);

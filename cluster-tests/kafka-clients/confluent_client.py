@@ -4,11 +4,12 @@ The second argument is the consumer's group.protocol.
 """
 import sys
 
-from confluent_kafka import Consumer, KafkaException, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
 
 SETTINGS = {"bootstrap.servers": sys.argv[1]}
 admin = AdminClient(SETTINGS)
+transactional = None
 
 
 def result(futures):
@@ -33,11 +34,12 @@ def config(topic, name):
     print(result(admin.describe_configs([ConfigResource("topic", topic)]))[name].value)
 
 
-def produce(topic, codec, first, count):
-    def delivered(error, _):
-        if error:
-            raise KafkaException(error)
+def delivered(error, _):
+    if error:
+        raise KafkaException(error)
 
+
+def produce(topic, codec, first, count):
     producer = Producer({**SETTINGS, "compression.type": codec, "enable.idempotence": True})
     for n in range(int(first), int(first) + int(count)):
         producer.produce(topic, f"value-{n}." * 200, f"key-{n}", headers={"codec": codec}, on_delivery=delivered)
@@ -66,6 +68,43 @@ def groups():
 
 def delete(topic):
     result(admin.delete_topics([topic]))
+
+
+def init(transactional_id):
+    global transactional
+    transactional = Producer({**SETTINGS, "transactional.id": transactional_id})
+    transactional.init_transactions()
+
+
+def begin():
+    transactional.begin_transaction()
+
+
+def send(topic, partition, n):
+    transactional.produce(topic, f"value-{n}." * 200, f"key-{n}", int(partition), headers={"codec": "none"},
+                          on_delivery=delivered)
+    transactional.flush()
+
+
+def offset(topic, group, value):
+    consumer = Consumer({**SETTINGS, "group.id": group})
+    transactional.send_offsets_to_transaction([TopicPartition(topic, 0, int(value))],
+                                              consumer.consumer_group_metadata())
+    consumer.close()
+
+
+def commit():
+    try:
+        transactional.commit_transaction()
+        print("committed")
+    except KafkaException as e:
+        if e.args[0].code() != KafkaError._FENCED:
+            raise
+        print("fenced")
+
+
+def abort():
+    transactional.abort_transaction()
 
 
 for line in sys.stdin:

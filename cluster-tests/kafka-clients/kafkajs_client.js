@@ -10,6 +10,9 @@ const kafka = new Kafka({
 });
 const admin = kafka.admin();
 const resource = (name) => ({ type: ConfigResourceTypes.TOPIC, name });
+const message = (n, codec) => ({ key: `key-${n}`, value: `value-${n}.`.repeat(200), headers: { codec } });
+let transactional;
+let transaction;
 
 const commands = {
   async create(topic, count) {
@@ -32,8 +35,7 @@ const commands = {
 
   async produce(topic, codec, first, count) {
     const producer = kafka.producer({ idempotent: true, createPartitioner: Partitioners.DefaultPartitioner });
-    const messages = Array.from({ length: Number(count) }, (_, i) => Number(first) + i)
-      .map((n) => ({ key: `key-${n}`, value: `value-${n}.`.repeat(200), headers: { codec } }));
+    const messages = Array.from({ length: Number(count) }, (_, i) => message(Number(first) + i, codec));
     await producer.connect();
     await producer.send({ topic, messages, compression: CompressionTypes[codec.toUpperCase()] });
     await producer.disconnect();
@@ -65,6 +67,44 @@ const commands = {
   async delete(topic) {
     await admin.deleteTopics({ topics: [topic], timeout: 30000 });
   },
+
+  // kafkajs requests its producer id only when the first transaction starts.
+  async init(transactionalId) {
+    await transactional?.disconnect();
+    transactional = kafka.producer({
+      transactionalId,
+      idempotent: true,
+      maxInFlightRequests: 1,
+      createPartitioner: Partitioners.DefaultPartitioner,
+    });
+    await transactional.connect();
+  },
+
+  async begin() {
+    transaction = await transactional.transaction();
+  },
+
+  async send(topic, partition, n) {
+    await transaction.send({ topic, messages: [{ ...message(n, 'none'), partition: Number(partition) }] });
+  },
+
+  async offset(topic, consumerGroupId, offset) {
+    await transaction.sendOffsets({ consumerGroupId, topics: [{ topic, partitions: [{ partition: 0, offset }] }] });
+  },
+
+  async commit() {
+    try {
+      await transaction.commit();
+      console.log('committed');
+    } catch (error) {
+      if (error.type !== 'INVALID_PRODUCER_EPOCH') throw error;
+      console.log('fenced');
+    }
+  },
+
+  async abort() {
+    await transaction.abort();
+  },
 };
 
 async function main() {
@@ -74,6 +114,7 @@ async function main() {
     await commands[command](...parameters);
     console.log('done');
   }
+  await transactional?.disconnect();
   await admin.disconnect();
 }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Scenarios for the frameworks that are built on the Java client: Streams, Connect and Spring Kafka. */
@@ -94,6 +95,28 @@ final class ApplicationScenarios {
       application.finish();
     }
     assertThat(cluster.committed(topic)).isEqualTo(1);
+  }
+
+  static void springTransactions(Observer cluster) throws Exception {
+    ClientPackage spring = ClientPackage.SPRING.compile("SpringTransactions");
+    String id = KafkaTarget.uniqueName("spring");
+    cluster.create(id + "-input", 1);
+    cluster.create(id + "-output", 1);
+    cluster.produce(
+        Stream.of("first", "fails", "last").map(value -> new ProducerRecord<String, String>(id + "-input", value))
+            .toList());
+    try (var application = new ClientProcess("spring-transactions",
+        spring.java("SpringTransactions", "--id=" + id, "--spring.kafka.bootstrap-servers=" + cluster.servers(),
+            "--spring.kafka.consumer.auto-offset-reset=earliest",
+            "--spring.kafka.producer.transaction-id-prefix=" + id))) {
+      application.await("copy three records", () -> cluster.readCommitted(id + "-output").size() >= 3);
+      application.finish();
+    }
+    assertThat(cluster.readCommitted(id + "-output")).map(record -> record.value()).containsExactly("first", "fails",
+        "last");
+    assertThat(cluster.read(id + "-output")).map(record -> record.value()).containsExactly("first", "fails", "fails",
+        "last");
+    eventually().untilAsserted(() -> assertThat(cluster.committed(id)).isEqualTo(3));
   }
 
   /** Retries, because a worker rejects requests while it starts and while its group rebalances. */

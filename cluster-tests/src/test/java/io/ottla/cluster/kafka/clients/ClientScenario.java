@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** The scenario that every client library runs: create a topic, produce, consume, resume, and administer. */
+/**
+ * The scenario that every client library runs: create a topic, produce, consume, resume, administer, and run
+ * transactions.
+ */
 final class ClientScenario {
   private static final int RECORDS_PER_STEP = 20;
   private static final int VALUE_REPETITIONS = 200;
@@ -42,6 +45,9 @@ final class ClientScenario {
       scenario.compareWithTheLog();
       if (library.hasAdminCommands()) {
         scenario.administer();
+      }
+      if (library.hasTransactions()) {
+        TransactionScenario.run(client, cluster);
       }
       client.finish();
     }

@@ -65,6 +65,43 @@ class KafkaClientsIT {
 
   @Tag("slow")
   @Test
+  void aSpringListenerCopiesEachRecordOnceAfterARollback() throws Exception {
+    ApplicationScenarios.springTransactions(cluster);
+  }
+
+  @Test
+  void kcatCommitsATransactionAtTheEndOfItsInput(@TempDir Path directory) throws Exception {
+    TransactionScenario.kcat(cluster, directory);
+  }
+
+  @Test
+  void aTransactionThatTimesOutIsAbortedAndCannotCommit() throws Exception {
+    TransactionEdgeCases.timeout(cluster);
+  }
+
+  @Test
+  void aTransactionEndsAlthoughOneOfItsTopicsWasDeleted() throws Exception {
+    TransactionEdgeCases.deletedTopic(cluster);
+  }
+
+  @Test
+  void pipelinedBatchesKeepTheirOrderAcrossManyTransactions() throws Exception {
+    TransactionEdgeCases.pipelining(cluster);
+  }
+
+  @Test
+  void aProducerContinuesAfterARejectedRecord() throws Exception {
+    TransactionEdgeCases.rejectedRecord(cluster);
+  }
+
+  @Test
+  void anOperatorsAbortInOnePartitionAbortsTheWholeTransaction() throws Exception {
+    assumeTrue(TARGET.isOttla(), "Kafka aborts only that partition");
+    TransactionEdgeCases.abortInOnePartition(cluster);
+  }
+
+  @Tag("slow")
+  @Test
   void mirrorMakerCopiesTopicsAndGroupOffsetsFromApacheKafka(@TempDir Path directory) throws Exception {
     MigrationScenario.run(cluster, directory);
   }

@@ -93,9 +93,34 @@ final class Observer implements AutoCloseable {
     }
   }
 
-  /** Returns the records that a topic currently contains. */
+  /** Returns an initialized transactional producer. */
+  KafkaProducer<String, String> transactionalProducer(String id, int timeoutMs) {
+    Map<String, Object> settings = settings();
+    settings.putAll(Map.of("transactional.id", id, "transaction.timeout.ms", timeoutMs));
+    var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    try {
+      producer.initTransactions();
+      return producer;
+    } catch (RuntimeException e) {
+      producer.close();
+      throw e;
+    }
+  }
+
+  /** Returns the records that a topic currently contains, including those of open and aborted transactions. */
   List<ConsumerRecord<String, String>> read(String topic) {
-    try (var consumer = new KafkaConsumer<>(settings(), new StringDeserializer(), new StringDeserializer())) {
+    return read(topic, "read_uncommitted");
+  }
+
+  /** Returns the records that a {@code read_committed} consumer currently receives. */
+  List<ConsumerRecord<String, String>> readCommitted(String topic) {
+    return read(topic, "read_committed");
+  }
+
+  private List<ConsumerRecord<String, String>> read(String topic, String isolation) {
+    Map<String, Object> settings = settings();
+    settings.put("isolation.level", isolation);
+    try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       Set<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
           .map(partition -> new TopicPartition(topic, partition.partition())).collect(Collectors.toSet());
       consumer.assign(partitions);
@@ -114,7 +139,8 @@ final class Observer implements AutoCloseable {
     admin.close(Duration.ZERO);
   }
 
-  private Map<String, Object> settings() {
+  /** Returns a new, modifiable client configuration. */
+  Map<String, Object> settings() {
     return new HashMap<>(
         Map.of("bootstrap.servers", servers, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 100));
   }

@@ -53,6 +53,11 @@ enum TestClient {
     return this != KCAT;
   }
 
+  /** Returns whether the client's program has the commands for transactions. */
+  boolean hasTransactions() {
+    return this != KCAT && this != KAFKA_PYTHON && this != SARAMA;
+  }
+
   /** Sarama 1.22 sends only DescribeConfigs v0, which Kafka 4 has removed. */
   boolean describesSettings() {
     return hasAdminCommands() && this != SARAMA;

@@ -2,18 +2,22 @@ package io.ottla.cluster.kafka.clients;
 
 import static io.ottla.cluster.kafka.clients.Observer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.kafka.clients.producer.ProducerRecord;
 import io.ottla.cluster.kafka.KafkaTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.kafka.common.errors.ProducerFencedException;
 
 /** An operator's session with Kafka's command-line tools. The cluster must have ACLs enabled. */
 final class ToolsScenario {
   private static final String TOPICS = "TopicCommand";
   private static final String CONFIGS = "ConfigCommand";
   private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
+  private static final String TRANSACTIONS = "TransactionsCommand";
   private static final String REASSIGN = "reassign.ReassignPartitionsCommand";
 
   private final ClientProcess tools;
@@ -36,6 +40,7 @@ final class ToolsScenario {
       scenario.consoleClients();
       scenario.consumerGroups();
       scenario.records();
+      scenario.transactions();
       scenario.reassignment();
       scenario.cluster();
       scenario.acls();
@@ -87,6 +92,26 @@ final class ToolsScenario {
         {"version": 1, "partitions": [{"topic": "%s", "partition": 0, "offset": 1}]}""".formatted(topic));
     assertThat(tool("DeleteRecordsCommand", "--offset-json-file " + offsets)).contains("low_watermark: 1");
     assertThat(tool("GetOffsetShell", "--time earliest --topic " + topic)).contains(topic + ":0:1");
+  }
+
+  /** Partition 1 is still empty, so the transaction starts at offset 0. */
+  private void transactions() throws Exception {
+    String partition = " --partition 1 --topic " + topic;
+    try (var producer = cluster.transactionalProducer(group, 60_000)) {
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(topic, 1, "k", "open")).get();
+      assertThat(tool(TRANSACTIONS, "list")).containsPattern(group + " \\d+ \\d+ Ongoing");
+      assertThat(tool(TRANSACTIONS, "list --duration-filter 3600000")).doesNotContain(group);
+      assertThat(tool(TRANSACTIONS, "describe --transactional-id " + group)).contains("Ongoing 60000", topic + "-1");
+      assertThat(tool(TRANSACTIONS, "describe-producers" + partition)).endsWith(" 0");
+      assertThat(tool(TRANSACTIONS, "find-hanging --max-transaction-timeout 0" + partition)).doesNotContain(topic);
+      tool(TRANSACTIONS, "abort --start-offset 0" + partition);
+      eventually()
+          .untilAsserted(() -> assertThat(tool(TRANSACTIONS, "describe-producers" + partition)).endsWith("None"));
+      tool(TRANSACTIONS, "forceTerminateTransaction --transactionalId " + group);
+      assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+    }
+    assertThat(cluster.readCommitted(topic)).map(record -> record.value()).doesNotContain("open");
   }
 
   /** Replicates partition 0 to all brokers. With one broker, the assignment stays the same. */
