@@ -1,6 +1,7 @@
 package io.ottla.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.broker.admission.UserLimits;
@@ -16,15 +17,21 @@ import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.KafkaGroupSettings;
+import io.ottla.broker.group.MemberSettings;
+import io.ottla.broker.group.OffsetCommit;
+import io.ottla.broker.group.Position;
+import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
 import io.ottla.broker.kafka.api.groups.GroupApis;
 import io.ottla.broker.state.Now;
 import io.ottla.broker.transaction.AtomicWrite;
+import io.ottla.broker.transaction.Producer;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
@@ -47,6 +54,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -169,17 +177,20 @@ class GroupApisTest {
         new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0).apis().stream().filter(one -> one.key() == key)
         .findFirst().orElseThrow();
     short version = oldest ? api.minVersion() : api.maxVersion();
-    RequestContext context = new Admission(new Throttle(() -> SecurityImage.EMPTY, () -> 0, new SimpleMeterRegistry()),
-        new UserLimits(100, 2))
-        .admit(new Authentication(Caller.user(caller, source), true, () -> true), "KAFKA", new FakeTransport());
     AbstractResponse response = api.handler().apply(
-        new KafkaCall(context, version, "\uD83D\uDE00".repeat(1_000), HeldMemory.unlimited(),
+        new KafkaCall(context(), version, "\uD83D\uDE00".repeat(1_000), HeldMemory.unlimited(),
             returning(KafkaSession.class, "")),
         AbstractRequest.parseRequest(key, version,
             MessageUtil.toByteBufferAccessor(request.apply(version), version)).request)
         .join();
     return type
         .cast(AbstractResponse.parseResponse(key, MessageUtil.toByteBufferAccessor(response.data(), version), version));
+  }
+
+  private RequestContext context() {
+    return new Admission(new Throttle(() -> SecurityImage.EMPTY, () -> 0, new SimpleMeterRegistry()),
+        new UserLimits(100, 2))
+        .admit(new Authentication(Caller.user(caller, source), true, () -> true), "KAFKA", new FakeTransport());
   }
 
   private static String error(short code) {
@@ -532,6 +543,32 @@ class GroupApisTest {
     caller = "alice";
     requireStable = true;
     assertThat(fetched()).containsExactly("orders -1 UNSTABLE_OFFSET_COMMIT");
+  }
+
+  @Test
+  void anAtomicWriteNeedsAclsAndCannotUseAnotherUsersConsumer() {
+    new AuthorizedGroups(groups, access, context())
+        .call(new GroupCall.CreateMember(GROUP, "admins", new MemberSettings(false, new TreeMap<>())));
+    caller = "alice";
+    GroupGateway alice = new AuthorizedGroups(groups, access, context());
+    List<OffsetCommit> offsets = List.of(new OffsetCommit(new TopicPartition("orders", 0), new Position(8, -1), ""));
+    Producer producer = new Producer(1, (short) 0);
+    GroupCall<Boolean> stage = new GroupCall.StageOffsets(GROUP, null, "t", producer, offsets, null);
+
+    assertRejected(alice, stage, ErrorCode.NOT_AUTHORIZED);
+    allow(AclOperation.READ, ResourceType.GROUP, GROUP);
+    assertRejected(alice, stage, ErrorCode.NOT_AUTHORIZED);
+    allow(AclOperation.READ, ResourceType.TOPIC, "orders");
+    assertRejected(alice, new GroupCall.StageOffsets(GROUP, "admins", "t", producer, offsets, null),
+        ErrorCode.UNKNOWN_MEMBER_ID);
+    assertRejected(alice, new GroupCall.Rewind(GROUP, "admins"), ErrorCode.UNKNOWN_MEMBER_ID);
+    assertThat(alice.call(stage)).isTrue();
+    assertRejected(alice, new GroupCall.EndTransaction(GROUP, 1, 1, true), ErrorCode.NOT_AUTHORIZED);
+  }
+
+  private static void assertRejected(GroupGateway gateway, GroupCall<?> call, ErrorCode code) {
+    assertThatThrownBy(() -> gateway.call(call)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(code));
   }
 
   @Test
