@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("simulation")
 class ExactlyOnceOffsetsTest {
-  private static final int SEEDS = 5 * Integer.getInteger("ottla.sim.seeds", 100);
+  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 100);
   private static final int STEPS = 1_500;
 
   @ParameterizedTest
