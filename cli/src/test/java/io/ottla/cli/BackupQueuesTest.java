@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
+import com.github.tomakehurst.wiremock.stubbing.Scenario;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -84,6 +85,31 @@ class BackupQueuesTest {
 
     private JsonNode stored(String field) throws IOException {
       return Json.mapper().readTree(home.resolve("b/cluster.json").toFile()).path(field);
+    }
+
+    private void offsetsInState(String state, long end, long highWatermark, String nextState) {
+      SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("transaction")
+          .whenScenarioStateIs(state).willSetStateTo(nextState)
+          .willReturn(okJson("{\"beginning_offset\":" + end + ",\"end_offset\":" + end + "}")
+              .withHeader("High-Watermark", Long.toString(highWatermark))));
+    }
+
+    @Test
+    void theBackupWaitsOnlyForTheTransactionsThatWereOpenAtItsStart() {
+      offsetsInState(Scenario.STARTED, 2, 5, "open");
+      offsetsInState("open", 4, 7, "ended");
+      offsetsInState("ended", 5, 9, "ended");
+      backup(ExitCode.OK);
+      assertThat(requests()).filteredOn(request -> request.endsWith("/0/offsets")).hasSize(4);
+    }
+
+    @Test
+    void aTransactionThatStaysOpenMakesTheBackupPartial() {
+      offsetsInState(Scenario.STARTED, 2, 5, Scenario.STARTED);
+      Outcome outcome = SERVER.run(new Cli(home), "backup", home.resolve("b").toString(), "--without-users",
+          "--transaction-wait", "0");
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
+      assertThat(outcome.err()).contains("may lack the records of t:0 from offset 2");
     }
 
     @Test

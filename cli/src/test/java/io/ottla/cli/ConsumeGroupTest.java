@@ -90,6 +90,16 @@ class ConsumeGroupTest {
     assertThat(broker.group().hasMember()).isFalse();
   }
 
+  @Test
+  void markersAreCommittedOnlyAfterAllRecordsBeforeThemWerePrinted() {
+    broker.group().endWithMarkers(1);
+    Outcome first = consume("--from-beginning", "--max", Integer.toString(COUNT - 1));
+    Outcome second = consume("--from-beginning");
+    assertThat(second.lines()).hasSize(1);
+    assertThat(numbers(new Outcome(0, first.out() + second.out(), ""))).isEqualTo(numbers(0, COUNT));
+    assertThat(committed()).isEqualTo(COUNT + 2);
+  }
+
   /** An output that breaks after some lines. */
   private static final class BrokenPipe extends OutputStream {
     private final ByteArrayOutputStream taken = new ByteArrayOutputStream();

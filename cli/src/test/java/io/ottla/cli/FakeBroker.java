@@ -129,7 +129,8 @@ final class FakeBroker implements AutoCloseable {
       answer = produce(Json.parse(body).path("records"));
     } else if (path.endsWith("/offsets")) {
       int end = partition(partitionOf(path)).size();
-      answer = Json.object().put("beginning_offset", Math.min(logStart, end)).put("end_offset", end);
+      answer =
+          Json.object().put("beginning_offset", Math.min(logStart, end)).put("end_offset", end + group().markers());
     } else if (path.endsWith("/records")) {
       String query = exchange.getRequestURI().getQuery();
       if (query.contains("topic_id=") && !query.contains("topic_id=" + topicId)) {

@@ -25,6 +25,7 @@ final class FakeGroup {
   private @Nullable String member;
   private int answersToLose;
   private int polls;
+  private volatile int markers;
   private Map<Integer, Long> beforeLastPoll = Map.of();
   private boolean checksReceipts;
   private boolean continuesWithOldest;
@@ -60,6 +61,15 @@ final class FakeGroup {
   /** Whether the brokers evaluate {@code last_poll_id}, which those of an earlier release do not. */
   synchronized void checkReceipts(boolean checks) {
     checksReceipts = checks;
+  }
+
+  /** Ends each partition with this many offsets that have no records. */
+  void endWithMarkers(int count) {
+    markers = count;
+  }
+
+  int markers() {
+    return markers;
   }
 
   synchronized int polls() {
@@ -139,7 +149,13 @@ final class FakeGroup {
         from = reset;
       }
       long to = Math.min(log.size(), from + PAGE);
-      log.subList((int) from, (int) to).forEach(answer::add);
+      log.subList((int) Math.min(from, to), (int) to).forEach(answer::add);
+      if (to == log.size() && markers > 0) {
+        if (from <= to) {
+          exchange.getResponseHeaders().add("Offset-Skip", "t-" + i + ";from=" + to + ";to=" + (to + markers));
+        }
+        to += markers;
+      }
       positions.put(i, to);
     }
   }

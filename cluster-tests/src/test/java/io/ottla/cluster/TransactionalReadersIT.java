@@ -90,11 +90,11 @@ class TransactionalReadersIT {
           Ottla.command(arguments(first, "backup " + directory.resolve("partial") + " --transaction-wait 0"))
               .redirectErrorStream(true).start();
       assertThat(new String(partial.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .contains("may lack the records of orders-0 from offset 5");
+          .contains("may lack the records of orders:0 from offset 5");
       assertThat(partial.waitFor()).isEqualTo(ExitCode.PARTLY_DONE);
 
       Process whole = Ottla.command(arguments(first, "backup " + directory.resolve("whole"))).start();
-      assertThat(whole.errorReader().readLine()).isEqualTo("waiting for an open transaction in orders-0");
+      assertThat(whole.errorReader().readLine()).isEqualTo("waiting for an open transaction in orders:0");
       two.commitTransaction();
       assertThat(whole.waitFor()).isZero();
     }

@@ -143,6 +143,13 @@ class TransactionalReadsApiTest {
     }
   }
 
+  @Test
+  void aSearchCompletesAtTheLastStableOffset() throws Exception {
+    String events = ApiServer.get("/ottla/v1/topics/orders/search").body();
+    assertThat(offsets(events)).containsExactly(0L);
+    assertThat(events).contains("\"complete\":true");
+  }
+
   private static void subscribe(String settings) throws Exception {
     assertThat(post("/consumers/g", "{'name':'c','auto.offset.reset':'earliest'" + settings + "}").statusCode())
         .isEqualTo(200);

@@ -40,9 +40,12 @@ public enum ErrorResponse {
       + "that does not exist.", ErrorCode.NOT_AUTHORIZED, "Not authorized: this needs WRITE on topic orders."),
   NOT_FOUND("The topic (40401, 40403), the partition (40402) or another resource in the path (404) does not exist.",
       ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
-  NO_RECORD("The topic (40401, 40403) or the partition (40402) does not exist, or compaction has removed the record "
-      + "(40412).", ErrorCode.RECORD_NOT_FOUND,
-      "Partition orders-0 has no record at offset 7, because compaction has removed it."),
+  NO_RECORD(
+      "The topic (40401, 40403) or the partition (40402) does not exist, or the offset has no record (40412), "
+          + "because of compaction, an aborted transaction or a transaction marker.",
+      ErrorCode.RECORD_NOT_FOUND,
+      "Partition orders-0 has no record at offset 7, because compaction has removed it, its transaction was aborted, "
+          + "or the offset holds a transaction marker."),
   NOT_ACCEPTABLE("The Accept header allows none of the available media types.", ErrorCode.NOT_ACCEPTABLE,
       "This endpoint returns application/json, which the Accept header does not allow."),
   TOO_SLOW("The body took too long to arrive.", ErrorCode.CLIENT_TOO_SLOW, "The request body could not be read."),
