@@ -8,6 +8,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Ottla;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.serialization.StringSerializer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -332,5 +337,31 @@ class KafkaAdminIT {
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
+  }
+
+  @Test
+  void anOperatorSeesAnOpenTransactionInTheMetricsAndAbortsItWithTheCommandLine() throws Exception {
+    String id = uniqueName("billing/eu");
+    String server = "--server=" + TARGET.restUrl();
+    String topic = topic(Map.of());
+    Map<String, Object> settings = TARGET.settings();
+    settings.put("transactional.id", id);
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      // The age does not depend on the record's timestamp.
+      producer.send(new ProducerRecord<>(topic, 0, 1L, "key", "value")).get();
+      assertThat(Ottla.run(List.of("transactions", "list", server))).containsPattern(id + " +Ongoing");
+      assertThat(Ottla.run(List.of("transactions", "describe", id, server))).containsPattern(topic + " +0");
+      assertThat(TARGET.metric("ottla_transactions_open", "")).isEqualTo(1);
+      assertThat(TARGET.metric("ottla_transaction_oldest_open_age_seconds", "")).isStrictlyBetween(0.0, 86_400.0);
+
+      Ottla.run(List.of("transactions", "abort", id, "--yes", server));
+      assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
+    }
+    await().atMost(Duration.ofSeconds(60))
+        .until(() -> TARGET.metric("ottla_transactions_ended_total", "result=\"aborted\"") == 1);
+    assertThat(TARGET.metric("ottla_transaction_oldest_open_age_seconds", "")).isZero();
   }
 }
