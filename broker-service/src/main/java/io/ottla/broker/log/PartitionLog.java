@@ -484,9 +484,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     boolean deletesSegments = segments.view().segmentOf(offset) > 0;
     try {
       guards.beforeDeletion(logEndOffset());
-      if (deletesSegments) {
-        producers.beforeDeletion(logEndOffset());
-      }
+      producers.beforeDeletion(logEndOffset());
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
       guards.state().startAt(offset);

@@ -34,6 +34,8 @@ import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionLogTest {
   private static final long NOW = Batches.NOW;
@@ -349,6 +351,25 @@ class TransactionLogTest {
   }
 
   // ---- retention and compaction
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeletedMarkerStillFencesAfterRecoveryHasCopiedTheRestOfItsSegment(boolean truncated) {
+    write(batch(2, 0, 0, "a=1"));
+    end(2, 1, 1, false);
+    plain("b=1");
+    log.raiseLogStart(2, 2);
+    if (truncated) {
+      log.truncateTo(2);
+      log.startEpoch(1);
+      plain("b=2");
+    }
+
+    open();
+
+    assertThat(log.segments().view().segments()[0].baseOffset()).isEqualTo(2);
+    assertRejected(ErrorCode.INVALID_PRODUCER_EPOCH, () -> write(batch(2, 0, 0, "a=1")));
+  }
 
   @Test
   void theSerialOfADeletedMarkerSurvivesAPowerCut() {

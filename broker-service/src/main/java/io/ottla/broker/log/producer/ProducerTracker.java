@@ -170,6 +170,9 @@ public final class ProducerTracker {
     dropCheckpointsBeyond(view.logEndOffset());
     sinceSnapshot += rebuild(view, nearest(view, _ -> true), false);
     aborts.truncate(view.logEndOffset());
+    if (view.logStartOffset() > 0) {
+      beforeDeletion(view.logEndOffset()); // the truncation may have removed the snapshot that covers deleted markers
+    }
   }
 
   /** Clears the state for a log reset. The reset deletes the snapshot files together with the segments. */
@@ -188,12 +191,13 @@ public final class ProducerTracker {
   }
 
   /**
-   * Makes the state of a log with transactions durable before segments are deleted, because the markers in them fence
-   * delayed requests. The caller must flush the directory.
+   * Makes the state of a log with transactions durable before the log start offset advances, because the markers below
+   * it fence delayed requests. Recovery can drop those markers even if their segment is still in use.
    */
   public void beforeDeletion(long logEndOffset) throws IOException {
     if (states.hasTransactions()) {
       snapshot(logEndOffset, true);
+      directory.flush();
     }
   }
 
