@@ -10,4 +10,8 @@ public final class Leases {
   public static void grant(BrokerSession session) {
     session.acknowledged(session.now(), new HeartbeatResponse(false, false, true, 1, 0, null));
   }
+
+  public static void revoke(BrokerSession session) {
+    session.acknowledged(session.now(), new HeartbeatResponse(true, false, true, 1, 0, null));
+  }
 }

@@ -1,0 +1,63 @@
+package io.ottla.broker.transaction.sim;
+
+import java.util.Set;
+
+/** A bug that the simulation injects around the production code, with the anomalies that it must then report. */
+enum Bug {
+  NONE,
+  /** EndTxn keeps the epoch, so a delayed request affects the next transaction. */
+  NO_EPOCH_BUMP(Anomaly.LOST_WRITE, Anomaly.ABORTED_READ, Anomaly.TORN_TRANSACTION),
+  /** A partition cannot recognize a delayed copy of a marker. */
+  MARKERS_WITHOUT_SERIALS(Anomaly.LOST_WRITE, Anomaly.ABORTED_READ, Anomaly.TORN_TRANSACTION),
+  /** A leader opens a transaction without a request to the coordinator. */
+  NO_VERIFICATION(Anomaly.HANGING_TRANSACTION),
+  /** A leader accepts a verified batch although the marker has arrived since the verification. */
+  MARKER_DURING_VERIFICATION_IGNORED(Anomaly.HANGING_TRANSACTION),
+  /** A deposed leader returns NOT_LEADER for a batch that it has appended. */
+  UNKNOWN_OUTCOME_IS_A_REJECTION(Anomaly.REJECTED_WRITE_APPLIED),
+  /** A read includes the record at the last stable offset. */
+  STABLE_OFFSET_IS_INCLUSIVE(Anomaly.ABORTED_READ, Anomaly.INTERMEDIATE_READ),
+  /** A read combines the current high watermark with the open transactions as of an earlier read. */
+  HIGH_WATERMARK_AHEAD_OF_STATE(Anomaly.ABORTED_READ, Anomaly.INTERMEDIATE_READ),
+  /** A leader recognizes only the retries of batches that it has appended itself. */
+  PRODUCER_STATE_NOT_FROM_THE_LOG(Anomaly.DUPLICATE),
+  /** A read includes records that are not replicated yet. */
+  READS_PASS_HIGH_WATERMARK(Anomaly.RECORD_AT_TWO_OFFSETS),
+  /** A leader acknowledges a transactional batch before the followers have it. */
+  BATCH_ACKNOWLEDGED_BEFORE_COMMIT(Anomaly.LOST_WRITE),
+  /** A coordinator responds before its decision is replicated. */
+  DECISION_ACKNOWLEDGED_BEFORE_COMMIT(Anomaly.LOST_WRITE),
+  /** A new coordinator responds from the part of its log that it has replayed so far. */
+  COORDINATOR_RESPONDS_WHILE_LOADING(Anomaly.REJECTED_COMMIT_APPLIED),
+  /** A new coordinator does not send the markers of the prepared transactions that it loads. */
+  PREPARED_TRANSACTIONS_NOT_RESUMED(Anomaly.HANGING_TRANSACTION),
+  /** A partition identifies a transaction by its producer epoch, and ignores that epoch's later markers. */
+  ONE_MARKER_PER_EPOCH(Anomaly.LOST_WRITE),
+  /** A batch that has failed is acknowledged with offset 0. */
+  FAILED_WRITE_GETS_OFFSET_ZERO(Anomaly.WRONG_OFFSET),
+  /** The last stable offset is cached, and a marker does not invalidate the cache. */
+  STABLE_OFFSET_IS_CACHED(Anomaly.STUCK_READER),
+  /** A filtered response that reaches the size limit loses its last record, but keeps its next offset. */
+  FILTER_DROPS_RECORD_AT_SIZE_LIMIT(Anomaly.SKIPPED_RECORD),
+  /** A fetch lists only the aborted transactions whose markers are in the response. */
+  ABORTS_LISTED_BY_MARKER(Anomaly.ABORTED_READ),
+  /** A group stages verified offsets although their transaction has ended since the verification. */
+  GROUP_IGNORES_END_DURING_VERIFICATION(Anomaly.HANGING_TRANSACTION),
+  /** A group commits the pending offsets of an aborted transaction. */
+  OFFSETS_COMMITTED_BY_ABORT(Anomaly.OFFSET_NOT_ATOMIC),
+  /** A consumer gets the committed offset while another offset is pending. */
+  PENDING_OFFSET_IGNORED(Anomaly.DUPLICATE),
+  /** Every attempt of an atomic write gets its own transactional id. */
+  IDEMPOTENCY_KEY_IGNORED(Anomaly.DUPLICATE);
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Set<Anomaly> anomalies;
+
+  Bug(Anomaly... anomalies) {
+    this.anomalies = Set.of(anomalies);
+  }
+
+  Set<Anomaly> anomalies() {
+    return anomalies;
+  }
+}

@@ -1,0 +1,143 @@
+package io.ottla.broker.transaction.sim;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run of the transaction simulator: faults under load, then a quiet phase, and then the final checks. */
+final class TransactionSim {
+  private static final int FAULTS_MS = 800;
+  /** Long enough for every paused client, delayed request, retry and transaction timeout. */
+  private static final int QUIET_MS = 2_000;
+  /** Retention keeps a record for longer than a client retries a batch and the network delays it. */
+  private static final int RETENTION_MS = 450;
+
+  private final World world;
+  private final Cluster cluster;
+  private final Consumers consumers;
+  private final List<KafkaClient.Settings> kafkaClients =
+      List.of(new KafkaClient.Settings("old", false, KafkaClient.NO_INPUT),
+          new KafkaClient.Settings("new", true, KafkaClient.NO_INPUT),
+          new KafkaClient.Settings("old-processor", false, 0), new KafkaClient.Settings("new-processor", true, 1));
+
+  /** @param trace receives every step, if it is set */
+  TransactionSim(long seed, Bug bug, @Nullable Consumer<String> trace) {
+    world = new World(seed, bug, trace);
+    cluster = new Cluster(world);
+    consumers = new Consumers(cluster);
+  }
+
+  /** Runs the simulation, and returns the first anomaly of each kind. */
+  Map<Anomaly, String> run() {
+    try {
+      start();
+      world.run(FAULTS_MS);
+      world.endFaults();
+      world.run(QUIET_MS);
+      checkEnded();
+      checkProgress();
+      checkReplicas();
+      checkEnded();
+    } catch (RuntimeException e) {
+      StringWriter stack = new StringWriter();
+      e.printStackTrace(new PrintWriter(stack));
+      world.report(Anomaly.FAILURE, stack.toString());
+    }
+    return world.anomalies();
+  }
+
+  long acknowledged() {
+    return cluster.history.acknowledged();
+  }
+
+  private void start() {
+    kafkaClients.stream().filter(_ -> world.chance(20))
+        .forEach(settings -> cluster.transactions.storeOldProducer(settings.id()));
+    kafkaClients.forEach(settings -> new KafkaClient(cluster, settings).init());
+    new AtomicWriter(cluster, "first", 2).begin();
+    new AtomicWriter(cluster, "second", 2).begin();
+    new PlainProducer(cluster).send();
+    duringFaults(4, consumers::readAnywhere);
+    duringFaults(world.plan.faultMs(), this::injectFault);
+    duringFaults(25, this::maintain);
+  }
+
+  private void duringFaults(int meanMs, Runnable action) {
+    world.after(world.about(meanMs), () -> {
+      if (world.isFaulty()) {
+        action.run();
+        duringFaults(meanMs, action);
+      }
+    });
+  }
+
+  private void injectFault() {
+    SimPartition partition = world.anyOf(cluster.partitions());
+    world.<Runnable>anyOf(List.of(partition::failOver, partition::failOver, partition::stall, partition::stall,
+        partition::restart, partition::restart, partition::restart, partition::isolateLeader, partition::replaceDisk,
+        cluster.transactions::replaceServer, this::abortAsOperator)).run();
+  }
+
+  private void abortAsOperator() {
+    String id = world.anyOf(kafkaClients).id();
+    cluster.network.call(() -> "an operator aborts " + id, 1,
+        cluster.transactions.endpoint(core -> core.abort(id, world.now())), _ -> {});
+  }
+
+  private void maintain() {
+    SimReplica replica = world.anyOf(world.anyOf(cluster.partitions()).replicas());
+    if (world.chance(60)) {
+      replica.compact();
+    } else {
+      replica.checkpoint();
+    }
+    if (world.chance(15)) {
+      cluster.leaders.partitions().get(0).deleteBefore(cluster.history.log(0).endAt(world.nowMs() - RETENTION_MS));
+    } else if (world.chance(8)) {
+      cluster.leaders.partitions().get(1).purge();
+    }
+  }
+
+  private void checkEnded() {
+    int open = cluster.transactions.current().counts().open();
+    if (open > 0) {
+      world.report(Anomaly.HANGING_TRANSACTION, "the coordinator has " + open + " open transactions");
+    }
+    cluster.history.check(cluster.groups.finalOffsets());
+  }
+
+  /** Checks that each transactional id and each input can be used again. */
+  private void checkProgress() {
+    List<KafkaClient> clients = kafkaClients.stream().map(settings -> new KafkaClient(cluster, settings)).toList();
+    AtomicWriter http = new AtomicWriter(cluster, "last", 2);
+    clients.forEach(KafkaClient::init);
+    http.begin();
+    world.run(500);
+    if (!http.hasCommitted() || !clients.stream().allMatch(KafkaClient::hasCommitted)) {
+      world.report(Anomaly.NO_PROGRESS, "a client cannot commit after the faults");
+    }
+  }
+
+  /** Elects each replica in turn, and checks that it serves the same records. */
+  private void checkReplicas() {
+    for (int broker = 1; broker <= 3; broker++) {
+      for (SimPartition partition : cluster.partitions()) {
+        partition.elect(broker);
+      }
+      world.run(50);
+      for (int number = 0; number < DataLeaders.PARTITIONS; number++) {
+        SimPartition partition = cluster.leaders.partitions().get(number);
+        if (!partition.isSettled()) {
+          world.report(Anomaly.NO_PROGRESS, "the replicas of " + partition.name + " do not agree");
+        }
+        consumers.readToEnd(number, partition.leader());
+        if (number == broker - 1) {
+          consumers.readFromEveryOffset(number, partition.leader());
+        }
+      }
+    }
+  }
+}
