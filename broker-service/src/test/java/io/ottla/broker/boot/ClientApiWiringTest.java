@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.AtomicWriteGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.QueueGatewayFactory;
@@ -22,13 +23,13 @@ class ClientApiWiringTest {
   void controllersReachTheClusterOnlyThroughClientGateways() {
     List<Executable> controllers = new ArrayList<>(Arrays.stream(ClientApiWiring.class.getDeclaredMethods())
         .filter(method -> method.getReturnType().isAnnotationPresent(RestController.class)).toList());
-    Stream.of(ClientApiWiring.class, AdminApiWiring.class, QueueApiWiring.class)
+    Stream.of(ClientApiWiring.class, AdminApiWiring.class, QueueApiWiring.class, AtomicWriteWiring.class)
         .flatMap(wiring -> Stream.of(wiring.getAnnotation(Import.class).value()))
         .filter(imported -> imported.isAnnotationPresent(RestController.class))
         .forEach(imported -> controllers.addAll(List.of(imported.getDeclaredConstructors())));
     assertThat(controllers).hasSizeGreaterThan(15).allSatisfy(method -> assertThat(method.getParameterTypes())
         .as("take ClientGateways instead")
         .doesNotContain(RecordGateway.class, GroupGateway.class, AdminGateway.class, GatewayFactory.class,
-            QueueGatewayFactory.class));
+            QueueGatewayFactory.class, AtomicWriteGateway.class));
   }
 }

@@ -29,6 +29,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
@@ -316,6 +317,26 @@ class AtomicWriteTest {
   }
 
   @Test
+  void anOfflinePartitionKeepsTheTransactionFromBlockingTheOthersButNotARetryFromSucceeding() {
+    write("k", transfer());
+    timeoutMs = 20;
+    UUID credits = metadata.image().topic("credits").orElseThrow().id();
+    metadata.change(credits, 1, List.of(2), PartitionState.NO_LEADER);
+    assertThat(fails(ErrorCode.LEADER_NOT_AVAILABLE, () -> write("new", transfer()))).hasMessageContaining("credits-1");
+    assertThat(write("k", transfer()).replayed()).isTrue();
+
+    metadata.move(credits, 1, List.of(2, 1), List.of(2), 2);
+    set("credits", "min.insync.replicas", "2");
+    fails(ErrorCode.NOT_ENOUGH_REPLICAS, () -> write(null, transfer()));
+    assertThat(stored()).isEqualTo(2);
+
+    timeoutMs = 30_000;
+    transactions.after = _ -> set("credits", "min.insync.replicas", "1");
+    assertThat(write("new", transfer()).replayed()).isFalse();
+    assertThat(stored()).isEqualTo(4);
+  }
+
+  @Test
   void rejectedOffsetsAbortTheRecordsWithoutWaitingForAnUnavailableLeader() {
     commit = COMMIT;
     timeoutMs = 600_000;
@@ -361,8 +382,7 @@ class AtomicWriteTest {
 
   @Test
   void aTransactionThatTimesOutBeforeItsCommitIsARejection() {
-    commit = COMMIT;
-    onStage = transactions::timeOut;
+    transactions.before = _ -> transactions.timeOut();
     fails(ErrorCode.LEADER_NOT_AVAILABLE, () -> write("k", transfer()));
     assertThat(transactions.outcomes()).containsExactly(false);
   }

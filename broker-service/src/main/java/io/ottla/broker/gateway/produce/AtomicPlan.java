@@ -1,10 +1,12 @@
 package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.schema.SchemaValidator;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The records of an atomic write, validated and assigned to partitions with one metadata image. Immutable. */
 final class AtomicPlan {
@@ -78,6 +81,26 @@ final class AtomicPlan {
 
   Collection<Part> parts() {
     return parts.values();
+  }
+
+  /** Returns the error for the first partition that has no leader or too few in-sync replicas, or null. */
+  @Nullable
+  OttlaException unavailability(MetadataImage image) {
+    for (Part part : parts.values()) {
+      TopicImage topic = image.topic(part.partition().topicId()).orElse(null);
+      if (topic == null) {
+        continue; // the append reports the deletion
+      }
+      PartitionState state = topic.partitions().get(part.partition().partition());
+      boolean leaderless = state.leader() == PartitionState.NO_LEADER;
+      if (leaderless || state.isr().size() < image.effectiveMinIsr(topic, state)) {
+        return (leaderless ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NOT_ENOUGH_REPLICAS)
+            .exception("Partition " + part.topic() + "-" + part.partition().partition()
+                + (leaderless ? " has no leader" : " has fewer in-sync replicas than min.insync.replicas")
+                + ", so nothing was written. Retry the request.");
+      }
+    }
+    return null;
   }
 
   /** Returns an upper bound on the memory of the batches in flight, of which each partition has one at a time. */

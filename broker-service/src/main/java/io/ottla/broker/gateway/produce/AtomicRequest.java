@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,8 +72,24 @@ public final class AtomicRequest {
     try {
       plan = new AtomicPlan(command.topics(), routing, currentImage(), context.schemas(), memory);
     } catch (OttlaException invalid) {
-      return replayOrThrow(invalid);
+      AtomicWriteResult earlier = earlierResult(); // the topics or their settings may have changed since
+      if (earlier != null) {
+        return earlier;
+      }
+      SchemaCheck.countRejection(context.schemas(), command.topics(), invalid);
+      throw invalid;
     }
+    if (plan.unavailability(router.image()) != null) {
+      AtomicWriteResult earlier = earlierResult();
+      if (earlier != null) {
+        return earlier;
+      }
+      awaitPartitions(plan);
+    }
+    return write(plan, memory);
+  }
+
+  private AtomicWriteResult write(AtomicPlan plan, HeldMemory memory) {
     memory.addUpToAll(plan.batchMemory()); // capped, so that even the largest request can run when it is alone
     AtomicWriteCommand.Commit commit = command.commit();
     Participants participants = Participants.of(plan.parts().stream().map(AtomicPlan.Part::partition).toList(),
@@ -90,9 +107,10 @@ public final class AtomicRequest {
             .send(() -> stageOffsets(producer));
         stored = storedResult(plan, results);
       } catch (OttlaException e) {
-        boolean producerRejected = e.code() == ErrorCode.INVALID_PRODUCER_EPOCH;
+        // After the deadline, the likely cause is the marker of the coordinator's timeout.
+        boolean producerRejected = e.code() == ErrorCode.INVALID_PRODUCER_EPOCH && router.nowMs() < deadlineMs;
         abort(producer, producerRejected);
-        if (producerRejected && renewals < MAX_NEW_IDS && router.nowMs() < deadlineMs) {
+        if (producerRejected && renewals < MAX_NEW_IDS) {
           continue;
         }
         throw rejection(e);
@@ -111,18 +129,36 @@ public final class AtomicRequest {
     return router.image();
   }
 
-  /** Handles an invalid request. It may have committed before its topics or their settings changed. */
-  private AtomicWriteResult replayOrThrow(OttlaException invalid) {
-    if (command.key() != null) {
-      WriteStart start = begin(Participants.NONE);
-      Producer producer = start.producer();
-      if (producer == null) {
-        return replay(start);
-      }
-      abort(producer, false);
+  /** Returns the result of an earlier request with the same key, or null if none has committed. Writes no records. */
+  private @Nullable AtomicWriteResult earlierResult() {
+    if (command.key() == null) {
+      return null;
     }
-    SchemaCheck.countRejection(context.schemas(), command.topics(), invalid);
-    throw invalid;
+    WriteStart start = begin(Participants.NONE);
+    Producer producer = start.producer();
+    if (producer == null) {
+      return replay(start);
+    }
+    abort(producer, false);
+    return null;
+  }
+
+  /**
+   * Waits until all partitions accept writes. A transaction that started earlier would block the consumers of its other
+   * partitions, and could not end before the partition has recovered.
+   */
+  private void awaitPartitions(AtomicPlan plan) {
+    RetryBackoff backoff = router.backoff();
+    while (true) {
+      MetadataImage image = router.image();
+      OttlaException unavailable = plan.unavailability(image);
+      if (unavailable == null) {
+        return;
+      }
+      if (!backoff.await(image, deadlineMs - router.nowMs())) {
+        throw unavailable;
+      }
+    }
   }
 
   private AtomicWriteResult replay(WriteStart start) {

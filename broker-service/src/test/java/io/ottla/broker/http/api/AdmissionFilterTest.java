@@ -175,7 +175,7 @@ final class AdmissionFilterTest {
 
   @ParameterizedTest
   @CsvSource({"POST, /topics/t, 1000, 200", "POST, /topics/t, 1001, 429", "GET, /topics/t/records, 5000, 200",
-      "GET, /livez, 5000, 200"})
+      "GET, /livez, 5000, 200", "POST, /transactions/, 1001, 429", "POST, /transactions/t/abort, 5000, 200"})
   void aProduceThatHasWaitedForMoreThanASecondIsRejected(String method, String path, long waitedMs, int status)
       throws IOException {
     arrive(2);
