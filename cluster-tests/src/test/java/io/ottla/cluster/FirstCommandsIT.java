@@ -30,7 +30,7 @@ class FirstCommandsIT {
   private static final List<String> PAGES = List.of("README.md", "docs/reference/command-line.md",
       "docs/reference/rest-api.md", "docs/reference/settings.md", "docs/guides/operations.md",
       "docs/guides/troubleshooting.md", "docs/reference/any-body.md", "docs/reference/safe-retries.md",
-      "docs/reference/queues.md");
+      "docs/reference/queues.md", "docs/reference/transactions.md");
   private static final Pattern BLOCK = Pattern.compile("^```console\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
   private static final String PROMPT = "$ ";
   private static final int MINUTES = 6;
