@@ -82,9 +82,9 @@ class ApiDescriptionTest {
     List<String> names = new ArrayList<>();
     for (Operation operation : document.operations()) {
       StringBuilder line = new StringBuilder(operation + " " + operation.node().path("operationId").asText());
-      // Optional headers may follow the released parameters, which keep their positions.
+      // Optional parameters may follow the released parameters, which keep their positions.
       for (JsonNode parameter : operation.node().path("parameters")) {
-        if (parameter.path("in").asText().equals("header")) {
+        if (!parameter.path("required").asBoolean()) {
           names.add(line.toString());
         }
         line.append(' ').append(parameter.path("name").asText());
