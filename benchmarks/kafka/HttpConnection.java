@@ -34,9 +34,13 @@ final class HttpConnection implements Closeable {
 
   /** @param body JSON in ASCII */
   void send(String method, String path, String body) throws IOException {
-    socket.getOutputStream().write((method + " " + path + " HTTP/1.1\r\nHost: " + host
-        + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
-        .getBytes(StandardCharsets.US_ASCII));
+    send(method, path, "Content-Type: application/json", body);
+  }
+
+  /** @param headers header lines that are separated by CRLF, including Content-Type */
+  void send(String method, String path, String headers, String body) throws IOException {
+    socket.getOutputStream().write((method + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers
+        + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII));
   }
 
   boolean hasResponse() throws IOException {
