@@ -93,7 +93,8 @@ final class ArchitectureTest {
   static final ArchRule PROTOCOL_ADAPTERS_REACH_THE_CLUSTER_ONLY_THROUGH_CLIENT_GATEWAYS = noClasses().that()
       .resideInAnyPackage("io.ottla.broker.http.api..", "io.ottla.broker.kafka..").should().dependOnClassesThat()
       .haveNameMatching(
-          ".*\\.(GatewayFactory|AtomicWriteGateway|Cluster\\w+Gateway|DirectGateway|PartitionService|GroupCalls|ControllerCalls)");
+          ".*\\.(GatewayFactory|AtomicWriteGateway|Cluster\\w+Gateway|DirectGateway|PartitionService"
+              + "|GroupCalls|ControllerCalls)");
 
   @ArchTest
   static final ArchRule ADMIN_OPERATIONS_DO_NOT_DEPEND_ON_HTTP = noClasses().that()
