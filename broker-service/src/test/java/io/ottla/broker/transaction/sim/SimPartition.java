@@ -198,12 +198,13 @@ final class SimPartition {
 
   /**
    * Deletes even the newest records, as DeleteRecords can. A replica that starts after a producer's batches and markers
-   * cannot recognize their delayed copies, so no replica of this partition may lose its log from now on.
+   * cannot recognize their delayed copies, so no replica of this partition may lose its log from now on. One record
+   * stays, because a new leader without records makes its followers reset their logs.
    */
   void purge() {
     if (state.isr().size() == BROKERS.size()) {
       purged = true;
-      deleteBefore(leader().local.highWatermark() - world.random.nextInt(8));
+      deleteBefore(leader().local.highWatermark() - world.about(4));
     }
   }
 
