@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to a transaction coordinator. If the coordinator is on another broker, the record is sent as JSON, so its
- * names must not change. Every request can be repeated.
+ * names must not change. Every request but {@link Abort} can be repeated.
  *
  * @param <A> the type of the response
  */

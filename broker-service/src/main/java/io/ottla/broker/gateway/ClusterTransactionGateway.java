@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -56,6 +58,8 @@ public final class ClusterTransactionGateway implements TransactionGateway {
   private final MonotonicClock clock;
   private final Executor executor;
   private final CoordinatorRouter<TransactionCalls> router;
+  /** Limits the concurrent listings, whose memory is known only when they are complete. */
+  private final Semaphore listings = new Semaphore(2, true);
 
   /**
    * @param peers returns the coordinators of the broker at an INTERNAL endpoint
@@ -113,13 +117,20 @@ public final class ClusterTransactionGateway implements TransactionGateway {
     CompletableFuture<A> outcome = router.call(call.id(), 0, () -> {}, (coordinator, _, timeoutMs, _) -> {
       CompletableFuture<A> response = coordinator.call(call, timeoutMs);
       return response.handle((_, failure) -> {
-        if (failure != null && response.exceptionNow() instanceof OttlaException e && !CONCLUSIVE.contains(e.code())) {
-          throw e;
+        if (failure != null && response.exceptionNow() instanceof OttlaException e && !isConclusive(call, e.code())) {
+          // An atomic write blocks the readers of its partitions until it ends, so its end outlasts an overload.
+          throw call instanceof TransactionCall.EndWrite && e.code() == ErrorCode.BUSY
+              ? ErrorCode.LEADER_NOT_AVAILABLE.exception(e.getMessage()) : e;
         }
         return response;
       });
     });
     return Futures.result(outcome);
+  }
+
+  /** An operator's abort is not repeated after an unknown outcome, because it could abort the next transaction. */
+  private static boolean isConclusive(TransactionCall<?> call, ErrorCode code) {
+    return CONCLUSIVE.contains(code) || (call instanceof TransactionCall.Abort && code.outcome() != Outcome.REFUSED);
   }
 
   @Override
@@ -141,7 +152,15 @@ public final class ClusterTransactionGateway implements TransactionGateway {
 
   @Override
   public <A> A callLocal(TransactionCall<A> call) {
-    return whenLoaded(() -> Futures.result(local.call(call, 0)), () -> leaderOf(call.id()) == view.brokerId(),
+    return callLocal(call, () -> {});
+  }
+
+  @Override
+  public <A> A callLocal(TransactionCall<A> call, Runnable check) {
+    return whenLoaded(() -> {
+      check.run();
+      return Futures.result(local.call(call, 0));
+    }, () -> leaderOf(call.id()) == view.brokerId(),
         LOAD_WAIT_MS);
   }
 
@@ -173,6 +192,22 @@ public final class ClusterTransactionGateway implements TransactionGateway {
   }
 
   private List<TransactionDescription> list(boolean onlyOpen, IntPredicate brokers) {
+    try {
+      if (!listings.tryAcquire(ATTEMPT_MS, TimeUnit.MILLISECONDS)) {
+        throw ErrorCode.BUSY.exception("Too many clients are listing transactions. Retry the request.");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ErrorCode.BUSY.exception("This broker is stopping.");
+    }
+    try {
+      return collect(onlyOpen, brokers);
+    } finally {
+      listings.release();
+    }
+  }
+
+  private List<TransactionDescription> collect(boolean onlyOpen, IntPredicate brokers) {
     MetadataImage image = view.image();
     List<PartitionState> partitions =
         image.topic(InternalTopic.TRANSACTIONS).map(TopicImage::partitions).orElse(List.of());

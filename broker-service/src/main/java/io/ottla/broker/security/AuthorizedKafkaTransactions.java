@@ -110,10 +110,11 @@ public final class AuthorizedKafkaTransactions {
 
   /** Drops the request of a client that has disconnected, because its retry may already have overtaken it. */
   private <A> A call(TransactionCall<A> call) {
-    if (context.transport().isClientGone()) {
-      throw ErrorCode.INDETERMINATE.exception("The client closed the connection before the response was sent.");
-    }
-    return transactions.callLocal(call);
+    return transactions.callLocal(call, () -> {
+      if (context.transport().isClientGone()) {
+        throw ErrorCode.INDETERMINATE.exception("The client closed the connection before the response was sent.");
+      }
+    });
   }
 
   private void requireWrite(String id) {

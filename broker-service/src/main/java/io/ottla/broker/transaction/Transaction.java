@@ -68,7 +68,7 @@ record Transaction(String id, String user, Producer producer, @Nullable Producer
   }
 
   TransactionDescription describe(boolean withParticipants) {
-    return new TransactionDescription(id, producer, state, timeoutMs, startMs,
+    return new TransactionDescription(id, ending == null ? producer : ending, state, timeoutMs, startMs,
         withParticipants ? participants : Participants.NONE);
   }
 }

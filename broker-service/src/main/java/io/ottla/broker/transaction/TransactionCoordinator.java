@@ -99,6 +99,17 @@ public final class TransactionCoordinator {
     store.tick(now);
   }
 
+  /**
+   * Makes the result of an operation on an ongoing transaction depend on a new record. Its commit proves that no other
+   * coordinator has taken over, which a broker without a lease from the controllers cannot know otherwise.
+   */
+  public <A> CoordinatorResult<A> confirm(String id, A result, Now now) {
+    return context.execute(id, () -> {
+      store.put(require(id), now);
+      return result;
+    });
+  }
+
   /** Aborts the ongoing transaction of an id as a timeout does, and returns false if there is none. */
   public CoordinatorResult<Boolean> abort(String id, Now now) {
     return context.execute(id, () -> {

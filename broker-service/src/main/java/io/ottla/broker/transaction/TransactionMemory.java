@@ -63,6 +63,9 @@ public final class TransactionMemory {
   /** Rejects a new or growing transaction that does not fit. An authenticated user may use half of the limit. */
   void admit(@Nullable Transaction before, Transaction after) {
     long growth = sizeOf(after) - (before != null && before.state().isOpen() ? sizeOf(before) : 0);
+    if (growth <= 0) {
+      return;
+    }
     if (open.get() + growth > openLimit
         || (!after.user().isEmpty() && openByUser.getOrDefault(after.user(), 0L) + growth > openLimit / 2)) {
       throw ErrorCode.BUSY.exception(

@@ -89,9 +89,7 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
     return (CoordinatorResult<A>) switch (call) {
       case TransactionCall.Init init ->
           core.clients().init(init.id(), init.user(), init.timeoutMs(), init.expected(), now);
-      case TransactionCall.Join join ->
-          join.add() ? core.clients().add(join.id(), join.producer(), join.participants(), now)
-              : core.clients().verify(join.id(), join.producer(), join.participants());
+      case TransactionCall.Join join -> join(join, now);
       case TransactionCall.End end -> core.clients().end(end.id(), end.producer(), end.commit(), end.newEpoch(), now);
       case TransactionCall.BeginWrite begin ->
           core.writes().begin(begin.id(), begin.user(), begin.write(), begin.timeoutMs(), begin.participants(), now);
@@ -105,6 +103,18 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
       case TransactionCall.Describe describe -> core.describe(describe.id());
       case TransactionCall.ListAll list -> core.list(list.onlyOpen()).map(TransactionCall.Listing::new);
     };
+  }
+
+  /**
+   * A verification appends nothing, so it needs the broker's lease or a confirmation, as during a controller outage.
+   */
+  private CoordinatorResult<Long> join(TransactionCall.Join join, Now now) {
+    CoordinatorResult<Long> result =
+        join.add() ? core.clients().add(join.id(), join.producer(), join.participants(), now)
+            : core.clients().verify(join.id(), join.producer(), join.participants());
+    return result.result() instanceof CoordinatorResult.Accepted<Long>(Long serial) && !result.appended()
+        && !partition.leadership().isCertain()
+            ? core.confirm(join.id(), serial, now) : result;
   }
 
   /** Runs an operation of the core, and starts the markers of its decisions. A bug closes the coordinator. */

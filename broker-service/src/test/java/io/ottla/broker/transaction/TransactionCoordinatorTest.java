@@ -212,6 +212,7 @@ class TransactionCoordinatorTest {
     Producer next = ok(end(producer, true, true));
     failOver();
 
+    assertThat(ok(core.describe(ID)).producer().id()).isEqualTo(producer.id());
     assertThat(writeMarkers()).isEqualTo(new TransactionMarker(producer.id(), Short.MAX_VALUE, 3, 1, true));
     assertThat(ok(end(producer, true, true))).isEqualTo(next).isEqualTo(new Producer(producer.id() + 1, (short) 0));
     rejected(PRODUCER_FENCED, add(producer, FIRST));
@@ -241,6 +242,17 @@ class TransactionCoordinatorTest {
     assertThat(core.clients().verify(ID, producer, FIRST).offset()).isEqualTo(offset);
     assertThat(end(producer, true, false).offset()).isEqualTo(log.size())
         .isEqualTo(core.takeDecisions().getFirst().offset());
+  }
+
+  @Test
+  void aConfirmationAppendsARecordWithoutExtendingTheTimeout() {
+    ongoing();
+    tick(TIMEOUT_MS - 1);
+    long before = log.size();
+    assertThat(core.confirm(ID, 1L, now()))
+        .isEqualTo(new CoordinatorResult<>(new CoordinatorResult.Accepted<>(1L), before + 1, true));
+    tick(1);
+    assertThat(writeMarkers().commit()).isFalse();
   }
 
   @Test
