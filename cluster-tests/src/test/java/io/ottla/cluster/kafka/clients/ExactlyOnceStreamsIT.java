@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A Streams application with {@code exactly_once_v2} counts words while it and the brokers are killed with SIGKILL. The
  * application emits every count, so a lost, repeated or aborted update shows in its output. The full size is
- * {@code -Dottla.streams.faults=15}. With {@code -Dottla.streams.versions=EndTxn:4}, it runs without KIP-890.
+ * {@code -Dottla.streams.faults=12}. With {@code -Dottla.streams.versions=EndTxn:4}, it runs without KIP-890.
  */
 class ExactlyOnceStreamsIT {
   private static final int FAULTS = Integer.getInteger("ottla.streams.faults", 2);

@@ -75,6 +75,11 @@ class KafkaClientsIT {
   }
 
   @Test
+  void everyTransactionOfTheCurrentJavaClientHasItsOwnEpoch() throws Exception {
+    assertThat(TransactionEdgeCases.epochAfterTwoTransactions(cluster)).isEqualTo(2);
+  }
+
+  @Test
   void aTransactionThatTimesOutIsAbortedAndCannotCommit() throws Exception {
     TransactionEdgeCases.timeout(cluster);
   }

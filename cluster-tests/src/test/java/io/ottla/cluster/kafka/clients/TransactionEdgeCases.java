@@ -28,6 +28,18 @@ final class TransactionEdgeCases {
   private TransactionEdgeCases() {
   }
 
+  static int epochAfterTwoTransactions(Observer cluster) throws Exception {
+    String name = create(cluster, 1);
+    try (var producer = cluster.transactionalProducer(name, TIMEOUT_MS)) {
+      for (int i = 0; i < 2; i++) {
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>(name, "value")).get();
+        producer.commitTransaction();
+      }
+    }
+    return describe(cluster, name).producerEpoch();
+  }
+
   static void timeout(Observer cluster) throws Exception {
     String name = create(cluster, 1);
     assertThatThrownBy(() -> cluster.transactionalProducer(name, 16 * 60_000)).hasMessageContaining("timeout");
