@@ -24,7 +24,7 @@ class OldTransactionProtocolIT {
   void theBrokerDoesNotReportTransactionVersion2() throws Exception {
     assumeTrue(TARGET.isOttla());
     assertThat(cluster.admin().describeFeatures().featureMetadata().get().finalizedFeatures()).isEmpty();
- assertThat(TransactionEdgeCases.epochAfterTwoTransactions(cluster)).isZero();
+    assertThat(TransactionEdgeCases.epochAfterTwoTransactions(cluster)).isZero();
   }
 
   @Test
