@@ -44,8 +44,8 @@ class ExactlyOnceStreamsIT {
   private static final int PROGRESS = 200;
 
   private enum Fault {
-    TRANSACTION_COORDINATOR,
     APPLICATION,
+    TRANSACTION_COORDINATOR,
     GROUP_COORDINATOR,
     /** The next instance has another transactional id, so the open transaction must time out. */
     APPLICATION_AND_ITS_DISK,
@@ -88,10 +88,12 @@ class ExactlyOnceStreamsIT {
             application = start(observer, state, i + 1);
           } else {
             cluster.killTogether(victims);
-            if (victims.size() == 1) {
+            if (victims.size() > 1) {
+              restart(victims);
+            } else if (i < FAULTS - 1) {
               awaitProgress(application, input, output);
+              restart(victims);
             }
-            restart(victims);
           }
         }
         awaitProgress(application, input, output);
