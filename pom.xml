@@ -86,7 +86,7 @@
 
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
-    <unit.tags>!extended</unit.tags>
+    <unit.tags>!extended &amp; !slow</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
@@ -370,7 +370,7 @@
       <id>check</id>
       <activation><property><name>check</name></property></activation>
       <properties>
-        <unit.tags>!extended &amp; !simulation</unit.tags>
+        <unit.tags>!extended &amp; !simulation &amp; !slow</unit.tags>
         <!-- Despite its name, `false` compiles only the changed files instead of their whole module. -->
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
       </properties>

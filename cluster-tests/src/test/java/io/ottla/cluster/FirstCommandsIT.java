@@ -65,6 +65,7 @@ class FirstCommandsIT {
   }
 
   @Test
+  @Tag("slow")
   void theTutorialLosesNoRecordWhenALeaderIsKilled() throws Exception {
     follow(List.of("docs/getting-started/tutorial.md"), "");
   }

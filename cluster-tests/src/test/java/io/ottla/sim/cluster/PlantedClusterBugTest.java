@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulator bites: each planted bug breaks an invariant within so many seeds, where production breaks none. */
 @ExtendWith(QuietLogs.class)
-@Tag("extended")
+@Tag("slow")
 final class PlantedClusterBugTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.bugSeeds", 300);
 

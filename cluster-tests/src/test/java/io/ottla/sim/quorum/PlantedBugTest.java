@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The simulator bites: each planted bug breaks an invariant within two thousand seeds, nearly all within 300, where the
  * real core breaks none.
  */
-@Tag("extended")
+@Tag("slow")
 final class PlantedBugTest {
   private static final int SEEDS = 2_000;
 
