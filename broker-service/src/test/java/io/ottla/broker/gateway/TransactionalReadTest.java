@@ -114,11 +114,15 @@ class TransactionalReadTest {
     return attempt;
   }
 
-  /** Filters a response as Kafka's clients do: a producer counts as aborted from its first offset to its marker. */
   private Page fetch(long from, int maxBytes, Isolation isolation) {
     FetchResult.Ok found =
         (FetchResult.Ok) attempt(from, maxBytes, isolation).read(ALL, HeldMemory.unlimited()).getFirst();
     assertThat(found.lastStableOffset()).isEqualTo(log.end(READ_COMMITTED));
+    return filter(found, from);
+  }
+
+  /** Filters a response as Kafka's clients do: a producer counts as aborted from its first offset to its marker. */
+  private static Page filter(FetchResult.Ok found, long from) {
     Deque<AbortedTransaction> announced = new ArrayDeque<>(found.aborted());
     Set<Long> aborting = new HashSet<>();
     List<Long> offsets = new ArrayList<>();
@@ -257,7 +261,7 @@ class TransactionalReadTest {
                 FetchResult.Ok found = (FetchResult.Ok) attempt(page.next(), 1_000, READ_COMMITTED)
                     .read(ALL, HeldMemory.unlimited()).getFirst();
                 assertThat(found.batches().hasRemaining()).as("a wait has ended with new batches").isTrue();
-                page = fetch(page.next(), 1_000, READ_COMMITTED);
+                page = filter(found, page.next());
               }
               return page;
             });
