@@ -9,6 +9,7 @@ import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.maintenance.CheckpointWriter;
@@ -318,9 +319,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {
       LocalReplica.Snapshot at = hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
           () -> stalledSnapshot(hosted.log()));
-      String digest = withDigests && hosted.serves()
-          ? Long.toHexString(hosted.log().digest(at.logStartOffset(), at.highWatermark()))
-          : "";
+      String digest = withDigests && hosted.serves() ? digest(hosted, at) : "";
       replicas.add(new ReplicaStatusResponse.Replica(hosted.id().topicId(), hosted.topic(), hosted.id().partition(),
           at.role(), at.leaderEpoch(), at.logStartOffset(), at.highWatermark(), at.durableOffset(), at.logEndOffset(),
           digest));
@@ -328,6 +327,18 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return new ReplicaStatusResponse(session.brokerId(), session.brokerEpoch(), metadata.image().index(),
         session.fenced(),
         replicas);
+  }
+
+  /** Returns the digest of a replica's committed records, or an empty string if the replica is closed meanwhile. */
+  private static String digest(LocalReplica hosted, LocalReplica.Snapshot at) {
+    try {
+      return Long.toHexString(hosted.log().digest(at.logStartOffset(), at.highWatermark()));
+    } catch (IllegalStateException | SliceGoneException e) {
+      if (hosted.serves()) {
+        throw e;
+      }
+      return "";
+    }
   }
 
   /**
