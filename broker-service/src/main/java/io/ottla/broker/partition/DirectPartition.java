@@ -68,8 +68,8 @@ public final class DirectPartition {
    * @param oldest see {@link io.ottla.broker.log.producer.ProducerStates#checkPipelined}
    * @param valueCheck throws {@link OttlaException} to reject a well-formed batch, unless the batch is already in the
    *     log; null if the topic accepts any value
-   * @param verifiedSerial the serial of the transaction that the coordinator has confirmed for this batch, or 0 if it
-   *     was not asked; see {@link #needsVerification}
+   * @param verifiedSerial the serial of the transaction that the coordinator has confirmed for this batch, or 0 if the
+   *     batch was not verified; see {@link #needsVerification}
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
       DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck, long verifiedSerial) {
@@ -96,12 +96,6 @@ public final class DirectPartition {
       }));
     }
     return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, append);
-  }
-
-  /** Appends a batch for which no transaction has been verified. */
-  public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
-      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck) {
-    return append(sent, oldest, options, decompression, valueCheck, 0);
   }
 
   /**
@@ -204,12 +198,11 @@ public final class DirectPartition {
     replica.flushIfDue();
   }
 
-  /** Looks up an offset. The result is empty if no record matches, and its timestamp is -1 unless it is a record's. */
-  public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, DecompressionLimit decompression) {
-    return lookUp(query, leaderEpoch, false, decompression);
-  }
-
-  /** Like {@link #lookUp(OffsetQuery, int, DecompressionLimit)}, and can end the log at the last stable offset. */
+  /**
+   * Looks up an offset. The result is empty if no record matches, and its timestamp is -1 unless it is a record's.
+   *
+   * @param readCommitted whether the log ends at the last stable offset instead of the high watermark
+   */
   public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, boolean readCommitted,
       DecompressionLimit decompression) {
     CommittedLog committed = committed(leaderEpoch);

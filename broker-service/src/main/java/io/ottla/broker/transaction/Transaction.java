@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored state of one transactional id.
  *
- * @param user the authenticated user who is charged for the memory, or an empty string
+ * @param user the principal whose memory limit the id counts against, or an empty string without authentication
  * @param producer the only producer that may use the id
  * @param previous the producer that {@code producer} has replaced, as long as its retries must be recognized. It is
  *     null after a new instance has fenced it.

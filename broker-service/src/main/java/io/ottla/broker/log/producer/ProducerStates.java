@@ -284,7 +284,7 @@ public final class ProducerStates {
   /**
    * Throws INVALID_TXN_STATE unless a client's valid batch may open or continue a transaction.
    *
-   * @param verifiedSerial the serial of the transaction that the coordinator has confirmed, or 0 if it was not asked
+   * @param verifiedSerial the serial of the transaction that the coordinator has confirmed, or 0 if there is none
    */
   public void checkVerified(ByteBuffer batch, long verifiedSerial) {
     if (!BatchFormat.isTransactional(batch, batch.position())) {
