@@ -14,6 +14,7 @@ FROM eclipse-temurin:25-jre
 RUN groupadd --gid 10001 ottla && useradd --uid 10001 --gid 10001 --no-create-home --shell /usr/sbin/nologin ottla \
     && mkdir -p /var/lib/ottla && chown 10001:10001 /var/lib/ottla
 COPY --from=build /dist /opt/ottla
+COPY cli/src/main/resources/io/ottla/cli/local/jvm /opt/ottla/jvm
 COPY docker/bin /opt/ottla/bin
 # An AOT cache is valid only for the exact JVM and jars that created it, so the caches are created in this stage. Each
 # training run exits as soon as the application context is initialised. It does not bind a port, form a quorum or write

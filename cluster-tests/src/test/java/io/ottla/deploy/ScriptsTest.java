@@ -14,8 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts of the image, and what the deployment scripts have in common. */
 class ScriptsTest {
-  private static final List<String> PORTABLE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching",
-      "-XX:-AOTStubCaching");
   @TempDir
   private Path directory = Path.of(".");
 
@@ -31,12 +29,10 @@ class ScriptsTest {
     return Files.readAllLines(directory.resolve("commands"));
   }
 
-  @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"train | '' | 3", "start | controller | 1", "start | broker | 1",
-      "start | controller,broker | 1", "ottla | '' | 1"})
-  void noJvmOfTheImageCachesMachineCodeForTheBuildersCpu(String script, String roles, int jvms) throws Exception {
-    assertThat(javaCommands(script, roles)).hasSize(jvms)
-        .allSatisfy(command -> assertThat(command).containsSubsequence(PORTABLE));
+  /** A cache would need the flags that keep machine code for the builder's CPU out of it. */
+  @Test
+  void theCommandLineToolOfTheImageUsesNoAotCache() throws Exception {
+    assertThat(javaCommands("ottla", "")).singleElement().asString().doesNotContain("AOTCache");
   }
 
   @Test

@@ -1,6 +1,10 @@
 package io.ottla.cli.local;
 
 import io.ottla.cli.local.Distribution.Packaged;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,33 +19,6 @@ public final class NodeCommandLine {
   /** The name of the setting that lists a node's listeners. */
   public static final String LISTENERS = "listeners";
   private static final String KAFKA_LISTENER = ",KAFKA://" + NodeSpec.HOST + ":";
-
-  /**
-   * JIT flags for brokers. The optimizing compiler (C2) competes with the workload for CPU time, and finishes sooner
-   * with less inlining. By default, the JVM would also delay for minutes the C2 compilation of all code that was not
-   * hot in the short AOT training run. Some platforms and JDK versions do not recognize all of these flags.
-   */
-  private static final List<String> BROKER_FLAGS = List.of("-XX:+IgnoreUnrecognizedVMOptions",
-      "-XX:InlineSmallCode=500",
-      "-XX:FreqInlineSize=100", "-XX:MaxInlineLevel=9", "-XX:Tier4InvocationThreshold=2000",
-      "-XX:+UnlockDiagnosticVMOptions",
-      "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=10", "-XX:+SegmentedCodeCache",
-      "-XX:+UseTransparentHugePages");
-
-  /**
-   * Flags that shorten controller failover. Replay of the AOT cache's method profiles is disabled: it only keeps the C1
-   * compiler busy when code is first used, and a new leader runs a lot of code for the first time. Huge pages help
-   * because the kernel frees a killed process's memory before it closes the connections, and frees huge pages faster.
-   */
-  private static final List<String> CONTROLLER_FLAGS = List.of("-XX:TieredStopAtLevel=1",
-      "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining",
-      "-XX:+UseTransparentHugePages");
-
-  /**
-   * Flags that keep machine code out of the AOT cache. JDK 25 loads such code without checking the CPU, and a home
-   * directory may be shared between machines.
-   */
-  private static final List<String> PORTABLE_AOT_FLAGS = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
 
   private final String java;
 
@@ -68,30 +45,30 @@ public final class NodeCommandLine {
   }
 
   /**
-   * Returns the JVM flags for an application. Six JVMs may share a laptop, so each uses the serial garbage collector
-   * and a small heap that is sized for its role.
-   * <ul>
-   * <li>{@code ExitOnOutOfMemoryError} prevents a node from running on after it has lost a thread to that error.
-   * <li>Controllers do little work and run without the optimizing compiler, which accounts for most of the startup
-   * cost. Brokers keep it: restricting it cost over a quarter of their single-record throughput after a minute of load.
-   * <li>Native heap trimming returns the memory that the compilers have used to the operating system.
-   * <li>Netty still needs {@code sun.misc.Unsafe}. Allowing it keeps four lines of warnings out of each log.
-   * </ul>
+   * Returns the JVM flags for an application. Six JVMs may share a laptop, so each has a small heap that is sized for
+   * its role. All other flags come from the argument files in {@code jvm/}, which the container image also uses.
    */
-  static List<String> jvmFlags(App app) {
+  public static List<String> jvmFlags(App app) {
     String heap = switch (app) {
       case CONTROLLER -> "160m";
       case BROKER -> "320m";
       case COMBINED -> "384m";
     };
-    List<String> flags = new ArrayList<>(List.of("-Xmx" + heap, "-Xms32m", "-Xss512k", "-XX:+UseSerialGC",
-        "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData",
-        "-XX:ReservedCodeCacheSize=96m", "-XX:MaxMetaspaceSize=160m", "-XX:TrimNativeHeapInterval=30000",
-        "--enable-native-access=ALL-UNNAMED",
-        "--sun-misc-unsafe-memory-access=allow", "-Dfile.encoding=UTF-8"));
-    flags.addAll(app == App.CONTROLLER ? CONTROLLER_FLAGS : BROKER_FLAGS);
-    flags.addAll(PORTABLE_AOT_FLAGS);
+    List<String> flags = new ArrayList<>(List.of("-Xmx" + heap, "-Xms32m"));
+    flags.addAll(argumentFile("jvm/node.args"));
+    flags.addAll(argumentFile(app.isBroker() ? "jvm/broker.args" : "jvm/controller.args"));
     return flags;
+  }
+
+  private static List<String> argumentFile(String resource) {
+    try (InputStream in = NodeCommandLine.class.getResourceAsStream(resource)) {
+      if (in == null)
+        throw new IllegalStateException("the resource " + resource + " is missing from the command-line tool's jar");
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().map(String::strip)
+          .filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static Map<String, String> settings(DataDirectory directory, ClusterSpec spec, NodeSpec node) {
