@@ -29,6 +29,7 @@ record Script(int status, String output) {
     List<String> command = new ArrayList<>(List.of(arguments));
     command.addFirst(ROOT.resolve(script).toString());
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+    builder.environment().keySet().removeIf(name -> name.startsWith("OTTLA_") || name.startsWith("SPRING_"));
     builder.environment().putAll(environment);
     builder.environment().put("PATH", directory + ":/usr/bin:/bin");
     Process process = builder.start();
