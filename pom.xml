@@ -31,6 +31,8 @@
     <module>standalone</module>
     <module>cli</module>
     <module>distribution</module>
+    <module>ottla-server</module>
+    <module>ottla-test</module>
     <module>cluster-tests</module>
     <module>benchmarks</module>
   </modules>

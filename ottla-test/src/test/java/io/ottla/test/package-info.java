@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package io.ottla.test;
+
+import org.jspecify.annotations.NullMarked;
