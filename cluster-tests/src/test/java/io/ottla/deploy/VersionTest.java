@@ -32,6 +32,7 @@ class VersionTest {
       k8s/chart/values.yaml                      | ^  tag: (\\S+)
       k8s/e2e/run                                | \\bottla:(\\d+\\.[\\d.]+)
       docs/guides/operations.md                  | \\bottla:(\\d+\\.[\\d.]+)
+      docs/guides/testing.md                     | <version>(\\S+)</version>
       """)
   void aDeploymentFileNamesTheProjectsVersion(String file, String pattern) throws IOException {
     String text = Files.readString(Script.ROOT.resolve(file));
