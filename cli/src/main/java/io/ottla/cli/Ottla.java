@@ -12,6 +12,7 @@ import io.ottla.cli.cluster.DownCommand;
 import io.ottla.cli.cluster.NodeCommand;
 import io.ottla.cli.cluster.StartCommand;
 import io.ottla.cli.cluster.StatusCommand;
+import io.ottla.cli.cluster.TrainCommand;
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Context;
@@ -51,11 +52,12 @@ import picocli.CommandLine.ParameterException;
 @Command(name = "ottla", description = "A replicated log cluster with an HTTP API.",
     versionProvider = Ottla.Version.class,
     subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
-        DownCommand.class, TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
-        ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class, SubscriptionsCommand.class,
-        GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
-        KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
-        BenchCommand.class, BackupCommand.class, RestoreCommand.class, Ottla.Completion.class},
+        DownCommand.class, TrainCommand.class, TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class,
+        ProduceCommand.class, ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class,
+        SubscriptionsCommand.class, GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class,
+        UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class, FeaturesCommand.class,
+        QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class, RestoreCommand.class,
+        Ottla.Completion.class},
     footer = {"", "Quick start:", "  ottla up", "  ottla topics create demo --partitions 6",
         "  git log --pretty='%%an %%s' | ottla produce demo", "  ottla consume demo --from-beginning", "",
         "Exit codes: 0 success, 1 failure, 2 usage error, 3 not found, 4 conflict, 5 access denied, 6 unreachable, 7 "

@@ -3,6 +3,7 @@ package io.ottla.cli.cluster;
 import io.ottla.cli.command.Context;
 import io.ottla.cli.local.AotTraining;
 import io.ottla.cli.local.App;
+import io.ottla.cli.local.BackgroundTraining;
 import io.ottla.cli.local.ClusterSpec;
 import io.ottla.cli.local.DataDirectory;
 import io.ottla.cli.local.Distribution;
@@ -17,6 +18,9 @@ import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -28,7 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Starts a local cluster: unpacks the applications, builds AOT caches, starts processes and waits for readiness. */
+/** Starts a local cluster: unpacks the applications, starts processes, waits for readiness and creates AOT caches. */
 public final class ClusterStart {
   private static final Duration ABORT_GRACE = Duration.ofSeconds(10);
   private static final Duration RESTART_GRACE = Duration.ofSeconds(30);
@@ -138,10 +142,36 @@ public final class ClusterStart {
   public void train(List<NodeSpec> nodes) throws InterruptedException {
     // Check the ports first, because AOT training takes a while.
     Ports.requireFree(nodes);
-    if (!context.environment().containsKey("OTTLA_NO_AOT")) {
-      new AotTraining(distribution, commandLine, message -> context.console().printErr(faint(message)))
-          .train(apps(nodes));
+    if (isAotEnabled())
+      training().train(apps(nodes));
+  }
+
+  /** Starts a process that creates the missing AOT caches of a running cluster, for its next start. */
+  public void trainInBackground(LocalCluster cluster) throws InterruptedException {
+    Path launcher = context.home().resolve("ottla");
+    if (!isAotEnabled() || !Files.isExecutable(launcher))
+      return;
+    Set<App> untrained = training().untrained(apps(cluster.spec().nodes()));
+    if (untrained.isEmpty())
+      return;
+    List<String> train = new ArrayList<>(List.of(launcher.toString(), "train"));
+    if (untrained.contains(App.COMBINED))
+      train.add("--dev");
+    try {
+      new BackgroundTraining(cluster.directory()).start(train,
+          Map.of("OTTLA_NO_BUILD", "1", "OTTLA_JAVA_HOME", System.getProperty("java.home")));
+      context.console().printErr(faint("  creating AOT caches in the background, so that the next start is faster"));
+    } catch (IOException e) {
+      context.console().printErr("warning: cannot create the AOT caches in the background: " + e.getMessage());
     }
+  }
+
+  private boolean isAotEnabled() {
+    return !context.environment().containsKey("OTTLA_NO_AOT");
+  }
+
+  private AotTraining training() {
+    return new AotTraining(distribution, commandLine, message -> context.console().printErr(faint(message)));
   }
 
   /** Starts {@code nodes} and waits until all {@code awaited} nodes are ready. */

@@ -2,6 +2,7 @@ package io.ottla.cli.cluster;
 
 import io.ottla.cli.cluster.ClusterStart.ProgressListener;
 import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.local.BackgroundTraining;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.terminal.Console;
@@ -38,6 +39,7 @@ public final class DownCommand extends BaseCommand implements Callable<Integer> 
   public Integer call() throws InterruptedException {
     for (LocalCluster cluster : options.clusters(context())) {
       cluster.directory().exclusively(() -> {
+        new BackgroundTraining(cluster.directory()).stop();
         stop.apply(console(), cluster, cluster.spec().nodes());
         if (wipe)
           cluster.directory().wipe();

@@ -68,10 +68,10 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
       if (missing.isEmpty()) {
         console().printErr("already running");
       } else {
-        starter.train(missing);
-        // Check the Kafka ports again, because nodes may have been stopped and AOT training takes a while.
+        // Check the Kafka ports again, because nodes may have been stopped.
         cluster = starter.assignKafkaPorts(directory);
         starter.start(cluster, missing, cluster.spec().nodes(), Duration.ofSeconds(waitSeconds));
+        starter.trainInBackground(cluster);
       }
       new KafkaSummary(cluster).warnings().forEach(console()::printErr);
       if (json) {

@@ -10,25 +10,21 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
- * The operating system process of one node. It is started detached from this command and found again through its PID
- * file. A marker argument on its command line distinguishes it from an unrelated process that has reused the PID.
+ * The operating system process of one node. It is started detached from this command and found again through its
+ * {@link PidFile}.
  */
 public final class NodeProcess {
   private static final long LOG_TAIL_BYTES = 64 << 10;
-  private static final int EXEC_ATTEMPTS = 20;
-  private static final long EXEC_PAUSE_NS = 1_000_000;
   private static final Path PROC = Path.of("/proc");
   private final DataDirectory directory;
   private final NodeSpec node;
@@ -49,7 +45,11 @@ public final class NodeProcess {
 
   /** Returns the running process, or empty if there is no PID file, the process has exited, or its PID was reused. */
   public Optional<ProcessHandle> running() {
-    return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isThisNode);
+    return pidFile().running();
+  }
+
+  private PidFile pidFile() {
+    return new PidFile(directory.pidFile(node), marker());
   }
 
   /** Returns the settings on the process's command line, or empty if the node is stopped or they cannot be read. */
@@ -71,69 +71,38 @@ public final class NodeProcess {
 
   /** Returns a process's arguments. Prefers {@code /proc}, because the JDK truncates long command lines on Linux. */
   private static Optional<List<String>> arguments(ProcessHandle process) {
-    String text = text(PROC.resolve(process.pid() + "/cmdline"));
-    return text.isEmpty() ? process.info().arguments().map(List::of) : Optional.of(List.of(text.split("\0")));
+    List<String> arguments = PidFile.commandLine(process);
+    return arguments.isEmpty() ? process.info().arguments().map(List::of) : Optional.of(arguments);
   }
 
-  private Optional<Long> pid() {
-    try {
-      return Optional.of(Long.parseLong(Files.readString(directory.pidFile(node)).strip()));
-    } catch (IOException | NumberFormatException e) {
-      return Optional.empty();
-    }
-  }
-
-  private boolean isThisNode(ProcessHandle process) {
-    Path commandLine = PROC.resolve(process.pid() + "/cmdline");
-    if (Files.exists(commandLine)) {
-      // Retry, because the command line is briefly empty between fork and exec.
-      for (int attempt = 0; attempt < EXEC_ATTEMPTS && process.isAlive(); attempt++) {
-        String text = text(commandLine);
-        if (!text.isEmpty())
-          return List.of(text.split("\0")).contains(marker());
-        LockSupport.parkNanos(EXEC_PAUSE_NS);
-      }
-      return false;
-    }
-    return process.info().commandLine().map(line -> line.contains(marker())).orElse(false);
-  }
-
-  private static String text(Path file) {
-    try {
-      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      return "";
-    }
+  /** Returns the prefix with which a command runs in a new session. It is empty if the system has no such program. */
+  static List<String> newSession() {
+    return Files.isExecutable(Path.of("/usr/bin/setsid")) ? List.of("/usr/bin/setsid") : List.of();
   }
 
   /** Starts the node's process in a new session, so that Ctrl-C in this terminal does not reach it. */
   public ProcessHandle start(List<String> command) {
+    return startAttached(Stream.concat(newSession().stream(), command.stream()).toList());
+  }
+
+  /** Starts the node's process in this command's session, whose signals and CPU priority it shares. */
+  ProcessHandle startAttached(List<String> command) {
     try {
       Files.createDirectories(directory.temporaryFiles(node));
       Files.createDirectories(directory.logFile(node).getParent());
       Files.createDirectories(directory.pidFile(node).getParent());
-      List<String> detached = new ArrayList<>();
-      if (Files.isExecutable(Path.of("/usr/bin/setsid")))
-        detached.add("/usr/bin/setsid");
-      detached.addAll(command);
-      ProcessBuilder builder = new ProcessBuilder(detached).directory(directory.root().toFile());
+      ProcessBuilder builder = new ProcessBuilder(command).directory(directory.root().toFile());
       // Nodes read OTTLA_* variables as settings, so do not pass on this command's variables, such as OTTLA_SERVER.
       builder.environment().keySet().removeIf(name -> name.startsWith("OTTLA_"));
       // Fix the locale, because nodes classify operating system errors by their message text.
       builder.environment().put("LC_ALL", "C.UTF-8");
       Process process = builder.redirectInput(new File("/dev/null")).redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.logFile(node).toFile())).start();
-      writePid(process.pid());
+      pidFile().write(process.pid());
       return process.toHandle();
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot start " + node.title() + ": " + e.getMessage());
     }
-  }
-
-  private void writePid(long pid) throws IOException {
-    Path draft = directory.pidFile(node).resolveSibling(directory.pidFile(node).getFileName() + ".new");
-    Files.writeString(draft, pid + "\n");
-    Files.move(draft, directory.pidFile(node), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Sends SIGTERM to the process, and resumes it if it is suspended, so that it can handle the signal. */
@@ -156,11 +125,7 @@ public final class NodeProcess {
   }
 
   public void clearPid() {
-    try {
-      Files.deleteIfExists(directory.pidFile(node));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    pidFile().delete();
   }
 
   /** Returns whether the process is suspended by SIGSTOP. */
