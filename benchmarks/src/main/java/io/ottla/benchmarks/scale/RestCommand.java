@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "rest", mixinStandardHelpOptions = true,
     description = "Measure the CPU usage of idle nodes, and of the bare HTTP exchanges for their heartbeats.")
 public final class RestCommand implements Callable<Integer> {
-  private static final long HEARTBEAT_NANOS = 50_000_000;
+  private static final long HEARTBEAT_NANOS = 100_000_000;
   private static final int FOLLOWERS = 2;
   private static final int BODY_BYTES = 300;
   private static final int WARM_UP_EXCHANGES = 20_000;

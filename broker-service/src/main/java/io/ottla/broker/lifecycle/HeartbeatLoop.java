@@ -21,6 +21,8 @@ public final class HeartbeatLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
   /** The heartbeat interval during a controlled shutdown. It is short because any response may permit the shutdown. */
   private static final int SHUTDOWN_INTERVAL_MS = 50;
+  /** The interval after a failed heartbeat. It is short because the broker's lease is running out. */
+  private static final int RETRY_INTERVAL_MS = 250;
   /** The minimum time between heartbeats, regardless of how many requests call {@link #fetchCommitIndex}. */
   private static final long MIN_INTERVAL_MS = 10;
   /** Returned instead of a commit index if no controller has responded. */
@@ -141,11 +143,17 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   private boolean pause() throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(Math.clamp(lastBeatMs + MIN_INTERVAL_MS - clock.millis(), 0, MIN_INTERVAL_MS));
-    wakeups.tryAcquire(wantsShutdown() ? Math.min(intervalMs, SHUTDOWN_INTERVAL_MS) : intervalMs,
-        TimeUnit.MILLISECONDS);
+    wakeups.tryAcquire(nextIntervalMs(), TimeUnit.MILLISECONDS);
     wakeups.drainPermits();
     synchronized (monitor) {
       return !closed;
+    }
+  }
+
+  private int nextIntervalMs() {
+    synchronized (monitor) {
+      return Math.min(intervalMs,
+          wantShutdown ? SHUTDOWN_INTERVAL_MS : committed == NO_RESPONSE ? RETRY_INTERVAL_MS : intervalMs);
     }
   }
 

@@ -198,6 +198,7 @@ final class SimCluster {
   ControlSettings controlSettings() {
     return new ControlSettings(CLUSTER,
         new TreeMap<>(Map.of(ClusterConfigs.MIN_INSYNC_REPLICAS, "2", ClusterConfigs.DURABILITY, "sync")), SESSION_MS,
+        SESSION_MS / 5,
         SESSION_MS / 6, plan.balanceMs(), 0, 500, null);
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SimController extends SimProcess {
   private static final long TICK_MS = 10;
   private static final long RPC_MS = 200;
-  private static final RaftConfig RAFT = RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, 2_000, 300, 20);
+  private static final RaftConfig RAFT = RaftConfigs.withSnapshotLimits(RaftConfig.FAST, 2_000, 300, 20);
   private final SimCluster cluster;
   private final RaftIdentity identity;
   private final SimDisk speed;

@@ -97,7 +97,7 @@ record FaultPlan(int voters, int spares, long faultMs, Weather weather, Shares f
 
   RaftConfig config() {
     return RaftConfigs.withSnapshotLimits(
-        RaftConfigs.withAppendLimits(RaftConfig.DEFAULT, core.maxInFlight, 4 * core.maxAppendBytes,
+        RaftConfigs.withAppendLimits(RaftConfig.FAST, core.maxInFlight, 4 * core.maxAppendBytes,
             core.maxAppendEntries, core.maxAppendBytes, 16 * core.maxAppendBytes),
         core.chunkBytes, core.chunkTimeoutMs, core.tailEntries);
   }

@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
@@ -33,7 +32,6 @@ import org.springframework.boot.context.properties.bind.Name;
  *
  * @param hostName this host's name, which is advertised instead of 0.0.0.0; not a setting
  */
-@ConfigurationProperties
 public record NodeConfig(
     @Name("process.roles") @DefaultValue
     @NotEmpty(message = "is missing; set it to controller, broker, or controller,broker")
@@ -150,7 +148,7 @@ public record NodeConfig(
       Durability durability,
       @Name("log.flush.interval.ms") @DefaultValue("1000") @Positive(message = COUNT)
       @Doc("The time in milliseconds between flushes if `durability=interval`.") int flushIntervalMs,
-      @Name("broker.heartbeat.interval.ms") @DefaultValue("300") @Positive(message = COUNT)
+      @Name("broker.heartbeat.interval.ms") @DefaultValue("750") @Positive(message = COUNT)
       @Doc("The time in milliseconds between a broker's heartbeats to the active controller.") int heartbeatMs,
       @Name("broker.session.timeout.ms") @DefaultValue("3000") @Positive(message = COUNT)
       @Doc("The time in milliseconds without a heartbeat after which a broker is fenced.") int sessionMs,
@@ -195,13 +193,13 @@ public record NodeConfig(
 
   /** The timing settings of the Raft quorum, in milliseconds. */
   public record QuorumTiming(
-      @Name("controller.quorum.heartbeat.interval.ms") @DefaultValue("50") @Positive(message = COUNT)
+      @Name("controller.quorum.heartbeat.interval.ms") @DefaultValue("100") @Positive(message = COUNT)
       @Doc("The time in milliseconds between a Raft leader's heartbeats.") int heartbeatMs,
-      @Name("controller.quorum.election.timeout.min.ms") @DefaultValue("300") @Positive(message = COUNT)
+      @Name("controller.quorum.election.timeout.min.ms") @DefaultValue("1000") @Positive(message = COUNT)
       @Doc("The lower bound of the randomized election timeout, in milliseconds.") int electionMinMs,
-      @Name("controller.quorum.election.timeout.max.ms") @DefaultValue("600") @Positive(message = COUNT)
+      @Name("controller.quorum.election.timeout.max.ms") @DefaultValue("1400") @Positive(message = COUNT)
       @Doc("The exclusive upper bound of the randomized election timeout, in milliseconds.") int electionMaxMs,
-      @Name("controller.quorum.check.quorum.window.ms") @DefaultValue("500") @Positive(message = COUNT)
+      @Name("controller.quorum.check.quorum.window.ms") @DefaultValue("1200") @Positive(message = COUNT)
       @Doc("The time in milliseconds without responses from a majority after which a Raft leader steps down.")
       int checkQuorumMs,
       @Name("controller.quorum.request.timeout.ms") @DefaultValue("200") @Positive(message = COUNT)

@@ -7,7 +7,9 @@ import jakarta.validation.Validator;
 import java.beans.PropertyEditorSupport;
 import java.net.URL;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +28,7 @@ import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.convert.ConversionFailedException;
 
 /** Binds and validates a {@link NodeConfig}, and translates errors into messages for operators. */
@@ -43,6 +46,13 @@ final class SettingsBinder implements BindHandler {
       "is not a role; use controller, broker, or both", Mechanism.class,
       "is not an authentication mechanism; use basic, bearer or mtls, or several",
       ClientSecurity.Authorizer.class, "must be acl or none", URL.class, "is not a URL");
+  /**
+   * The values of unset timings if the timings that are set contradict the defaults. These values were the defaults of
+   * earlier versions, whose configurations must remain valid.
+   */
+  private static final Map<String, Integer> SHORT_TIMINGS = Map.of("controller.quorum.heartbeat.interval.ms", 50,
+      "controller.quorum.election.timeout.min.ms", 300, "controller.quorum.election.timeout.max.ms", 600,
+      "controller.quorum.check.quorum.window.ms", 500, "broker.heartbeat.interval.ms", 300);
   private static final Pattern WHOLE_NUMBER = Pattern.compile("[+-]?\\d+");
   private static final Validator VALIDATOR = Validation.byDefaultProvider().configure()
       .messageInterpolator(new ParameterMessageInterpolator()).buildValidatorFactory().getValidator();
@@ -52,20 +62,36 @@ final class SettingsBinder implements BindHandler {
 
   /** Binds and validates the settings. A {@link ConfigException} names the invalid settings and the remedy. */
   static NodeConfig bind(Iterable<ConfigurationPropertySource> sources, @Nullable PlaceholdersResolver placeholders) {
-    NodeConfig config;
+    NodeConfig config = bindUnchecked(sources, placeholders);
+    String wrong = violations(config);
+    // The controller, and not a constraint, checks the last relation, because it does not apply to brokers.
+    if (!wrong.isEmpty() || config.quorum().heartbeatMs() >= config.quorum().requestTimeoutMs()) {
+      List<ConfigurationPropertySource> withShortTimings = new ArrayList<>();
+      sources.forEach(withShortTimings::add);
+      withShortTimings.add(new MapConfigurationPropertySource(SHORT_TIMINGS));
+      NodeConfig alternative = bindUnchecked(withShortTimings, placeholders);
+      if (violations(alternative).isEmpty()) {
+        config = alternative;
+      } else if (!wrong.isEmpty()) {
+        throw new ConfigException(wrong);
+      }
+    }
+    config.check();
+    return config;
+  }
+
+  private static NodeConfig bindUnchecked(Iterable<ConfigurationPropertySource> sources,
+      @Nullable PlaceholdersResolver placeholders) {
     try {
-      config = new Binder(sources, placeholders, null, SettingsBinder::addEditors).bindOrCreate("",
+      return new Binder(sources, placeholders, null, SettingsBinder::addEditors).bindOrCreate("",
           Bindable.of(NodeConfig.class), new SettingsBinder());
     } catch (BindException e) {
       throw new ConfigException(describe(e));
     }
-    String wrong = VALIDATOR.validate(config).stream().map(SettingsBinder::describe).sorted()
-        .collect(Collectors.joining("; "));
-    if (!wrong.isEmpty()) {
-      throw new ConfigException(wrong);
-    }
-    config.check();
-    return config;
+  }
+
+  private static String violations(NodeConfig config) {
+    return VALIDATOR.validate(config).stream().map(SettingsBinder::describe).sorted().collect(Collectors.joining("; "));
   }
 
   private static void addEditors(PropertyEditorRegistry registry) {

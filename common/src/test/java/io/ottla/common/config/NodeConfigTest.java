@@ -41,7 +41,7 @@ class NodeConfigTest {
     assertThat(config.bootstrapServers()).hasSize(3);
     assertThat(config.listener("INTERNAL").port()).isEqualTo(9090);
     assertThat(config.advertised("INTERNAL").host()).isEqualTo("this-host");
-    assertThat(config.quorum()).isEqualTo(new NodeConfig.QuorumTiming(50, 300, 600, 500, 200));
+    assertThat(config.quorum()).isEqualTo(new NodeConfig.QuorumTiming(100, 1000, 1400, 1200, 200));
     assertThat(config.broker().durability()).isEqualTo(Durability.SYNC);
     assertThat(config.topics().minIsr()).isEqualTo(2);
     assertThat(config.metadataDir()).hasToString("data/metadata");
@@ -96,8 +96,8 @@ class NodeConfigTest {
       "num.partitions|99999999999|at most 2147483647",
       "controller.quorum.initial.voters|3@this-host:9090|address with node 3", "durability|maybe|sync, interval or os",
       "http.api.dialect|kafka|confluent, strimzi or redpanda",
-      "controller.quorum.heartbeat.interval.ms|100|a fifth", "broker.heartbeat.interval.ms|2000|a third",
-      "controller.quorum.election.timeout.min.ms|600|below", "controller.quorum.request.timeout.ms|300|below",
+      "controller.quorum.heartbeat.interval.ms|201|a fifth", "broker.heartbeat.interval.ms|2000|a third",
+      "controller.quorum.election.timeout.min.ms|1400|below", "controller.quorum.request.timeout.ms|1000|below",
       "min.insync.replicas|4|must not exceed", "management.server.port|9090|listener's port",
       "management.server.port|70000|not a port", "listeners|INTERNAL://h|not host:port",
       "listeners|INTERNAL:h:1|not NAME",
@@ -109,6 +109,21 @@ class NodeConfigTest {
       "http.max.records|0|between 1"})
   void aWrongValueIsRefusedWithTheRemedy(String name, String value, String message) {
     assertThatThrownBy(() -> read(with(name, value))).isInstanceOf(ConfigException.class).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"controller.quorum.request.timeout.ms, 250, 100, 1000, 1400, 1200, 750",
+      "controller.quorum.request.timeout.ms, 80, 50, 300, 600, 500, 300",
+      "controller.quorum.election.timeout.min.ms, 400, 50, 400, 600, 500, 300",
+      "controller.quorum.election.timeout.max.ms, 900, 50, 300, 900, 500, 300",
+      "controller.quorum.check.quorum.window.ms, 400, 50, 300, 600, 400, 300",
+      "broker.session.timeout.ms, 1000, 50, 300, 600, 500, 300"})
+  void aTimingThatContradictsTheDefaultsSelectsShortTimings(String name, String value, int heartbeatMs, int minMs,
+      int maxMs, int checkQuorumMs, int brokerHeartbeatMs) {
+    NodeConfig config = read(with(name, value));
+    assertThat(config.quorum()).isEqualTo(
+        new NodeConfig.QuorumTiming(heartbeatMs, minMs, maxMs, checkQuorumMs, config.quorum().requestTimeoutMs()));
+    assertThat(config.broker().heartbeatMs()).isEqualTo(brokerHeartbeatMs);
   }
 
   @Test

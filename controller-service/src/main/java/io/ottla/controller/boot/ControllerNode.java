@@ -182,7 +182,8 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
       transport.peerGone(leader);
       created.peerGone(leader);
     });
-    BrokerWatch brokers = new BrokerWatch(config.nodeId(), config.broker().sessionMs(), watchers, created::brokerGone);
+    BrokerWatch brokers =
+        new BrokerWatch(config.nodeId(), ControllerSettings.quietMs(config.broker()), watchers, created::brokerGone);
     created.onStatus(status -> {
       leaders.follow(status);
       brokers.follow(status);

@@ -25,14 +25,20 @@ final class ControllerSettings {
   }
 
   static RaftConfig raft(NodeConfig.QuorumTiming timing, NodeConfig.MetadataLog log) {
-    int half = timing.electionMinMs() / 2;
+    // The election after a crash does not wait for the election timeout, so its timers follow the request timeout.
+    int voteRoundMs = Math.min(timing.electionMinMs() / 2, timing.requestTimeoutMs() - timing.requestTimeoutMs() / 4);
     try {
-      return new RaftConfig(10, timing.heartbeatMs(), timing.electionMinMs(), timing.electionMaxMs(), half,
-          timing.electionMinMs() / 6, half, timing.checkQuorumMs(), timing.requestTimeoutMs(), 8, 4 * MIB, 512,
+      return new RaftConfig(10, timing.heartbeatMs(), timing.electionMinMs(), timing.electionMaxMs(), voteRoundMs,
+          voteRoundMs / 3, voteRoundMs, timing.checkQuorumMs(), timing.requestTimeoutMs(), 8, 4 * MIB, 512,
           MIB, MAX_ENTRY_BYTES, 16 * MIB, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_CHUNK_TIMEOUT_MS, log.retainedEntries());
     } catch (IllegalArgumentException e) {
       throw new ConfigException("controller.quorum.* timings are inconsistent: " + e.getMessage());
     }
+  }
+
+  /** Returns the time within which a live broker sends at least one heartbeat, even if that heartbeat is late. */
+  static long quietMs(NodeConfig.BrokerSettings broker) {
+    return Math.max(broker.sessionMs() / 5, 2L * broker.heartbeatMs());
   }
 
   static SnapshotPolicy snapshots(NodeConfig.MetadataLog log) {
@@ -60,7 +66,8 @@ final class ControllerSettings {
     configs.put(ClusterConfigs.CONSUMER_INSTANCE_TIMEOUT_MS, Integer.toString(config.groups().instanceMs()));
     int sessionMs = config.broker().sessionMs();
     long balanceMs = config.topics().leaderRebalance() ? config.topics().leaderRebalanceSeconds() * 1_000L : 0;
-    return new ControlSettings(clusterId, configs, sessionMs, Math.max(1, sessionMs / 6), balanceMs, IMBALANCE_PERCENT,
+    return new ControlSettings(clusterId, configs, sessionMs, quietMs(config.broker()), Math.max(1, sessionMs / 6),
+        balanceMs, IMBALANCE_PERCENT,
         BALANCE_MIN_UNFENCED_MS, FirstAdministrator.of(config.adminPasswordFile(), formed));
   }
 }

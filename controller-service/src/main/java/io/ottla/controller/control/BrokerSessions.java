@@ -18,7 +18,7 @@ final class BrokerSessions {
   private static final long NEVER = Long.MIN_VALUE;
 
   private final long timeoutMs;
-  /** A broker that is silent for this long has missed heartbeats, because this exceeds two heartbeat intervals. */
+  /** A broker that is silent for this long has missed heartbeats, because this covers two heartbeat intervals. */
   private final long quietMs;
   private final long stallThresholdMs;
   private final Map<Integer, Session> sessions = new TreeMap<>();
@@ -26,7 +26,7 @@ final class BrokerSessions {
 
   BrokerSessions(ControlSettings settings, long nowMs) {
     this.timeoutMs = settings.sessionTimeoutMs();
-    this.quietMs = settings.sessionTimeoutMs() / 5;
+    this.quietMs = settings.quietMs();
     this.stallThresholdMs = settings.stallThresholdMs();
     this.lastStallCheckMs = nowMs;
   }

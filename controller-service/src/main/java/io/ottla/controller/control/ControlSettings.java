@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterConfigs the cluster-wide settings that the first active controller writes to the log if they are
  *     missing
  * @param sessionTimeoutMs the time without a heartbeat after which a broker is fenced
+ * @param quietMs the silence after which a broker has missed heartbeats; at least two heartbeat intervals
  * @param stallThresholdMs the gap between timer ticks above which this controller assumes that it was paused and
  *     extends all broker sessions
  * @param balanceIntervalMs the interval between preferred leader checks, or 0 to disable them
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param administrator the initial administrator of a new cluster, or null
  */
 public record ControlSettings(String clusterId, SortedMap<String, String> clusterConfigs, long sessionTimeoutMs,
-    long stallThresholdMs, long balanceIntervalMs, int imbalancePercent, long balanceMinUnfencedMs,
+    long quietMs, long stallThresholdMs, long balanceIntervalMs, int imbalancePercent, long balanceMinUnfencedMs,
     @Nullable User administrator) {
   public ControlSettings {
     clusterConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(clusterConfigs));
@@ -35,7 +36,8 @@ public record ControlSettings(String clusterId, SortedMap<String, String> cluste
 
   /** Returns the default settings for the given session timeout. */
   public static ControlSettings of(String clusterId, SortedMap<String, String> clusterConfigs, long sessionTimeoutMs) {
-    return new ControlSettings(clusterId, clusterConfigs, sessionTimeoutMs, Math.max(1, sessionTimeoutMs / 6), 60_000,
+    return new ControlSettings(clusterId, clusterConfigs, sessionTimeoutMs, sessionTimeoutMs / 5,
+        Math.max(1, sessionTimeoutMs / 6), 60_000,
         10, 30_000, null);
   }
 }

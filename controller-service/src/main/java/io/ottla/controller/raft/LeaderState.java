@@ -189,6 +189,10 @@ public final class LeaderState implements RoleState {
     return nowMs >= nextHeartbeatMs;
   }
 
+  long nextHeartbeatMs() {
+    return nextHeartbeatMs;
+  }
+
   void broadcastDone(long lastRequestId, long nextMs) {
     lastBroadcastRequestId = lastRequestId;
     nextHeartbeatMs = nextMs;

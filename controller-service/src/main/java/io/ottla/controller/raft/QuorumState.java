@@ -72,7 +72,8 @@ public final class QuorumState {
     this.announcedPeers = new RaftNotice.PeersChanged(voters(), List.of());
     // Start at a random id, so that replies to requests sent before a restart do not match new requests.
     this.nextRequestId = 1 + ((long) random.nextInt(1 << 30) << 20);
-    this.role = new FollowerState(nowMs + electionTimeout());
+    // The only voter has no leader to wait for.
+    this.role = new FollowerState(nowMs + (voters().size() == 1 && isVoter() ? 0 : electionTimeout()));
     if (log.lastTerm() > hardState.term()) {
       throw new RaftInvariantException(
           "log ends in term " + log.lastTerm() + " but the stored term is " + hardState.term());

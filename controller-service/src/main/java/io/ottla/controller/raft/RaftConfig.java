@@ -32,8 +32,8 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
   private static final int MIB = 1024 * KIB;
   private static final int TIMEOUT_UNIT_BYTES = 64 * KIB;
 
-  /** The defaults, suitable for a local network. */
-  public static final RaftConfig DEFAULT = new RaftConfig(10, 50, 300, 600, 150, 50, 150, 500, 200, 8, 4 * MIB, 512,
+  /** Timeouts that are shorter than the defaults of a node, for tests and simulations. */
+  public static final RaftConfig FAST = new RaftConfig(10, 50, 300, 600, 150, 50, 150, 500, 200, 8, 4 * MIB, 512,
       MIB, 5 * MIB, 16 * MIB, 512 * KIB, 2_000, 10_000);
 
   public RaftConfig {

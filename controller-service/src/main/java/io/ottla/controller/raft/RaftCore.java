@@ -109,14 +109,18 @@ public final class RaftCore {
   }
 
   /**
-   * Returns the time at which the next tick is due. A follower ticks less often, because it has nothing to do before
-   * its election timeout. The driver must call this method again after every step.
+   * Returns the time at which the next tick is due. A follower and an idle leader tick less often, because they have
+   * nothing to do before the election timeout or the next heartbeat. The driver must call this method again after every
+   * step.
    */
   public long nextTickMs(long nowMs) {
     RaftConfig config = quorum.config();
-    return nowMs + (quorum.role() instanceof FollowerState follower
-        ? Math.clamp(follower.electionDeadlineMs() - nowMs, config.tickMs(), config.heartbeatMs())
-        : config.tickMs());
+    long dueMs = switch (quorum.role()) {
+      case FollowerState follower -> follower.electionDeadlineMs();
+      case LeaderState leader when replication.isIdle(leader) -> leader.nextHeartbeatMs();
+      case LeaderState _,PreCandidateState _,CandidateState _ -> nowMs;
+    };
+    return Math.clamp(dueMs, nowMs + config.tickMs(), nowMs + config.heartbeatMs());
   }
 
   private void receive(RaftMessage message) {

@@ -54,6 +54,12 @@ public final class Replication {
     sendEntries(leader);
   }
 
+  /** Returns whether the leader has nothing in progress other than heartbeats. */
+  boolean isIdle(LeaderState leader) {
+    return leader.isActive() && quorum.commitIndex() == quorum.log().lastIndex() && leader.reads().isEmpty()
+        && leader.pendingTransfer() == null && leader.peers().stream().allMatch(peer -> peer.bulkInFlight() == 0);
+  }
+
   private void expireObservers(LeaderState leader) {
     long oldestMs = quorum.nowMs() - quorum.config().observerTimeoutMs();
     if (leader.observers().values().removeIf(observer -> observer.seenMs() < oldestMs)) {

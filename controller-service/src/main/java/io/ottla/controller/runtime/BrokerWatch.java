@@ -11,12 +11,6 @@ import java.util.List;
  * reports those that exit, so that their partitions get new leaders immediately instead of after the session timeout.
  */
 public final class BrokerWatch implements AutoCloseable {
-  /**
-   * The session timeout divided by this value is two heartbeat intervals. A broker that this controller has never
-   * connected to must refuse connections for that long before it is considered to have exited.
-   */
-  private static final int UNPROVEN_SHARE_OF_SESSION = 5;
-
   private final int selfId;
   private final long unprovenMs;
   private final ProcessWatcher<Registration> watcher;
@@ -44,10 +38,12 @@ public final class BrokerWatch implements AutoCloseable {
 
   /**
    * @param selfId this node's id; a broker in the same process is not watched
+   * @param unprovenMs how long a broker that this controller has never connected to must refuse connections before it
+   *     is considered to have exited; at least two heartbeat intervals
    */
-  public BrokerWatch(int selfId, long sessionMs, ProcessWatcher.Factory watchers, Listener listener) {
+  public BrokerWatch(int selfId, long unprovenMs, ProcessWatcher.Factory watchers, Listener listener) {
     this.selfId = selfId;
-    this.unprovenMs = sessionMs / UNPROVEN_SHARE_OF_SESSION;
+    this.unprovenMs = unprovenMs;
     this.watcher = watchers.create((Registration key, long observedMs) -> listener.brokerGone(key.brokerId(),
         key.brokerEpoch(), observedMs));
   }

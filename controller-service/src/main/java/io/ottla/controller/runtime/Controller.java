@@ -102,7 +102,7 @@ public final class Controller implements AutoCloseable {
     this.snapshotStore = storage.snapshots();
     this.clock = clock;
     this.loop = new ControllerLoop(control, publisher, snapshotLoop, settings.snapshots(), observer,
-        settings.raft().electionMinMs() / 2);
+        settings.raft().voteRoundMs());
     HardState hardState = storage.hardStates().load().orElse(HardState.INITIAL);
     RaftCore core = new RaftCore(identity, settings.address(), settings.raft(), hardState, storage.log(),
         storage.snapshots(), random, clock.millis());

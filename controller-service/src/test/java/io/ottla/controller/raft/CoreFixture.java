@@ -27,7 +27,7 @@ import java.util.UUID;
  */
 final class CoreFixture {
   static final String CLUSTER = "cluster";
-  static final RaftConfig CONFIG = RaftConfig.DEFAULT;
+  static final RaftConfig CONFIG = RaftConfig.FAST;
 
   final MemoryRaftLog log = new MemoryRaftLog();
   final VoterSet voters;

@@ -124,7 +124,7 @@ final class CrashAndTimingTest {
   /** Section 5.6: the time to reach the others must be far below the election timeout, or no leader lasts. */
   @Test
   void followersMayMissFourHeartbeatsInARow() {
-    RaftConfig config = RaftConfig.DEFAULT;
+    RaftConfig config = RaftConfig.FAST;
     assertThat(config.electionMinMs()).isGreaterThanOrEqualTo(5 * config.heartbeatMs());
     var leader = new CoreFixture(3);
     leader.becomeActiveLeader();
@@ -143,7 +143,7 @@ final class CrashAndTimingTest {
       "0, 50, 300, 600, 150, 50, 150, 500, 200, false"})
   void timesThatCannotWorkTogetherAreRefused(int tick, int heartbeat, int electionMin, int electionMax, int round,
       int retryMin, int retryMax, int checkQuorum, int appendTimeout, boolean works) {
-    RaftConfig d = RaftConfig.DEFAULT;
+    RaftConfig d = RaftConfig.FAST;
     Runnable made = () -> new RaftConfig(tick, heartbeat, electionMin, electionMax, round, retryMin, retryMax,
         checkQuorum,
         appendTimeout, d.maxInFlight(), d.maxInFlightBytes(), d.maxAppendEntries(), d.maxAppendBytes(),

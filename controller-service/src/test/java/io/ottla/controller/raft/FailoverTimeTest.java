@@ -155,7 +155,7 @@ final class FailoverTimeTest {
       Node(int id, VoterSet voters) {
         this.id = id;
         this.core = new RaftCore(new RaftIdentity("c", voters.voters().get(id).key(), voters), null,
-            RaftConfig.DEFAULT, HardState.INITIAL, log, new MemorySnapshotStore(),
+            RaftConfig.FAST, HardState.INITIAL, log, new MemorySnapshotStore(),
             new Seeded(new Random(random.nextLong())),
             0);
         later(random.nextInt(10_000), this::tick);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A leader: its log, its followers' progress, commit (Q20 to Q24, Q48; Raft paper, sections 5.3 and 5.4.2). */
 final class LeaderTest {
   private static RaftConfig limits(int maxInFlight, int maxEntries, int maxBytes) {
-    return RaftConfigs.withAppendLimits(RaftConfig.DEFAULT, maxInFlight, 4 * maxBytes, maxEntries, maxBytes,
+    return RaftConfigs.withAppendLimits(RaftConfig.FAST, maxInFlight, 4 * maxBytes, maxEntries, maxBytes,
         4 * maxBytes);
   }
 
@@ -39,6 +39,24 @@ final class LeaderTest {
       }
     }
     return bulk;
+  }
+
+  @Test
+  void idleLeaderTicksOnlyForItsHeartbeats() {
+    var voter = new CoreFixture(3);
+    voter.becomeActiveLeader();
+    voter.tick(voter.config.heartbeatMs());
+    assertThat(voter.core.nextTickMs(voter.nowMs) - voter.nowMs).isEqualTo(voter.config.heartbeatMs());
+
+    voter.propose(1, 10);
+    assertThat(voter.core.nextTickMs(voter.nowMs) - voter.nowMs).isEqualTo(voter.config.tickMs());
+  }
+
+  @Test
+  void theOnlyVoterDoesNotWaitForAnElectionTimeout() {
+    var voter = new CoreFixture(1);
+    voter.tick(voter.config.tickMs());
+    assertThat(voter.role()).isEqualTo(Role.LEADER);
   }
 
   @Test

@@ -155,7 +155,7 @@ final class MembershipTest {
     observe(leader, 4);
     assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
     answering(leader, 4, 100);
-    for (int at = 0; at <= RaftConfig.DEFAULT.maxAppendEntries(); at++) {
+    for (int at = 0; at <= RaftConfig.FAST.maxAppendEntries(); at++) {
       leader.propose(at, 1);
     }
     assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
@@ -381,7 +381,7 @@ final class MembershipTest {
   @Test
   void observerOfAnEmptyLogGetsTheSnapshotAtOnce() {
     var leader = new CoreFixture(3);
-    leader.configure(RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, 1_000, 2_000, 0));
+    leader.configure(RaftConfigs.withSnapshotLimits(RaftConfig.FAST, 1_000, 2_000, 0));
     leader.becomeActiveLeader();
     leader.writeSnapshot(1, 10);
     assertThat(leader.report().firstIndex()).isEqualTo(2);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a leader knows of one follower: probing, a window of appends, or a snapshot on its way (Q4, Q23, Q34, Q48). */
 final class PeerProgressTest {
-  private static final RaftConfig CONFIG = RaftConfig.DEFAULT;
+  private static final RaftConfig CONFIG = RaftConfig.FAST;
   private static final Snapshot SNAPSHOT = new Snapshot(new SnapshotId(20, 3), voters(1, 3), 1_000);
 
   private final PeerProgress peer = new PeerProgress(key(2), 10, 0);

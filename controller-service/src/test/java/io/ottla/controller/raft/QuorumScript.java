@@ -58,7 +58,7 @@ final class QuorumScript {
   private final Set<String> cuts = new HashSet<>();
   private long nowMs = 1000;
   private long nextProposalId = 1;
-  private RaftConfig config = RaftConfig.DEFAULT;
+  private RaftConfig config = RaftConfig.FAST;
 
   static String run(String script) {
     var runner = new QuorumScript();

@@ -20,7 +20,7 @@ final class SnapshotSenderTest {
   /** An active leader of three whose log begins behind a snapshot up to index 6; its follower 3 has nothing. */
   private static CoreFixture leader(int tailEntries) {
     var leader = new CoreFixture(3, 1, 1, 1, 1, 1, 1, 1);
-    leader.configure(RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, PIECE, 2_000, tailEntries));
+    leader.configure(RaftConfigs.withSnapshotLimits(RaftConfig.FAST, PIECE, 2_000, tailEntries));
     leader.becomeLeader();
     leader.acknowledge(leader.appendTo(2));
     leader.tick(10);
@@ -88,7 +88,7 @@ final class SnapshotSenderTest {
   @Test
   void refusalOfARequestWhoseEntriesWereDroppedMeanwhileLeadsToASnapshot() {
     var leader = new CoreFixture(3, 1, 1, 1, 1, 1, 1, 1);
-    leader.configure(RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, PIECE, 2_000, 0));
+    leader.configure(RaftConfigs.withSnapshotLimits(RaftConfig.FAST, PIECE, 2_000, 0));
     leader.becomeLeader();
     leader.refuse(leader.appendTo(3), 0, 3);
     AppendRequest second = leader.appendTo(3);

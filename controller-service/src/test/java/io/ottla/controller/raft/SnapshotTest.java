@@ -330,7 +330,7 @@ final class SnapshotTest {
   @Test
   void logIsDroppedOnlyBehindADurableSnapshotAndKeepsATail() {
     var node = new CoreFixture(3, 3, 1, 1, 1, 1, 1, 1);
-    node.configure(RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, 10, 2_000, 2));
+    node.configure(RaftConfigs.withSnapshotLimits(RaftConfig.FAST, 10, 2_000, 2));
     node.receive(append(node, 3, 6, 1, 5));
     assertThat(node.report().firstIndex()).isEqualTo(1);
     node.writeSnapshot(5, 10);
@@ -343,7 +343,7 @@ final class SnapshotTest {
   @Test
   void whatIsCommittedButNotDurableHereIsNotDropped() {
     var node = new CoreFixture(3, 3, 1, 1, 1);
-    node.configure(RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, 10, 2_000, 0));
+    node.configure(RaftConfigs.withSnapshotLimits(RaftConfig.FAST, 10, 2_000, 0));
     node.slowDisk = true;
     node.receive(append(node, 3, 3, 1, 5, entry(4, 3), entry(5, 3)));
     Snapshot snapshot = node.snapshots.write(new SnapshotId(5, 3), node.voters, out -> {});

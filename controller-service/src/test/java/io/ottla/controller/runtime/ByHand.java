@@ -43,7 +43,7 @@ final class ByHand {
     ControlSettings control = ControlSettings.of("c", new TreeMap<>(), 60_000);
     var made = new Controller(new RaftIdentity("c", key(1), new VoterSet(voters)),
         new Controller.Settings(voters.getFirst(),
-            RaftConfigs.withSnapshotLimits(RaftConfig.DEFAULT, 1 << 20, 2_000, 0), control,
+            RaftConfigs.withSnapshotLimits(RaftConfig.FAST, 1 << 20, 2_000, 0), control,
             SnapshotPolicy.DEFAULT),
         new Controller.Storage(new MemoryRaftLog(), new MemorySnapshotStore(), new MemoryQuorumStateStore(), () -> {}),
         peers, RuntimeObserver.NONE, new SecureRandomSource(), () -> nowMs, (thread, cause) -> {

@@ -81,7 +81,7 @@ final class ControllerByHandTest {
     CompletableFuture<Void> left = controller.driver().transferLeadership();
     hand.pass(controller, 10);
     hand.peers.dead = ByHand.key(2);
-    hand.pass(controller, 2 * RaftConfig.DEFAULT.checkQuorumMs());
+    hand.pass(controller, 2 * RaftConfig.FAST.checkQuorumMs());
     assertThat(hand.peers.askedToTakeOver).contains(ByHand.key(3));
     assertThat(left).isNotDone();
   }

@@ -87,7 +87,7 @@ final class ControllerTest {
     }
     FileRaftLog log = opened.openLog();
     files = log;
-    Controller.Settings settings = new Controller.Settings(voters.getFirst(), RaftConfig.DEFAULT,
+    Controller.Settings settings = new Controller.Settings(voters.getFirst(), RaftConfig.FAST,
         ControlSettings.of("c", new TreeMap<>(), 60_000), SnapshotPolicy.DEFAULT);
     Controller.Storage storage = new Controller.Storage(new GatedLog(log, gate), new MemorySnapshotStore(),
         opened.quorumState(), log::updateRecoveryPoint);

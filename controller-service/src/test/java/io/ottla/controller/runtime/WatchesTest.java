@@ -58,7 +58,7 @@ class WatchesTest {
 
   @Test
   void theActiveControllerWatchesTheBrokersThatAreNotFenced() {
-    BrokerWatch watch = new BrokerWatch(1, 3_000, watchers,
+    BrokerWatch watch = new BrokerWatch(1, 600, watchers,
         (id, epoch, observedMs) -> hints.add(id + "/" + epoch + "@" + observedMs));
     append(broker(101, 9101));
     append(broker(102, 9102));
@@ -82,7 +82,7 @@ class WatchesTest {
   /** A new process of a broker is somebody else, also at the same address. */
   @Test
   void aNewRegistrationIsWatchedAnew() {
-    BrokerWatch watch = new BrokerWatch(1, 3_000, watchers, (id, epoch, observedMs) -> {});
+    BrokerWatch watch = new BrokerWatch(1, 600, watchers, (id, epoch, observedMs) -> {});
     append(broker(101, 9101));
     append(MetadataRecord.BrokerChange.unfence(101, 1));
     watch.follow(status(true, ONE));
@@ -94,7 +94,7 @@ class WatchesTest {
 
   @Test
   void aBrokerInTheSameProcessIsNotWatched() {
-    BrokerWatch watch = new BrokerWatch(1, 3_000, watchers, (id, epoch, observedMs) -> {});
+    BrokerWatch watch = new BrokerWatch(1, 600, watchers, (id, epoch, observedMs) -> {});
     append(broker(1, 9001));
     append(MetadataRecord.BrokerChange.unfence(1, 1));
     watch.follow(status(true, ONE));
@@ -103,7 +103,7 @@ class WatchesTest {
 
   @Test
   void nothingIsAskedAgainWhileNothingChanges() {
-    BrokerWatch watch = new BrokerWatch(1, 3_000, watchers, (id, epoch, observedMs) -> {});
+    BrokerWatch watch = new BrokerWatch(1, 600, watchers, (id, epoch, observedMs) -> {});
     append(broker(101, 9101));
     watch.follow(status(true, ONE));
     watch.follow(status(true, ONE));
@@ -113,7 +113,7 @@ class WatchesTest {
 
   @Test
   void hintsNameTheRegistrationAndTheTime() {
-    new BrokerWatch(1, 3_000, watchers, (id, epoch, observedMs) -> hints.add(id + "/" + epoch + "@" + observedMs));
+    new BrokerWatch(1, 600, watchers, (id, epoch, observedMs) -> hints.add(id + "/" + epoch + "@" + observedMs));
     watchers.say(new BrokerWatch.Registration(101, 7), 55);
     assertThat(hints).containsExactly("101/7@55");
   }

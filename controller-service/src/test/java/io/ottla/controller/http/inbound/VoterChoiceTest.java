@@ -66,8 +66,8 @@ final class VoterChoiceTest {
 
   @Test
   void observersHaveTheTimeToShowThemselvesHoweverSlowTheClusterIs() {
-    assertThat(VoterChoice.maxWaitMs(RaftConfig.DEFAULT)).isEqualTo(2_000);
-    RaftConfig slow = RaftConfigs.scaled(RaftConfig.DEFAULT, 10);
+    assertThat(VoterChoice.maxWaitMs(RaftConfig.FAST)).isEqualTo(2_000);
+    RaftConfig slow = RaftConfigs.scaled(RaftConfig.FAST, 10);
     assertThat(VoterChoice.maxWaitMs(slow)).isGreaterThan(2L * slow.observeIntervalMs());
   }
 
