@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.hibernate.validator.messageinterpolation.ParameterMessageInterpolator;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanInstantiationException;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.PropertyEditorRegistry;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -62,14 +64,12 @@ final class SettingsBinder implements BindHandler {
 
   /** Binds and validates the settings. A {@link ConfigException} names the invalid settings and the remedy. */
   static NodeConfig bind(Iterable<ConfigurationPropertySource> sources, @Nullable PlaceholdersResolver placeholders) {
-    NodeConfig config = bindUnchecked(sources, placeholders);
+    Binder given = new Binder(sources, placeholders, null, SettingsBinder::addEditors);
+    NodeConfig config = bindGroup(NodeConfig.class, given, Map.of());
     String wrong = violations(config);
     // The controller, and not a constraint, checks the last relation, because it does not apply to brokers.
     if (!wrong.isEmpty() || config.quorum().heartbeatMs() >= config.quorum().requestTimeoutMs()) {
-      List<ConfigurationPropertySource> withShortTimings = new ArrayList<>();
-      sources.forEach(withShortTimings::add);
-      withShortTimings.add(new MapConfigurationPropertySource(SHORT_TIMINGS));
-      NodeConfig alternative = bindUnchecked(withShortTimings, placeholders);
+      NodeConfig alternative = bindGroup(NodeConfig.class, given, SHORT_TIMINGS);
       if (violations(alternative).isEmpty()) {
         config = alternative;
       } else if (!wrong.isEmpty()) {
@@ -80,14 +80,40 @@ final class SettingsBinder implements BindHandler {
     return config;
   }
 
-  private static NodeConfig bindUnchecked(Iterable<ConfigurationPropertySource> sources,
-      @Nullable PlaceholdersResolver placeholders) {
+  /**
+   * Binds a record one setting at a time. Spring can bind the whole record, but its time for that grows with the square
+   * of the number of components.
+   *
+   * @param otherDefaults values that replace the declared defaults
+   */
+  private static <T> T bindGroup(Class<T> group, Binder given, Map<String, ?> otherDefaults) {
+    List<@Nullable Object> values = new ArrayList<>();
     try {
-      return new Binder(sources, placeholders, null, SettingsBinder::addEditors).bindOrCreate("",
-          Bindable.of(NodeConfig.class), new SettingsBinder());
+      for (SettingComponent component : SettingComponent.of(group)) {
+        Object value = component.isGroup() ? bindGroup(component.type().toClass(), given, otherDefaults)
+            : given.bind(component.name(), Bindable.of(component.type()), new SettingsBinder()).orElse(null);
+        if (value == null) {
+          value = otherDefaults.get(component.name());
+        }
+        values.add(value == null ? defaultOf(component) : value);
+      }
+      return group.cast(BeanUtils.instantiateClass(SettingComponent.constructor(group), values.toArray()));
     } catch (BindException e) {
       throw new ConfigException(describe(e));
+    } catch (BeanInstantiationException e) {
+      throw new ConfigException(rootMessage(e));
     }
+  }
+
+  private static @Nullable Object defaultOf(SettingComponent component) {
+    String text = component.defaultValue();
+    if (text == null) {
+      return null;
+    }
+    // An empty text becomes an empty collection.
+    ConfigurationPropertySource source = new MapConfigurationPropertySource(Map.of(component.name(), text));
+    return new Binder(List.of(source), null, null, SettingsBinder::addEditors)
+        .bind(component.name(), Bindable.of(component.type())).get();
   }
 
   private static String violations(NodeConfig config) {
