@@ -56,7 +56,7 @@ public final class PeerClient implements AutoCloseable {
    */
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration IDLE = Duration.ofSeconds(60);
-  /** The timeout of a request over TLS that continues in the background after its caller has timed out. */
+  /** How long a request over TLS continues in the background after its caller has timed out. */
   private static final Duration LATE_TIMEOUT = Duration.ofSeconds(5);
 
   private final WebClient client;
@@ -195,7 +195,7 @@ public final class PeerClient implements AutoCloseable {
                   ? Mono.just(reply)
                   : Mono.error(unsigned(reply.status()))));
     }, PeerResponse::status, sendState::refused));
-    return (encrypted ? outliving(exchange, sendState) : exchange).timeout(timeout)
+    return (encrypted ? outliving(exchange, timeout, sendState) : exchange).timeout(timeout)
         .contextWrite(PeerClient::ignoreLateFailures)
         .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
   }
@@ -205,10 +205,10 @@ public final class PeerClient implements AutoCloseable {
    * next request. Cancelling would close the connection. On a busy machine, a TLS handshake can take longer than the
    * request timeout, and then no request would ever get a connection.
    */
-  private static <T> Mono<T> outliving(Mono<T> exchange, SendState sendState) {
+  private static <T> Mono<T> outliving(Mono<T> exchange, Duration timeout, SendState sendState) {
     return Mono.defer(() -> {
       CompletableFuture<T> reply =
-          exchange.timeout(LATE_TIMEOUT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+          exchange.timeout(timeout.plus(LATE_TIMEOUT)).contextWrite(PeerClient::ignoreLateFailures).toFuture();
       return Mono.fromFuture(reply, true).doOnCancel(sendState::cancel);
     });
   }
