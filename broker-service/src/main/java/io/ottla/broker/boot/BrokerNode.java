@@ -241,7 +241,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     }
     while (!session.stopping()) {
       try {
-        return metadataSource.fetch(1, 1, 0).clusterId();
+        return metadataSource.fetch(1, 1, 0, () -> false).clusterId();
       } catch (IOException e) {
         LOG.debug("event=cluster_id_unknown reason=\"{}\"", e.getMessage());
         metadataSource.next();

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 public final class MetadataFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
   private static final int MAX_BYTES = 4 * 1024 * 1024;
-  private static final int MAX_WAIT_MS = 500;
+  /** The long-poll timeout. A poll is abandoned earlier if a heartbeat shows that its controller withholds entries. */
+  private static final int MAX_WAIT_MS = 10_000;
   /**
    * The long-poll timeout while this broker is behind the known commit index. An up-to-date controller already has the
    * missing entries or is about to receive them.
@@ -99,8 +100,10 @@ public final class MetadataFollower implements AutoCloseable {
     long committed = catalog.commitIndex();
     String problem;
     try {
-      MetadataPage page = source.fetch(applied + 1, MAX_BYTES,
-          committed > applied ? MISSING_WAIT_MS : MAX_WAIT_MS);
+      MetadataPage page = committed > applied
+          ? source.fetch(applied + 1, MAX_BYTES, MISSING_WAIT_MS, () -> false)
+          : source.fetch(applied + 1, MAX_BYTES, MAX_WAIT_MS,
+              () -> catalog.commitIndex() > applied || stop.getCount() == 0);
       problem = problem(page, applied);
       if (problem == null && page.logStartIndex() > applied + 1) {
         LOG.info("event=snapshot_required appliedIndex={} logStartIndex={}", applied, page.logStartIndex());

@@ -3,15 +3,18 @@ package io.ottla.broker.catalog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Fetches committed metadata from one controller at a time. Used only by the {@link MetadataFollower} thread. */
 public interface MetadataSource {
   /**
    * Fetches entries from the current controller. Blocks for at most {@code maxWaitMs} plus a grace period.
    *
+   * @param overtaken polled during a long wait; returns true if the fetch is no longer worth waiting for
    * @throws IOException if the controller did not send a valid response; the caller then switches to another controller
    */
-  MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) throws IOException, InterruptedException;
+  MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken)
+      throws IOException, InterruptedException;
 
   /**
    * Fetches the current controller's latest snapshot. The caller must read and close it.

@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Controllers in memory. */
@@ -85,7 +86,7 @@ final class FakeMetadataSource implements MetadataSource {
   }
 
   @Override
-  public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) throws IOException {
+  public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken) throws IOException {
     return controllers.get(at).page(fromIndex, maxBytes);
   }
 

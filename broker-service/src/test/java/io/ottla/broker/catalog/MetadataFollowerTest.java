@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Following the log and snapshots, M34 to M37, F17. */
@@ -172,7 +173,7 @@ class MetadataFollowerTest {
   void gapsAndUncommittedEntriesAreRefused() throws Exception {
     MetadataSource gap = new MetadataSource() {
       @Override
-      public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) {
+      public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken) {
         return new MetadataPage(MetadataLog.CLUSTER, 1, 3, 1, true, log.from(2));
       }
 
@@ -242,7 +243,7 @@ class MetadataFollowerTest {
   void anEntryThatCannotBeAppliedEndsTheBroker() {
     MetadataSource newer = new MetadataSource() {
       @Override
-      public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) {
+      public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken) {
         byte[] unheard = "[{\"type\":\"Unheard\",\"version\":1}]".getBytes(StandardCharsets.UTF_8);
         return new MetadataPage(MetadataLog.CLUSTER, 1, 1, 1, true, List.of(new MetadataPage.Entry(1, 1, unheard)));
       }

@@ -30,7 +30,7 @@ public abstract class MetadataSourceContract {
   @Test
   void entriesComeFromTheIndexAskedForWithTheirBytes() throws Exception {
     MetadataLog log = log();
-    MetadataPage page = source(log, 1, 0).fetch(3, MUCH, 0);
+    MetadataPage page = source(log, 1, 0).fetch(3, MUCH, 0, () -> false);
     assertThat(page.clusterId()).isEqualTo(MetadataLog.CLUSTER);
     assertThat(page.term()).isEqualTo(1);
     assertThat(page.commitIndex()).isEqualTo(log.end());
@@ -44,7 +44,7 @@ public abstract class MetadataSourceContract {
 
   @Test
   void beyondTheEndThereIsAnEmptyPage() throws Exception {
-    MetadataPage page = source(log(), 1, 0).fetch(9, MUCH, 0);
+    MetadataPage page = source(log(), 1, 0).fetch(9, MUCH, 0, () -> false);
     assertThat(page.entries()).isEmpty();
     assertThat(page.commitIndex()).isEqualTo(8);
   }
@@ -54,10 +54,10 @@ public abstract class MetadataSourceContract {
   void belowTheStartOfTheLogThereIsOnlyASnapshot() throws Exception {
     MetadataLog log = log();
     MetadataSource source = source(log, 7, 6);
-    MetadataPage page = source.fetch(6, MUCH, 0);
+    MetadataPage page = source.fetch(6, MUCH, 0, () -> false);
     assertThat(page.entries()).isEmpty();
     assertThat(page.logStartIndex()).isEqualTo(7);
-    assertThat(source.fetch(7, MUCH, 0).entries()).hasSize(2);
+    assertThat(source.fetch(7, MUCH, 0, () -> false).entries()).hasSize(2);
 
     try (MetadataSnapshot snapshot = source.snapshot()) {
       assertThat(snapshot.clusterId()).isEqualTo(MetadataLog.CLUSTER);
@@ -73,7 +73,7 @@ public abstract class MetadataSourceContract {
     for (int i = 0; i < 5; i++) {
       source.snapshot().close();
     }
-    assertThat(source.fetch(7, MUCH, 0).entries()).hasSize(2);
+    assertThat(source.fetch(7, MUCH, 0, () -> false).entries()).hasSize(2);
   }
 
   @Test
@@ -85,8 +85,8 @@ public abstract class MetadataSourceContract {
   void nextTurnsToAnotherControllerAndComesRound() throws Exception {
     MetadataSource source = source(log(), 1, 0);
     source.next();
-    assertThat(source.fetch(1, MUCH, 0).commitIndex()).isZero();
+    assertThat(source.fetch(1, MUCH, 0, () -> false).commitIndex()).isZero();
     source.next();
-    assertThat(source.fetch(1, MUCH, 0).commitIndex()).isEqualTo(8);
+    assertThat(source.fetch(1, MUCH, 0, () -> false).commitIndex()).isEqualTo(8);
   }
 }

@@ -3,6 +3,7 @@ package io.ottla.broker.catalog;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,8 @@ public final class CatalogTurns {
     private @Nullable MetadataSnapshot snapshot;
 
     @Override
-    public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) throws IOException {
+    public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken)
+        throws IOException {
       MetadataPage answer = page;
       page = null;
       if (answer == null) {

@@ -16,6 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,7 @@ import reactor.netty.resources.LoopResources;
  */
 public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpMetadataSource.class);
+  private static final long CHECK_INTERVAL_MS = 500;
 
   private final LoopResources loops = PeerClient.loops("metadata", 1);
   private final List<Source> controllers;
@@ -68,19 +72,26 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   }
 
   @Override
-  public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) throws IOException, InterruptedException {
+  public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken)
+      throws IOException, InterruptedException {
     Source source = controllers.get(at);
     boolean wasActive = source.address().equals(active.address());
     CompletableFuture<Void> controllerChange = active.nextChange();
     CompletableFuture<PeerResponse> pendingResponse = source.client().get(
         "/cluster/v1/metadata?fromIndex=" + fromIndex + "&maxBytes=" + maxBytes + "&maxWaitMs=" + maxWaitMs,
         Duration.ofMillis(maxWaitMs + timeouts.graceMs()));
-    if (wasActive) {
-      awaitEither(pendingResponse, controllerChange);
-      if (!pendingResponse.isDone() && active.isElsewhere(source.address())) {
-        pendingResponse.cancel(false);
-        throw new IOException(source.client().address() + " lost its leadership and has not responded; it may be "
-            + "stalled");
+    CompletableFuture<?> wakeUp = wasActive ? CompletableFuture.anyOf(pendingResponse, controllerChange)
+        : pendingResponse;
+    while (!pendingResponse.isDone()) {
+      if (await(wakeUp)) {
+        wakeUp = pendingResponse;
+        if (active.isElsewhere(source.address()) && pendingResponse.cancel(false)) {
+          throw new IOException(source.client().address() + " lost its leadership and has not responded; it may be "
+              + "stalled");
+        }
+      } else if (overtaken.getAsBoolean() && pendingResponse.cancel(false)) {
+        throw new IOException(source.client().address() + " has not sent the entries that another controller has "
+            + "committed, or this broker is stopping");
       }
     }
     PeerResponse response = PeerClient.await(pendingResponse);
@@ -93,13 +104,14 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
     return parsed.page();
   }
 
-  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange)
-      throws InterruptedException {
+  /** Waits for one check interval at most, and returns whether the future is complete. */
+  private static boolean await(CompletableFuture<?> future) throws InterruptedException {
     try {
-      CompletableFuture.anyOf(pendingResponse, controllerChange).get();
-    } catch (ExecutionException e) {
-      LOG.trace("event=metadata_call_failed", e); // the caller gets the failure from the response future
+      future.get(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.trace("event=metadata_call_pending_or_failed", e); // the caller gets a failure from the response future
     }
+    return future.isDone();
   }
 
   @Override

@@ -64,7 +64,7 @@ class HttpMetadataSourceLeaderTest {
   void everyAnswerTellsWhoLeads() throws Exception {
     first.stubFor(get(urlPathEqualTo(METADATA)).willReturn(nothingNew(second, 6)));
     try (HttpMetadataSource source = source(first.port())) {
-      assertThat(source.fetch(4, 1_000, 0).commitIndex()).isEqualTo(3);
+      assertThat(source.fetch(4, 1_000, 0, () -> false).commitIndex()).isEqualTo(3);
       assertThat(active.address()).isEqualTo(new Address("127.0.0.1", second.port()));
     }
   }
@@ -73,9 +73,9 @@ class HttpMetadataSourceLeaderTest {
   void theNextControllerIsAskedAfterOneIsGone() throws Exception {
     second.stubFor(get(urlPathEqualTo(METADATA)).willReturn(nothingNew(second, 6)));
     try (HttpMetadataSource source = source(NOBODY, second.port())) {
-      assertThatThrownBy(() -> source.fetch(4, 1_000, 500)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> source.fetch(4, 1_000, 500, () -> false)).isInstanceOf(IOException.class);
       source.next();
-      assertThat(source.fetch(4, 1_000, 500).term()).isEqualTo(6);
+      assertThat(source.fetch(4, 1_000, 500, () -> false).term()).isEqualTo(6);
     }
   }
 
@@ -104,11 +104,20 @@ class HttpMetadataSourceLeaderTest {
     }
   }
 
+  @Test
+  void aLongPollIsAbandonedWhenAnotherControllerHasCommittedMore() {
+    first.stubFor(get(urlPathEqualTo(METADATA)).willReturn(nothingNew(second, 7).withFixedDelay(60_000)));
+    try (HttpMetadataSource source = source(first.port())) {
+      assertThatThrownBy(() -> source.fetch(4, 1_000, 30_000, () -> true)).isInstanceOf(IOException.class)
+          .hasMessageContaining("has not sent the entries");
+    }
+  }
+
   private CompletableFuture<Object> fetching(HttpMetadataSource source) {
     CompletableFuture<Object> fetch = new CompletableFuture<>();
     Thread.startVirtualThread(() -> {
       try {
-        fetch.complete(source.fetch(4, 1_000, 5_000));
+        fetch.complete(source.fetch(4, 1_000, 5_000, () -> false));
       } catch (IOException | InterruptedException e) {
         fetch.completeExceptionally(e);
       }

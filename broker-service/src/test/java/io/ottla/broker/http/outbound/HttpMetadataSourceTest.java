@@ -220,7 +220,7 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
             + "\"records\":{}}]}",
         "{\"clusterId\":\"c\",\"term\":1,\"commitIndex\":1,\"logStartIndex\":1,\"entries\":[")) {
       first.stubFor(get(urlPathEqualTo(METADATA)).willReturn(aResponse().withBody(body)));
-      assertThatThrownBy(() -> source.fetch(1, 1_000, 0)).as(body).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> source.fetch(1, 1_000, 0, () -> false)).as(body).isInstanceOf(IOException.class);
     }
   }
 
