@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the JVM's ahead-of-time (AOT) cache for each application, once per build. The training run starts a small
  * real cluster that elects leaders, replicates, serves produce and consume requests, and stops. The cache therefore
- * covers the classes and profiles of request handling as well as those of startup.
+ * covers the classes of request handling as well as those of startup.
  *
  * <p>Nodes also start without a cache, only more slowly. A failed training run is therefore reported, but it does not
  * throw an exception.
@@ -196,8 +197,10 @@ public final class AotTraining {
 
     private List<String> command(NodeSpec node, List<String> aotFlags) {
       Packaged files = Objects.requireNonNull(packaged.get(node.app()));
+      List<String> flags = new ArrayList<>(aotFlags);
+      flags.add("-XX:TieredStopAtLevel=1"); // The run is too short to benefit from the optimizing compiler.
       return commandLine.of(cluster.directory(), cluster.spec(), node, aotFlags.isEmpty() ? files : files.untrained(),
-          cluster.process(node).marker(), aotFlags);
+          cluster.process(node).marker(), flags);
     }
 
     @Override

@@ -26,7 +26,7 @@ final class KafkaTrainingCalls {
   private static final int FIND_COORDINATOR = 10;
   private static final int API_VERSIONS = 18;
   private static final int INIT_PRODUCER_ID = 22;
-  private static final int ROUNDS = 100;
+  private static final int ROUNDS = 12;
   private static final int TIMEOUT_MS = 30_000;
   private static final int MAX_BYTES = 1 << 20;
   private static final short NULL = -1;

@@ -8,12 +8,14 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -21,7 +23,7 @@ import java.util.stream.Collectors;
 /** Starts the processes of one local cluster, waits until they are ready, and stops them. Not thread-safe. */
 public final class LocalCluster {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-  private static final long POLL_MS = 100;
+  private static final long POLL_MS = 150;
   private static final int LOG_TAIL_LINES = 25;
   private final DataDirectory directory;
   private final ClusterSpec spec;
@@ -103,20 +105,24 @@ public final class LocalCluster {
   public void awaitReady(List<NodeSpec> nodes, Duration limit, Listener listener) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     Map<NodeSpec, NodeState> last = new HashMap<>();
+    Queue<NodeSpec> waiting = new ArrayDeque<>(nodes);
     while (true) {
-      for (NodeSpec node : nodes) {
-        if (last.get(node) == NodeState.READY)
-          continue;
+      // Probes take CPU time from the starting nodes, so each round ends at the first node that is not ready.
+      while (!waiting.isEmpty()) {
+        NodeSpec node = waiting.remove();
         NodeState state = probe.inspect(process(node)).state();
         if (state == NodeState.STOPPED)
           throw died(node);
         if (last.put(node, state) != state)
           listener.changed(node, state);
+        if (state != NodeState.READY) {
+          waiting.add(node);
+          break;
+        }
       }
-      boolean ready = nodes.stream().allMatch(node -> last.get(node) == NodeState.READY);
-      if (ready && brokersSeeEachOther(nodes))
+      if (waiting.isEmpty() && brokersSeeEachOther(nodes))
         return;
-      if (System.nanoTime() > deadline)
+      if (System.nanoTime() > deadline && last.size() == nodes.size())
         throw late(nodes, last, limit);
       Thread.sleep(POLL_MS);
     }

@@ -19,7 +19,7 @@ import java.util.OptionalInt;
 final class TrainingCalls {
   private static final String TOPIC = "training";
   private static final String FAILOVER_TOPIC = "training-loss";
-  private static final int ROUNDS = 300;
+  private static final int ROUNDS = 50;
   private static final int RECORDS_AROUND_LOSS = 20;
   /** Enough consumer groups that every broker coordinates at least one of them. */
   private static final int GROUPS = 8;

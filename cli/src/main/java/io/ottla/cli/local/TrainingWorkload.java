@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 /** The requests, elections and crashes that an AOT training run records. */
 final class TrainingWorkload {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-  private static final int METADATA_CHANGES = 30;
+  private static final int METADATA_CHANGES = 3;
 
   private TrainingWorkload() {
   }
