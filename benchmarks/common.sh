@@ -39,10 +39,16 @@ build() {
   done
 }
 
+# Creates the missing AOT caches. Otherwise `ottla up` would create them in the background, during the measurement.
+train() {
+  [ -n "${OTTLA_NO_AOT+set}" ] || "$root/ottla" train >&2
+}
+
 # Starts the cluster with the given `ottla up` options. Sets $data to its directory and $start_seconds to its startup
 # time.
 # shellcheck disable=SC2120 # The options are optional.
 start_cluster() {
+  train
   mkdir -p "$parent"
   data=$(mktemp -d "$parent/bench-XXXXXX")
   trap stop_cluster EXIT

@@ -8,6 +8,7 @@ controllers=($((base_port + 101)) $((base_port + 102)) $((base_port + 103)))
 brokers=($((base_port + 104)) $((base_port + 105)) $((base_port + 106)))
 quorum=1@127.0.0.1:${controllers[0]},2@127.0.0.1:${controllers[1]},3@127.0.0.1:${controllers[2]}
 cluster=() load=() load_pid=
+kafka_heap='-Xmx1g -Xms1g'
 
 # The performance tools need only libraries that the server needs too.
 fetch() {
@@ -52,14 +53,14 @@ group.initial.rebalance.delay.ms=0
 group.share.min.heartbeat.interval.ms=200
 CONF
   cat >"$data/$1.args" <<ARGS
--Xmx1g -Xms1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35
+$kafka_heap -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35
 -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 -cp "$(printf '%s:' "$libs"/*.jar)"
 kafka.Kafka "$data/$1.properties"
 ARGS
 }
 
-start_kafka() {
+format_kafka() {
   local id pid formatting=()
   for id in 1 2 3; do
     configure $id controller "${controllers[id - 1]}" CONTROLLER
@@ -71,12 +72,21 @@ start_kafka() {
     formatting+=($!)
   done
   for pid in "${formatting[@]}"; do wait "$pid"; done
-  mkdir "$data/run"
+}
+
+launch_kafka() {
+  local id
+  mkdir -p "$data/run"
   for id in 1 2 3 101 102 103; do
     "$java" "@$data/$id.args" >>"$data/kafka.log" 2>&1 &
     echo $! >"$data/run/$id.pid"
     disown
   done
+}
+
+start_kafka() {
+  format_kafka
+  launch_kafka
 }
 
 # Runs a command in the background and waits for it, so that the script can handle signals in the meantime.
@@ -106,18 +116,23 @@ clean_up() {
   exit $status
 }
 
-# Splits the script's arguments at -- into options of `ottla up` and options of the load generator, and starts Ottla.
-# Sets $data to the directory for both clusters.
-start_ottla() {
+# Splits the script's arguments at -- into options of `ottla up` and options of the load generator. Builds
+# Ottla, fetches Kafka, and sets $data to the directory for both clusters.
+prepare() {
   while [ $# -gt 0 ] && [ "$1" != -- ]; do cluster+=("$1") && shift; done
   if [ $# -gt 0 ]; then shift && load=("$@"); fi
   "$root/ottla" bench --help >/dev/null # This rebuilds outdated modules.
+  train
   "$java" -cp "$root/.ottla/dist/cli.jar" "$root/benchmarks/kafka/FreePorts.java" "${controllers[@]}" "${brokers[@]}"
   [ -f "$libs/kafka-tools-$version.jar" ] || fetch
   mkdir -p "$parent"
   data=$(mktemp -d "$parent/kafka-XXXXXX")
   trap clean_up EXIT
   trap 'exit 130' INT TERM
+}
+
+start_ottla() {
+  prepare "$@"
   attended "$root/ottla" up --data-dir "$data/ottla" --base-port "$base_port" "${cluster[@]}" >"$data/up.txt"
 }
 
