@@ -1,6 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.ServerUnreachable;
@@ -163,8 +162,8 @@ public final class ConsumeRun {
   private long print(Span span, long offset, Reply reply) {
     long next = offset;
     synchronized (output) {
-      for (JsonNode entry : reply.json()) {
-        next = entry.path("offset").asLong() + 1;
+      for (FetchedRecord entry : FetchedRecord.listOf(reply)) {
+        next = entry.offset() + 1;
         if (next > span.end() || !output.print(entry))
           break;
       }

@@ -53,7 +53,7 @@ final class GroupConsumer {
    * @param skippedTo by partition, the position after the poll if it is beyond the last record
    * @param succeeded false if the poll failed, in which case an empty page does not mean that there are no more records
    */
-  record Page(JsonNode records, List<OffsetReset> resets, Map<Partition, Long> skippedTo, boolean succeeded) {}
+  record Page(List<FetchedRecord> records, List<OffsetReset> resets, Map<Partition, Long> skippedTo, boolean succeeded) {}
 
   /**
    * The consumer's configuration.
@@ -108,13 +108,13 @@ final class GroupConsumer {
       // A retry without a poll id came from an older broker, which skipped the lost records; rejoin in that case.
       if (id.isPresent() || !retried) {
         lastPollId = id.orElse(null);
-        return new Page(page.json(), OffsetReset.of(page), skippedTo(page), true);
+        return new Page(FetchedRecord.listOf(page), OffsetReset.of(page), skippedTo(page), true);
       }
     } else {
       reply.ifPresent(error -> retryReasons.accept(error.errorMessage()));
     }
     join();
-    return new Page(Json.array(), List.of(), Map.of(), false);
+    return new Page(List.of(), List.of(), Map.of(), false);
   }
 
   private static Map<Partition, Long> skippedTo(Reply page) {

@@ -200,13 +200,13 @@ public final class GroupRun {
    * Prints the records of a page that are within the run's limits, and records the offsets that were flushed to the
    * output. Returns whether any record was printed.
    */
-  private boolean print(JsonNode page) {
+  private boolean print(List<FetchedRecord> page) {
     long startNs = System.nanoTime();
     Map<Partition, Long> printed = new HashMap<>();
     int count = 0;
-    for (JsonNode entry : page) {
-      Partition partition = new Partition(entry.path("topic").asText(), entry.path("partition").asInt());
-      long next = entry.path("offset").asLong() + 1;
+    for (FetchedRecord entry : page) {
+      Partition partition = new Partition(entry.topic(), entry.partition());
+      long next = entry.offset() + 1;
       long end = request.follow() ? Long.MAX_VALUE : ends.getOrDefault(partition, 0L);
       if (next >= end) {
         ends.remove(partition);

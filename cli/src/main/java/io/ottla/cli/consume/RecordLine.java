@@ -1,14 +1,13 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.Json;
 import io.ottla.formats.json.StoredAs;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats a record as one line of JSON without loss of information. A key or value that is JSON is copied verbatim,
@@ -16,43 +15,54 @@ import java.util.Base64;
  * else becomes Base64 with {@code *_encoding: "base64"}.
  */
 final class RecordLine {
+  private static final byte[] NULL = utf8("null");
+  private static final byte[] VALUE = utf8(",\"value\":");
+  private static final byte[] END = utf8("}\n");
+
   private RecordLine() {
   }
 
-  /** Returns the line for a record that was fetched in the REST API's binary format. */
-  static String of(JsonNode fetched) {
-    StringWriter line = new StringWriter();
-    try (JsonGenerator json = Json.mapper().createGenerator(line)) {
-      json.writeStartObject();
-      json.writeStringField("topic", fetched.path("topic").asText());
-      json.writeNumberField("partition", fetched.path("partition").asInt());
-      json.writeNumberField("offset", fetched.path("offset").asLong());
-      if (fetched.has("timestamp"))
-        json.writeNumberField("timestamp", fetched.path("timestamp").asLong());
-      write(json, "key", fetched.path("key"));
-      write(json, "value", fetched.path("value"));
-      if (!fetched.path("headers").isEmpty())
-        json.writeObjectField("headers", fetched.path("headers"));
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return line.toString();
+  /** Returns the line in UTF-8, including its line feed. */
+  static byte[] of(FetchedRecord record) {
+    Long timestamp = record.timestamp();
+    JsonNode headers = record.headers();
+    byte[] start = utf8("{\"topic\":" + quoted(record.topic()) + ",\"partition\":" + record.partition()
+        + ",\"offset\":" + record.offset() + (timestamp == null ? "" : ",\"timestamp\":" + timestamp) + ",\"key\":");
+    return concat(start, json("key", record.key()), VALUE, json("value", record.value()),
+        headers == null ? END : utf8(",\"headers\":" + Json.compact(headers) + "}\n"));
   }
 
-  private static void write(JsonGenerator json, String field, JsonNode base64) throws IOException {
-    if (!base64.isTextual()) {
-      json.writeNullField(field);
-      return;
-    }
-    byte[] bytes = Base64.getDecoder().decode(base64.asText());
+  /** Returns a key or value as JSON, followed by the member that names its encoding if it needs one. */
+  private static byte[] json(String field, byte @Nullable [] bytes) {
+    if (bytes == null)
+      return NULL;
     StoredAs kind = StoredAs.of(bytes);
-    if (kind == StoredAs.JSON) {
-      json.writeFieldName(field);
-      json.writeRawValue(new String(bytes, StandardCharsets.UTF_8));
-    } else {
-      json.writeStringField(field, kind == StoredAs.TEXT ? new String(bytes, StandardCharsets.UTF_8) : base64.asText());
-      json.writeStringField(field + "_encoding", kind.encoding());
+    if (kind == StoredAs.JSON)
+      return bytes;
+    String text = kind == StoredAs.TEXT ? new String(bytes, StandardCharsets.UTF_8)
+        : Base64.getEncoder().encodeToString(bytes);
+    return utf8(quoted(text) + ",\"" + field + "_encoding\":\"" + kind.encoding() + "\"");
+  }
+
+  private static String quoted(String text) {
+    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
+    JsonStringEncoder.getInstance().quoteAsString(text, quoted);
+    return quoted.append('"').toString();
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static byte[] concat(byte[]... parts) {
+    int length = 0;
+    for (byte[] part : parts) {
+      length += part.length;
     }
+    ByteBuffer all = ByteBuffer.allocate(length);
+    for (byte[] part : parts) {
+      all.put(part);
+    }
+    return all.array();
   }
 }

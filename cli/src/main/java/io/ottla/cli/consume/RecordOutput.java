@@ -1,8 +1,6 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.Console;
-import java.util.Base64;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,21 +27,19 @@ final class RecordOutput {
     this.left = new AtomicLong(max < 0 ? Long.MAX_VALUE : max);
   }
 
-  /**
-   * Prints a record that was fetched in the REST API's binary format. Returns false without printing if the run has
-   * ended. Only one thread may call this method at a time.
-   */
-  boolean print(JsonNode fetched) {
+  /** Prints a record, or returns false if the run has ended. Only one thread may call this method at a time. */
+  boolean print(FetchedRecord fetched) {
     if (over.get())
       return false;
     if (left.decrementAndGet() <= 0)
       end();
     if (values) {
-      byte[] value = Base64.getDecoder().decode(fetched.path("value").asText(""));
-      console.out().write(value, 0, value.length);
+      byte[] value = fetched.value();
+      if (value != null)
+        console.out().writeBytes(value);
       console.out().write('\n');
     } else {
-      console.print(RecordLine.of(fetched));
+      console.out().writeBytes(RecordLine.of(fetched));
     }
     return true;
   }

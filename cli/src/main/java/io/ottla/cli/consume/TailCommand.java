@@ -58,8 +58,8 @@ public final class TailCommand extends ClientCommand {
     String greeting = fromBeginning || back > 0 ? ""
         : "waiting for new records (--last N or --from-beginning also prints existing records)";
     RecordOutput output = new RecordOutput(console(), max, values);
-    TailEvents events = new TailEvents(back > 0 ? beforeEnd(client, partitions, back) : "", output::print,
-        console()::printErr);
+    TailEvents events = new TailEvents(back > 0 ? beforeEnd(client, partitions, back) : "",
+        event -> output.print(FetchedRecord.of(event)), console()::printErr);
     return new TailRun(console(), client, path, events, output, greeting).run();
   }
 
