@@ -1,6 +1,7 @@
 package io.ottla.formats.json;
 
 import io.ottla.formats.text.ByteScan;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of an allocation-free JSON syntax check, which runs for every key and value that is returned to a reader.
@@ -23,6 +24,11 @@ public enum JsonSyntax {
   }
 
   public static JsonSyntax of(byte[] json, int from, int end) {
+    return of(json, from, end, null);
+  }
+
+  /** Checks the syntax, and reports the names and numbers to {@code strict}. */
+  static JsonSyntax of(byte[] json, int from, int end, @Nullable StrictCheck strict) {
     long objects = 0; // One bit per level: 1 for an object, 0 for an array. Bit 0 is the innermost level.
     int depth = 0;
     int at = skipBlanks(json, end, from);
@@ -36,16 +42,20 @@ public enum JsonSyntax {
         objects = objects << 1 | (first == '{' ? 1 : 0);
         at = skipBlanks(json, end, at + 1);
         if (at == end || json[at] != closing(objects)) {
-          at = first == '{' ? name(json, end, at) : at;
+          at = first == '{' ? name(json, end, at, strict, depth, true) : at;
           if (at == WRONG) {
             return OTHER;
           }
           continue;
         }
       } else {
+        int start = at;
         at = scalar(json, end, at);
         if (at == WRONG) {
           return OTHER;
+        }
+        if (strict != null && first != '"') {
+          strict.unquoted(at - start);
         }
       }
       at = skipBlanks(json, end, at);
@@ -61,7 +71,7 @@ public enum JsonSyntax {
         return OTHER;
       }
       at = skipBlanks(json, end, at + 1);
-      at = (objects & 1) == 1 ? name(json, end, at) : at;
+      at = (objects & 1) == 1 ? name(json, end, at, strict, depth, false) : at;
       if (at == WRONG) {
         return OTHER;
       }
@@ -82,8 +92,11 @@ public enum JsonSyntax {
   }
 
   /** Skips a member name and its colon, and returns the position of the value, or {@code WRONG}. */
-  private static int name(byte[] json, int end, int from) {
+  private static int name(byte[] json, int end, int from, @Nullable StrictCheck strict, int depth, boolean first) {
     int close = from < end && json[from] == '"' ? string(json, end, from) : WRONG;
+    if (strict != null && close != WRONG) {
+      strict.name(json, from + 1, close - 1, depth, first);
+    }
     int colon = close == WRONG ? end : skipBlanks(json, end, close);
     return colon < end && json[colon] == ':' ? skipBlanks(json, end, colon + 1) : WRONG;
   }

@@ -2,7 +2,7 @@ package io.ottla.formats.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import io.ottla.formats.text.ByteScan;
 import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 
@@ -41,20 +41,22 @@ public enum StoredAs {
     if (from == to || isBlank(stored[from]) || isBlank(stored[to - 1])) {
       return false;
     }
-    for (int i = from; i < to; i++) {
-      byte b = stored[i];
-      if (b == '\n' || b == '\r') {
+    for (int i = ByteScan.control(stored, from, to); i < to; i = ByteScan.control(stored, i + 1, to)) {
+      if (stored[i] == '\n' || stored[i] == '\r') {
         return false;
       }
     }
-    boolean json = JsonSyntax.of(stored, from, to) != JsonSyntax.OTHER;
-    if (!json || stored[from] == '"') {
-      return json;
+    StrictCheck strict = new StrictCheck();
+    JsonSyntax syntax = JsonSyntax.of(stored, from, to, strict);
+    if (syntax == JsonSyntax.OTHER || stored[from] == 'n') {
+      return false;
     }
+    return (syntax == JsonSyntax.VALUE && strict.hasPassed()) || parses(stored, from, to);
+  }
+
+  private static boolean parses(byte[] stored, int from, int to) {
     try (JsonParser parser = PARSERS.createParser(stored, from, to - from)) {
-      if (parser.nextToken() == JsonToken.VALUE_NULL) {
-        return false;
-      }
+      parser.nextToken();
       parser.skipChildren();
       parser.finishToken();
       return parser.nextToken() == null;

@@ -30,11 +30,20 @@ public final class ByteScan {
 
   /** Returns the index of the first zero byte. */
   public static int zero(byte[] bytes, int from, int to) {
+    return firstBelow(bytes, from, to, 1);
+  }
+
+  /** Returns the index of the first control character below the space, such as a tab or a line feed. */
+  public static int control(byte[] bytes, int from, int to) {
+    return firstBelow(bytes, from, to, ' ');
+  }
+
+  private static int firstBelow(byte[] bytes, int from, int to, int bound) {
     int at = from;
-    while (at <= to - Long.BYTES && below((long) WORDS.get(bytes, at), 1) == 0) {
+    while (at <= to - Long.BYTES && below((long) WORDS.get(bytes, at), bound) == 0) {
       at += Long.BYTES;
     }
-    while (at < to && bytes[at] != 0) {
+    while (at < to && (bytes[at] & 0xff) >= bound) {
       at++;
     }
     return at;
