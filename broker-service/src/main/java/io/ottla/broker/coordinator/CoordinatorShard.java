@@ -441,8 +441,7 @@ final class CoordinatorShard {
       case DescribeMember of -> groups.members().describe(of.group(), of.member(), now);
       case Subscribe to -> groups.members().subscribe(to.group(), to.member(), to.subscription(), now);
       case AwaitAssignment of -> groups.members().assignment(of.group(), of.member(), now);
-      case BeginPoll poll -> groups.polls().poll(poll.group(), poll.member(), poll.poll(), poll.server(),
-          poll.withinMs(), poll.received(), now);
+      case BeginPoll poll -> beginPoll(poll, now);
       case AwaitChange of -> groups.polls().resumePoll(of.group(), of.member(), of.poll(), now);
       case Deliver deliver -> deliver(deliver, now);
       case Confirm confirm -> confirm(confirm);
@@ -472,6 +471,17 @@ final class CoordinatorShard {
       case DeleteGroup delete -> groups.deleteGroup(delete.group());
       case GroupCall.Local<?> local -> local.operation().apply(groups, now);
     };
+  }
+
+  /**
+   * Starts a poll without waiting until its records, such as an auto commit, are committed. The serving broker reads
+   * from the leaders meanwhile. It responds to the client only after {@link Deliver}, which waits for those records.
+   */
+  private CoordinatorResult<Poll> beginPoll(BeginPoll poll, Now now) {
+    CoordinatorResult<Poll> decision = groups.polls().poll(poll.group(), poll.member(), poll.poll(), poll.server(),
+        poll.withinMs(), poll.received(), now);
+    return decision.result() instanceof Accepted<Poll> ? new CoordinatorResult<>(decision.result(), 0, false)
+        : decision;
   }
 
   private CoordinatorResult<?> deliver(Deliver deliver, Now now) {

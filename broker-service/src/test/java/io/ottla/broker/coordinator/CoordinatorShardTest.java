@@ -1,6 +1,8 @@
 package io.ottla.broker.coordinator;
 
 import io.ottla.broker.transaction.Producer;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -232,6 +234,34 @@ class CoordinatorShardTest {
     word.join();
     assertThat(next.assignment().parts().getFirst().position()).isEqualTo(new Position(5, -1));
     assertThat(call(new Committed(GROUP))).extracting(one -> one.position().offset()).contains(5L);
+  }
+
+  /** Completes one poll, and starts a second one whose auto commit is not replicated yet. */
+  private CompletableFuture<SortedSet<TopicIdPartition>> deliverDuringAutoCommit() throws InterruptedException {
+    join("a");
+    TopicIdPartition partition = poll("a").assignment().parts().getFirst().id();
+    Position next = new Position(5, -1);
+    call(new Deliver(GROUP, "a", 1, List.of(new GroupCall.Read(partition, START, next))));
+    call(new Confirm(GROUP, "a", 1, true));
+    leadership.hold = true;
+    assertThat(ask(new BeginPoll(GROUP, "a", 2, 0, 10_000, null)))
+        .isCompletedWithValueMatching(poll -> next.equals(poll.assignment().parts().getFirst().position()));
+    return ask(new Deliver(GROUP, "a", 2, List.of(new GroupCall.Read(partition, next, new Position(9, -1)))));
+  }
+
+  @Test
+  void aPollReadsDuringItsAutoCommitButDeliversOnlyAfterIt() throws InterruptedException {
+    CompletableFuture<SortedSet<TopicIdPartition>> delivery = deliverDuringAutoCommit();
+    assertThat(delivery).isNotDone();
+    leadership.release();
+    assertThat(delivery.join()).hasSize(1);
+  }
+
+  @Test
+  void aPollWhoseAutoCommitIsNeverCommittedDeliversNothing() throws InterruptedException {
+    CompletableFuture<SortedSet<TopicIdPartition>> delivery = deliverDuringAutoCommit();
+    failOver();
+    assertRefused(delivery, ErrorCode.NOT_COORDINATOR);
   }
 
   @Test

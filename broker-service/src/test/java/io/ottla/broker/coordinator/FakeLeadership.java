@@ -87,7 +87,7 @@ final class FakeLeadership implements Leadership {
 
   @Override
   public CompletableFuture<Boolean> committed(long offset) {
-    if (!hold) {
+    if (!hold || offset == 0) {
       return CompletableFuture.completedFuture(!over);
     }
     CompletableFuture<Boolean> wait = new CompletableFuture<>();
