@@ -64,6 +64,14 @@ public final class HttpTransport {
     this(credentials.authorization(), credentials.trust(), () -> NodeSecrets.NONE, null, connectTimeout);
   }
 
+  /**
+   * Makes the JDK's client read 256 KiB at a time instead of 16 KiB, which saves CPU time on large responses. Each
+   * connection holds such a buffer. The setting applies to the whole process, and must precede the first transport.
+   */
+  public static void useLargeBuffers() {
+    System.setProperty("jdk.httpclient.bufsize", Integer.toString(256 * 1024));
+  }
+
   public static Duration defaultConnectTimeout(boolean tls) {
     return tls ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT;
   }

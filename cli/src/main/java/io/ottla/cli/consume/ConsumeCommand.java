@@ -2,6 +2,7 @@ package io.ottla.cli.consume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.consume.ConsumeRun.Request;
@@ -56,10 +57,13 @@ public final class ConsumeCommand extends ClientCommand {
     boolean uncommitted = isolation.isUncommitted();
     if (max == 0)
       return ExitCode.OK;
+    boolean atEnd = !fromBeginning && offset == null;
+    // A run that follows a topic without a group has one connection per partition. Other runs have only a few.
+    if (group != null || !(follow || atEnd))
+      HttpTransport.useLargeBuffers();
     ClusterClient client = client();
     Topics topics = new Topics(client);
     List<JsonNode> described = topicNames.stream().map(topics::describe).toList();
-    boolean atEnd = !fromBeginning && offset == null;
     String shared = group;
     if (shared != null) {
       if (atEnd) {
