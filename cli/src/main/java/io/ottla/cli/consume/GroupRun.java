@@ -29,7 +29,8 @@ public final class GroupRun {
   private static final long LAST_POLL_MS = 1000;
   private static final int SMALLEST_PAGE = 4 << 10;
   private static final int FIRST_PAGE = 64 << 10;
-  private static final int LARGEST_PAGE = 1 << 20;
+  /** Each page costs a poll and a replicated commit, so a fast output gets large pages. */
+  private static final int LARGEST_PAGE = 4 << 20;
   private static final long SLOW_PAGE_MS = 500;
   private static final int FLUSHED_TOGETHER = 100;
   /** The heartbeat interval, which is much shorter than a group member's session timeout. */
