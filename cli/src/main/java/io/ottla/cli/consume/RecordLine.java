@@ -1,8 +1,6 @@
 package io.ottla.cli.consume;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.cli.terminal.Json;
 import io.ottla.formats.json.StoredAs;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * else becomes Base64 with {@code *_encoding: "base64"}.
  */
 final class RecordLine {
+  private static final int USUAL_START_LENGTH = 128;
   private static final byte[] NULL = utf8("null");
   private static final byte[] VALUE = utf8(",\"value\":");
   private static final byte[] END = utf8("}\n");
@@ -25,11 +24,14 @@ final class RecordLine {
   /** Returns the line in UTF-8, including its line feed. */
   static byte[] of(FetchedRecord record) {
     Long timestamp = record.timestamp();
-    JsonNode headers = record.headers();
-    byte[] start = utf8("{\"topic\":" + quoted(record.topic()) + ",\"partition\":" + record.partition()
-        + ",\"offset\":" + record.offset() + (timestamp == null ? "" : ",\"timestamp\":" + timestamp) + ",\"key\":");
-    return concat(start, json("key", record.key()), VALUE, json("value", record.value()),
-        headers == null ? END : utf8(",\"headers\":" + Json.compact(headers) + "}\n"));
+    String headers = record.headers();
+    StringBuilder start = new StringBuilder(USUAL_START_LENGTH).append("{\"topic\":\"");
+    JsonStringEncoder.getInstance().quoteAsString(record.topic(), start);
+    start.append("\",\"partition\":").append(record.partition()).append(",\"offset\":").append(record.offset());
+    if (timestamp != null)
+      start.append(",\"timestamp\":").append(timestamp.longValue());
+    return concat(utf8(start.append(",\"key\":").toString()), json("key", record.key()), VALUE, json("value", record.value()),
+        headers == null ? END : utf8(",\"headers\":" + headers + "}\n"));
   }
 
   /** Returns a key or value as JSON, followed by the member that names its encoding if it needs one. */

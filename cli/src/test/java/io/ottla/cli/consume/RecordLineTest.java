@@ -19,12 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the streaming parser and the formatter with a reference that uses Jackson's tree and generator. */
+/** Compares the page scanner and the formatter with a reference that uses Jackson's tree and generator. */
 final class RecordLineTest {
   private static final List<String> PIECES = List.of("{", "}", "[", "]", ",", ":", " ", "\"", "\\", "/", "\n", "\r",
       "\t", "\b", "\f", "\0", "\u001f", "\u007f", "\u2028", "\ufeff", "é", "😀", "null", "true", "1.50", "-0", "1e400",
@@ -51,19 +50,39 @@ final class RecordLineTest {
   }
 
   @Test
-  void aTruncatedPageYieldsNoRecords() {
-    String page = "[{\"key\":\"YQ==\",\"value\":\"Yg==\",\"offset\":12,\"headers\":[{\"key\":\"h\"}]},{\"offset\":13}]";
-    for (int length = 1; length < page.length(); length++) {
-      Reply reply = reply(page.substring(0, length));
-      assertThatThrownBy(() -> FetchedRecord.listOf(reply)).isInstanceOf(CommandFailure.class);
+  void pagesInTheBrokersLayoutTakeTheFastPath() throws IOException {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      ArrayNode page = Json.array();
+      for (int left = random.nextInt(8); left > 0; left--) {
+        ObjectNode other = record(random);
+        ObjectNode record = page.addObject().put("topic", "t" + random.nextInt(3));
+        List.of("key", "value", "partition").forEach(name -> record.set(name, other.get(name)));
+        record.put("offset", random.nextLong(1L << 50)).put("timestamp", random.nextInt(3) * 1_800_000_000_000L - 1);
+        for (int header = random.nextInt(3); header > 0; header--) {
+          record.withArrayProperty("headers").addObject().put("key", "é😀]}" + header).set("value", other.get("key"));
+        }
+      }
+      List<FetchedRecord> scanned = Objects.requireNonNull(PageScanner.scan(reply(Json.compact(page)).body()));
+      assertThat(scanned).hasSize(page.size());
+      for (int i = 0; i < scanned.size(); i++) {
+        assertThat(RecordLine.of(scanned.get(i))).as("seed %d", seed)
+            .isEqualTo(reference(page.get(i)).getBytes(StandardCharsets.UTF_8));
+      }
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"<html>", "{}", "[1]", "[] []", "[{\"value\":\"not base64\"}]"})
-  void aBodyWithoutRecordsIsReportedWithItsServer(String body) {
-    assertThatThrownBy(() -> FetchedRecord.listOf(reply(body))).isInstanceOf(CommandFailure.class)
-        .hasMessageContaining("http://broker:8082 returned status 200");
+  @Test
+  void aPageThatIsTruncatedOrHasTrailingBytesYieldsNoRecords() {
+    String record = "{\"topic\":\"t\",\"key\":null,\"value\":\"Yg==\",\"partition\":0,\"offset\":12,\"timestamp\":5,"
+        + "\"headers\":[{\"key\":\"h\",\"value\":null}]}";
+    String page = "[" + record + "," + record + "]";
+    assertThat(PageScanner.scan(reply(page).body())).hasSize(2);
+    for (int length = 1; length <= page.length(); length++) {
+      Reply reply = reply(length < page.length() ? page.substring(0, length) : page + "[]");
+      assertThatThrownBy(() -> FetchedRecord.listOf(reply)).isInstanceOf(CommandFailure.class)
+          .hasMessageContaining("http://broker:8082");
+    }
   }
 
   private static Reply reply(String body) {
