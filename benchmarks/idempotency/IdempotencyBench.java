@@ -1,4 +1,5 @@
 import io.ottla.cli.bench.BenchOptions;
+import io.ottla.cli.bench.BenchOptions.Shape;
 import io.ottla.cli.bench.BenchReport;
 import io.ottla.cli.bench.BenchReport.Work;
 import io.ottla.cli.bench.HttpTarget;
@@ -26,8 +27,8 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "idempotency.sh")
 public final class IdempotencyBench implements Callable<Integer> {
-  private static final List<Shape> SHAPES = List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 64),
-      new Shape(100, 16));
+  private static final List<Shape> SHAPES = List.of(new Shape(1, 100, 1), new Shape(1, 100, 16), new Shape(1, 100, 64),
+      new Shape(100, 100, 16));
   private static final int WARMUP_ROUNDS = 2;
 
   @Option(names = "--url", required = true, split = ",")
@@ -42,8 +43,6 @@ public final class IdempotencyBench implements Callable<Integer> {
   private double seconds = 3;
   @Option(names = "--json")
   private String json = "";
-
-  private record Shape(int records, int clients) {}
 
   private record Variant(String name, HttpTarget target, SequencedMap<Work, List<Measured>> rows) {}
 
@@ -103,8 +102,7 @@ public final class IdempotencyBench implements Callable<Integer> {
       for (Shape shape : SHAPES) {
         Work work = Work.produce(shape.records(), shape.clients());
         for (Variant variant : round % 2 == 0 ? variants : variants.reversed()) {
-          Measured measured = variant.target().produce(shape.records(), shape.clients(),
-              Schedule.lasting((long) (secondsEach * 1e9), 0));
+          Measured measured = variant.target().produce(shape, Schedule.lasting((long) (secondsEach * 1e9), 0));
           variant.rows().computeIfAbsent(work, _ -> new ArrayList<>()).add(measured);
           System.err.printf(Locale.ROOT, "%s: %s, %d at once: %,.0f records/s%n", variant.name(), work.name(),
               work.clients(), measured.recordsPerSecond());

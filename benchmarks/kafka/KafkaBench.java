@@ -1,5 +1,6 @@
 import io.ottla.cli.bench.Bench;
 import io.ottla.cli.bench.BenchOptions;
+import io.ottla.cli.bench.BenchOptions.Shape;
 import io.ottla.cli.bench.BenchReport;
 import io.ottla.cli.bench.BenchTarget;
 import io.ottla.cli.bench.HttpTarget;
@@ -9,11 +10,13 @@ import io.ottla.cli.bench.ReadFormat;
 import io.ottla.cli.bench.SampleRecords;
 import io.ottla.cli.bench.Schedule;
 import io.ottla.cli.security.ClientCredentials;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -22,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -46,6 +50,7 @@ import picocli.CommandLine.Option;
 public final class KafkaBench implements BenchTarget, Callable<Integer> {
   private static final String WRITTEN = "written";
   private static final String DRAINED = "drained";
+  private static final int DEFAULT_BATCH_SIZE = 16 * 1024;
   private static final int SAMPLES = 10_000;
 
   @Option(names = "--bootstrap", required = true)
@@ -56,11 +61,17 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
   private String version;
   @Option(names = "--data", required = true)
   private Path data;
+  @Option(names = "--all-brokers")
+  private boolean allBrokers;
+  @Option(names = "--large-batch-size")
+  private int largeBatchSize = 256 * 1024;
   @Mixin
   private BenchOptions options = new BenchOptions();
 
-  private final List<ProducerRecord<byte[], byte[]>> samples = new ArrayList<>();
+  private final Map<Integer, List<ProducerRecord<byte[], byte[]>>> samplesByValueBytes = new HashMap<>();
   private KafkaProducer<byte[], byte[]> producer;
+  /** Sends the requests that exceed Kafka's default batch.size, which would split them into many small batches. */
+  private KafkaProducer<byte[], byte[]> largeProducer;
   private KafkaConsumer<byte[], byte[]> consumer;
 
   public static void main(String[] arguments) {
@@ -71,27 +82,24 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    options.largeBatches = true;
     options.check();
     Map<String, String> setting = Machine.described();
     setting.put("one forced write", Machine.flushMicros(data) + " µs (4 KiB, median)");
     createTopics();
-    SampleRecords made = new SampleRecords(options.valueBytes, options.seed);
-    for (int i = 0; i < SAMPLES; i++) {
-      samples.add(new ProducerRecord<>(WRITTEN, made.key().getBytes(StandardCharsets.UTF_8),
-          made.value().getBytes(StandardCharsets.UTF_8)));
-    }
-    // A caller waits for the answer, so there is nothing to gain from lingering.
-    producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap, "acks", "all", "linger.ms", 0),
-        new ByteArraySerializer(), new ByteArraySerializer());
+    producer = newProducer(DEFAULT_BATCH_SIZE);
+    largeProducer = newProducer(largeBatchSize);
     consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap), new ByteArrayDeserializer(),
         new ByteArrayDeserializer());
-    try (HttpTarget http = new HttpTarget(ottla, options, ClientCredentials.NONE)) {
+    try (HttpTarget http = new HttpTarget(allBrokers ? ottla : ottla.subList(0, 1), options, ClientCredentials.NONE)) {
       Bench ofKafka = new Bench(options, this, line -> System.err.println("Kafka: " + line));
       Bench ofOttla = new Bench(options, http, line -> System.err.println("Ottla: " + line));
       Bench.runInterleaved(List.of(ofKafka, ofOttla));
       BenchReport peer = ofKafka.report("Apache Kafka " + version, setting).with(Map.of("cluster",
-          "3 controllers, 3 brokers, with Kafka's defaults: records are not forced to disk before the ack"));
+          "3 controllers, 3 brokers, with Kafka's defaults: records are not forced to disk before the ack", "batch.size",
+          largeBatchSize + " for requests with more than " + DEFAULT_BATCH_SIZE + " bytes of values"));
       http.durability().ifPresent(durability -> setting.put("durability", durability));
+      setting.put("requests go to", allBrokers ? "all brokers" : "one broker");
       ofOttla.report("Ottla", setting).publishBeside(peer, options, System.out::println);
     }
     return 0; // The end of the process closes the clients.
@@ -111,15 +119,34 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
     }
   }
 
+  /** Creates a producer that does not linger, because each caller waits for its acknowledgements. */
+  private KafkaProducer<byte[], byte[]> newProducer(int batchSize) {
+    return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap, "acks", "all", "linger.ms", 0, "batch.size",
+        batchSize), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  private List<ProducerRecord<byte[], byte[]>> samples(int valueBytes) {
+    return samplesByValueBytes.computeIfAbsent(valueBytes, _ -> {
+      SampleRecords source = new SampleRecords(valueBytes, options.seed);
+      return Stream.generate(() -> new ProducerRecord<>(WRITTEN, source.key().getBytes(StandardCharsets.UTF_8),
+          source.value().getBytes(StandardCharsets.UTF_8))).limit(SAMPLES).toList();
+    });
+  }
+
   @Override
-  public Measured produce(int records, int callers, Schedule schedule) {
+  public Measured produce(Shape shape, Schedule schedule) {
+    List<ProducerRecord<byte[], byte[]>> samples = samples(shape.valueBytes());
+    int records = shape.records();
+    int callers = shape.clients();
+    KafkaProducer<byte[], byte[]> sender =
+        (long) records * shape.valueBytes() > DEFAULT_BATCH_SIZE ? largeProducer : producer;
     long startedAt = System.nanoTime();
     List<Future<Histogram>> running = new ArrayList<>();
     Histogram all = new Histogram(3);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < callers; i++) {
         int first = i * SAMPLES / callers;
-        running.add(threads.submit(() -> call(records, first, schedule, startedAt)));
+        running.add(threads.submit(() -> call(sender, samples, records, first, schedule, startedAt)));
       }
       for (Future<Histogram> caller : running) {
         all.add(caller.get());
@@ -130,11 +157,22 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
     long nanos = System.nanoTime() - startedAt;
     long requests = all.getTotalCount();
     schedule.addMissed(all);
+    writePageCache();
     return new Measured(requests, requests * records, nanos, all);
   }
 
+  /** Kafka leaves its writes to the kernel, which would otherwise flush them while Ottla is measured. */
+  private static void writePageCache() {
+    try {
+      Cluster.run("sync");
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException("cannot run sync", e);
+    }
+  }
+
   /** One caller: sends so many records, waits until all are acknowledged, and again. */
-  private Histogram call(int records, int first, Schedule schedule, long startedAt) throws Exception {
+  private static Histogram call(KafkaProducer<byte[], byte[]> producer, List<ProducerRecord<byte[], byte[]>> samples,
+      int records, int first, Schedule schedule, long startedAt) throws Exception {
     Histogram latencies = new Histogram(3);
     List<Future<RecordMetadata>> acks = new ArrayList<>(records);
     int next = first;
@@ -158,7 +196,7 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
   public long fill(long records) {
     List<Future<RecordMetadata>> acks = new ArrayList<>();
     for (long i = 0; i < records; i++) {
-      ProducerRecord<byte[], byte[]> sample = samples.get((int) (i % SAMPLES));
+      ProducerRecord<byte[], byte[]> sample = samples(options.valueBytes).get((int) (i % SAMPLES));
       acks.add(producer.send(new ProducerRecord<>(DRAINED, sample.key(), sample.value())));
     }
     try {

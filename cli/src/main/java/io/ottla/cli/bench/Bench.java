@@ -58,14 +58,20 @@ public final class Bench {
     for (int repetition = 0; repetition < options.repetitions; repetition++) {
       List<Bench> order = repetition % 2 == 0 ? all : all.reversed();
       for (Shape shape : options.shapes()) {
-        order.forEach(bench -> bench.measure(Work.produce(shape.records(), shape.clients()),
-            () -> bench.produce(shape, options.seconds)));
+        order.forEach(bench -> bench.measure(bench.work(shape), () -> bench.produce(shape, options.seconds)));
       }
       for (ReadFormat format : ReadFormat.values()) {
         order.stream().filter(bench -> bench.drains(format))
             .forEach(bench -> bench.measure(Work.drain(format), () -> bench.drain(format)));
       }
     }
+  }
+
+  /** Names a workload. The name includes the value size if it differs from the size in the report's setup lines. */
+  private Work work(Shape shape) {
+    Work work = Work.produce(shape.records(), shape.clients());
+    return shape.valueBytes() == options.valueBytes ? work
+        : new Work(work.name() + " of " + shape.valueBytes() + " bytes", work.clients());
   }
 
   private void measure(Work work, Supplier<Measured> row) {
@@ -106,8 +112,7 @@ public final class Bench {
   }
 
   private Measured produce(Shape shape, double seconds) {
-    Measured measured = target.produce(shape.records(), shape.clients(),
-        Schedule.lasting((long) (seconds * NANOS), options.rate));
+    Measured measured = target.produce(shape, Schedule.lasting((long) (seconds * NANOS), options.rate));
     if (measured.requests() == 0)
       throw new CommandFailure(ExitCode.FAILED, "nothing was produced");
     return measured;

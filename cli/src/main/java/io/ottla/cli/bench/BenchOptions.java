@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
 public final class BenchOptions {
   private static final List<Integer> DEFAULT_CLIENTS = List.of(1, 16, 64);
   private static final List<Integer> DEFAULT_RECORDS = List.of(1, 100);
+  private static final Shape LARGE_BATCHES = new Shape(250, 1024, 8);
 
   @Option(names = "--records", split = ",", paramLabel = "N",
       description = "Records per produce request. Each value is combined with each value of --connections. If neither "
@@ -70,16 +71,24 @@ public final class BenchOptions {
   @Nullable
   Path baselineFile;
 
-  /** A produce workload: the number of records per request and the number of concurrent clients. */
-  record Shape(int records, int clients) {}
+  /** Whether the default workloads include the one with large batches, which writes gigabytes per minute. */
+  public boolean largeBatches;
+
+  /** A produce workload: the records per request, the size of their values, and the number of concurrent clients. */
+  public record Shape(int records, int valueBytes, int clients) {}
 
   List<Shape> shapes() {
-    if (records.isEmpty() && connections.isEmpty())
-      return List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 64), new Shape(100, 4), new Shape(100, 16));
     List<Shape> shapes = new ArrayList<>();
+    if (records.isEmpty() && connections.isEmpty()) {
+      DEFAULT_CLIENTS.forEach(clients -> shapes.add(new Shape(1, valueBytes, clients)));
+      shapes.addAll(List.of(new Shape(100, valueBytes, 4), new Shape(100, valueBytes, 16)));
+      if (largeBatches)
+        shapes.add(LARGE_BATCHES);
+      return shapes;
+    }
     for (int size : records.isEmpty() ? DEFAULT_RECORDS : records) {
       for (int clients : connections.isEmpty() ? DEFAULT_CLIENTS : connections) {
-        shapes.add(new Shape(size, clients));
+        shapes.add(new Shape(size, valueBytes, clients));
       }
     }
     return shapes;

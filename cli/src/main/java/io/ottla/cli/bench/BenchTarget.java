@@ -3,10 +3,10 @@ package io.ottla.cli.bench;
 /** The system that a benchmark measures by producing and consuming records. The first failure ends the run. */
 public interface BenchTarget {
   /**
-   * Sends produce requests from concurrent clients until the schedule ends. Each request contains the given number of
-   * records and waits for the acknowledgment of all in-sync replicas.
+   * Sends produce requests from concurrent clients until the schedule ends. Each request waits for the
+   * acknowledgment of all in-sync replicas.
    */
-  Measured produce(int records, int clients, Schedule schedule);
+  Measured produce(BenchOptions.Shape shape, Schedule schedule);
 
   /**
    * Produces approximately the given number of records to the topic that {@link #drain} consumes.

@@ -1,5 +1,6 @@
 package io.ottla.cli.bench;
 
+import io.ottla.cli.bench.BenchOptions.Shape;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
@@ -10,6 +11,7 @@ import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +31,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   private final List<Endpoint> endpoints;
   private final ClusterClient client;
   private final Topics topics;
-  private final SampleRecords samples;
+  private final Map<Integer, SampleRecords> samplesByValueBytes = new HashMap<>();
   private final List<String> createdTopics = new ArrayList<>();
   private final String written;
   private final String drained;
@@ -44,7 +46,6 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     this.endpoints = servers.stream().map(server -> Endpoint.of(server, credentials)).toList();
     this.client = new ClusterClient(servers, REQUEST_TIMEOUT, _ -> {}, credentials);
     this.topics = new Topics(client);
-    this.samples = new SampleRecords(options.valueBytes, options.seed);
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
     this.written = options.topic.isEmpty() ? createTopic(name) : options.topic;
     if (options.idempotent && !topics.produceTarget(written).supportsKeys()) {
@@ -100,17 +101,18 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   }
 
   @Override
-  public Measured produce(int records, int clients, Schedule schedule) {
-    return produce(written, records, clients, Long.MAX_VALUE, options.overload, schedule);
+  public Measured produce(Shape shape, Schedule schedule) {
+    return produce(written, shape, Long.MAX_VALUE, options.overload, schedule);
   }
 
-  private Measured produce(String topic, int records, int clients, long requestsEach, boolean overload,
-      Schedule schedule) {
+  private Measured produce(String topic, Shape shape, long requestsEach, boolean overload, Schedule schedule) {
+    SampleRecords samples = samplesByValueBytes.computeIfAbsent(shape.valueBytes(),
+        bytes -> new SampleRecords(bytes, options.seed));
     List<ProduceScript> scripts = new ArrayList<>();
     int distinct = DISTINCT_CLIENTS * endpoints.size();
-    for (int i = 0; i < clients; i++) {
+    for (int i = 0; i < shape.clients(); i++) {
       ProduceScript like = i < distinct
-          ? new ProduceScript(endpoint(i), topic, options.format, records, samples, requestsEach)
+          ? new ProduceScript(endpoint(i), topic, options.format, shape.records(), samples, requestsEach)
           : scripts.get(i % distinct);
       scripts.add(new ProduceScript(like, i / distinct, overload));
     }
@@ -123,7 +125,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
 
   @Override
   public long fill(long records) {
-    return drained.isEmpty() ? 0 : produce(drained, FILL_RECORDS, FILL_CLIENTS,
+    return drained.isEmpty() ? 0 : produce(drained, new Shape(FILL_RECORDS, options.valueBytes, FILL_CLIENTS),
         Math.ceilDiv(records, FILL_RECORDS * FILL_CLIENTS), false, Schedule.untilDone()).records();
   }
 
