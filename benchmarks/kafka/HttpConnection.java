@@ -55,7 +55,7 @@ final class HttpConnection implements Closeable {
         length = Integer.parseInt(header.substring(CONTENT_LENGTH.length()).strip());
       }
     }
-    byte[] body = length < 0 ? chunks() : in.readNBytes(length);
+    byte[] body = status.startsWith("HTTP/1.1 204") ? new byte[0] : length < 0 ? chunks() : in.readNBytes(length);
     if (!status.startsWith("HTTP/1.1 2")) {
       throw new IOException(host + " returned " + status + ": " + new String(body, StandardCharsets.UTF_8));
     }
