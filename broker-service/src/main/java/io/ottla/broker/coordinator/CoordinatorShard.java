@@ -69,8 +69,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the coordinator of one partition of the offsets topic for one leader epoch of this broker. Requests execute one
- * at a time, and each response is sent once the records that it depends on are committed. A request that waits for a
- * group change does not occupy a thread. Thread-safe.
+ * at a time, and each response is sent once the records that it depends on are committed, except in {@link #beginPoll}.
+ * A request that waits for a group change does not occupy a thread. Thread-safe.
  */
 final class CoordinatorShard {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
