@@ -24,7 +24,7 @@ record HttpReads(URI url, String topic, int partitions, int records) {
       while (System.nanoTime() < deadline) {
         String instance = join(http);
         for (int i = 0; i < WARMUP_POLLS_PER_GROUP && System.nanoTime() < deadline; i++) {
-          get(http, "/topics/" + topic + "/partitions/" + i % partitions + "/records?timeout=0&offset=0&max_bytes=1000");
+          get(http, "/topics/" + topic + "/partitions/" + i % partitions + "/records?offset=0&max_bytes=1000");
           get(http, instance + "/records?timeout=0&max_bytes=1000");
         }
         http.request("DELETE", instance, "");

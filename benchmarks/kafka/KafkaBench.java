@@ -96,8 +96,8 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
       Bench ofOttla = new Bench(options, http, line -> System.err.println("Ottla: " + line));
       Bench.runInterleaved(List.of(ofKafka, ofOttla));
       BenchReport peer = ofKafka.report("Apache Kafka " + version, setting).with(Map.of("cluster",
-          "3 controllers, 3 brokers, with Kafka's defaults: records are not forced to disk before the ack", "batch.size",
-          largeBatchSize + " for requests with more than " + DEFAULT_BATCH_SIZE + " bytes of values"));
+          "3 controllers, 3 brokers, with Kafka's defaults: records are not forced to disk before the ack",
+          "batch.size", largeBatchSize + " for requests with more than " + DEFAULT_BATCH_SIZE + " bytes of values"));
       http.durability().ifPresent(durability -> setting.put("durability", durability));
       setting.put("requests go to", allBrokers ? "all brokers" : "one broker");
       ofOttla.report("Ottla", setting).publishBeside(peer, options, System.out::println);

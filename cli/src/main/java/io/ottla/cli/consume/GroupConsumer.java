@@ -53,7 +53,8 @@ final class GroupConsumer {
    * @param skippedTo by partition, the position after the poll if it is beyond the last record
    * @param succeeded false if the poll failed, in which case an empty page does not mean that there are no more records
    */
-  record Page(List<FetchedRecord> records, List<OffsetReset> resets, Map<Partition, Long> skippedTo, boolean succeeded) {}
+  record Page(List<FetchedRecord> records, List<OffsetReset> resets, Map<Partition, Long> skippedTo,
+      boolean succeeded) {}
 
   /**
    * The consumer's configuration.

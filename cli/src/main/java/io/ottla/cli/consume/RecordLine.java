@@ -30,7 +30,8 @@ final class RecordLine {
     start.append("\",\"partition\":").append(record.partition()).append(",\"offset\":").append(record.offset());
     if (timestamp != null)
       start.append(",\"timestamp\":").append(timestamp.longValue());
-    return concat(utf8(start.append(",\"key\":").toString()), json("key", record.key()), VALUE, json("value", record.value()),
+    return concat(utf8(start.append(",\"key\":").toString()), json("key", record.key()), VALUE,
+        json("value", record.value()),
         headers == null ? END : utf8(",\"headers\":" + headers + "}\n"));
   }
 

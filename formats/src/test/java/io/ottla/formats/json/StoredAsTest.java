@@ -27,7 +27,8 @@ class StoredAsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "user-7", "null", " 1", "{\n}", "[1,\t2,3,4,5,6,\r7,8,9,10,11]", "1 2", "{\"a\":1,\"a\":2}", "{", "naïve"})
+  @ValueSource(strings = {"", "user-7", "null", " 1", "{\n}", "[1,\t2,3,4,5,6,\r7,8,9,10,11]", "1 2",
+      "{\"a\":1,\"a\":2}", "{", "naïve"})
   void otherTextIsText(String stored) {
     assertThat(StoredAs.of(stored.getBytes(StandardCharsets.UTF_8))).isEqualTo(StoredAs.TEXT);
   }
@@ -66,7 +67,8 @@ class StoredAsTest {
     }
     StringJoiner parts = kind == 1 ? new StringJoiner(",", "[", "]") : new StringJoiner(", ", "{", "}");
     for (int left = random.nextInt(4); left > 0; left--) {
-      String name = kind == 1 ? "" : "\"" + NAMES.get(random.nextInt(random.nextInt(8) == 0 ? NAMES.size() : 6)) + "\":";
+      String name =
+          kind == 1 ? "" : "\"" + NAMES.get(random.nextInt(random.nextInt(8) == 0 ? NAMES.size() : 6)) + "\":";
       parts.add(name + value(random, depth - 1));
     }
     return parts.toString();
