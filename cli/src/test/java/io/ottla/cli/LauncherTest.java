@@ -26,15 +26,15 @@ class LauncherTest {
     Files.writeString(place.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
     Files.writeString(java, """
         #!/bin/sh
-        output=/dev/stdout
+        mode= cache=
         while [ "$1" != -jar ]; do
           case $1 in
-            -XX:AOTCacheOutput=*) output=${1#*=} ;;
-            -XX:AOTCache=*) cat "${1#*=}" ;;
+            -XX:AOTMode=*) mode=${1#*=} ;;
+            -XX:AOTCache=*) cache=${1#*=} ;;
           esac
           shift
         done
-        if [ "$output" = /dev/stdout ]; then cat "$2"; else cat "$2" >"$output"; fi
+        if [ "$mode" = create ]; then cat "$2" >"$cache"; else cat ${cache:+"$cache"} "$2"; fi
         """);
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
   }
