@@ -104,7 +104,7 @@ test('a record opens in the pane and at its permalink, and the list can be downl
   assert.deepEqual(value, order(1497));
   const group = uniqueName('billing');
   await api('PUT', `/consumers/${group}/offsets`, { offsets: [{ topic, partition, offset: offset + 1 }] });
-  t.after(() => v3('DELETE', `/consumer-groups/${group}`));
+  t.after(() => v3('DELETE', `/consumer-groups/${group}`).catch(() => {})); // The group may expire with its topic.
 
   await page.locator('.records tbody tr').nth(2).locator('.key').click();
   assert.equal(await shownValue(page), JSON.stringify(order(1497), null, 2));
