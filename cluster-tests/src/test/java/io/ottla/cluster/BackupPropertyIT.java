@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * same records, the same effective settings and the same next record for each group. Each topic has a history of its
  * own; {@code -Dottla.backup.seed=N} selects others.
  */
+@Tag("slow")
 class BackupPropertyIT {
   private static final long SEED = Long.getLong("ottla.backup.seed", 1);
   private static final int TOPICS = 8;

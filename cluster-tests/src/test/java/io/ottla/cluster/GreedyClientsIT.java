@@ -29,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Clients ask for as much as they may, at once, of brokers with the heap that {@code ottla up} gives them: no process
  * ends, and small requests go on beside them. {@code -Dottla.greedy.seconds=600} keeps at it for longer.
  */
+@Tag("slow")
 class GreedyClientsIT {
   private static final String TOPIC = "large";
   private static final int PARTITIONS = 4;
