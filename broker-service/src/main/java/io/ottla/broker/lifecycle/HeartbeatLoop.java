@@ -21,7 +21,7 @@ public final class HeartbeatLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
   /** The heartbeat interval during a controlled shutdown. It is short because any response may permit the shutdown. */
   private static final int SHUTDOWN_INTERVAL_MS = 50;
-  /** The interval after a failed heartbeat. It is short because the broker's lease is running out. */
+  /** The interval after a failed heartbeat and while the broker is fenced, because it needs a new lease soon. */
   private static final int RETRY_INTERVAL_MS = 250;
   /** The minimum time between heartbeats, regardless of how many requests call {@link #fetchCommitIndex}. */
   private static final long MIN_INTERVAL_MS = 10;
@@ -152,8 +152,10 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   private int nextIntervalMs() {
     synchronized (monitor) {
-      return Math.min(intervalMs,
-          wantShutdown ? SHUTDOWN_INTERVAL_MS : committed == NO_RESPONSE ? RETRY_INTERVAL_MS : intervalMs);
+      if (wantShutdown) {
+        return Math.min(intervalMs, SHUTDOWN_INTERVAL_MS);
+      }
+      return committed == NO_RESPONSE || session.fenced() ? Math.min(intervalMs, RETRY_INTERVAL_MS) : intervalMs;
     }
   }
 
