@@ -26,6 +26,7 @@ final class FakeMetadataSource implements MetadataSource {
     boolean gone;
     boolean hearsLeader = true;
     byte @Nullable [] damagedSnapshot;
+    BooleanSupplier overtaken = () -> false;
     int fetches;
     int snapshots;
     int snapshotsOpen;
@@ -87,6 +88,7 @@ final class FakeMetadataSource implements MetadataSource {
 
   @Override
   public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken) throws IOException {
+    controllers.get(at).overtaken = overtaken;
     return controllers.get(at).page(fromIndex, maxBytes);
   }
 

@@ -155,6 +155,21 @@ class MetadataFollowerTest {
     checkCaughtUp();
   }
 
+  @Test
+  void onlyAnIdlePollIsAbandonedWhenAHeartbeatReportsNewEntries() throws Exception {
+    Controller controller = new Controller(log);
+    MetadataFollower follower = follower(controller);
+    follower.round();
+    follower.round();
+    assertThat(controller.overtaken.getAsBoolean()).isFalse();
+    log.create("a", 1, 1, 2, 3);
+    catalog.updateCommitIndex(log.end());
+    assertThat(controller.overtaken.getAsBoolean()).isTrue();
+
+    follower.round();
+    assertThat(controller.overtaken.getAsBoolean()).as("a fetch of known entries runs to its end").isFalse();
+  }
+
   /** M37. */
   @Test
   void anotherClustersMetadataIsRefused() throws Exception {
