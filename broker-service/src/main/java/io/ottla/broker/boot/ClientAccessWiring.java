@@ -7,6 +7,7 @@ import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.SessionCookies;
+import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessTokens;
@@ -89,9 +90,9 @@ class ClientAccessWiring {
 
   @Bean
   RequestFilter authenticationFilter(NodeConfig config, Authenticator authenticator, SessionCookies sessions,
-      Admission admission) {
+      Admission admission, StartedInterceptor started) {
     return new AuthenticationFilter(config.security().mechanisms(), authenticator, sessions, admission,
-        ClientApiWiring.byPort(config, (at, _) -> at.name()));
+        started::requireStarted, ClientApiWiring.byPort(config, (at, _) -> at.name()));
   }
 
   private static void warnOfOpenListeners(NodeConfig config) {

@@ -33,14 +33,16 @@ public final class AuthenticationFilter implements RequestFilter {
   private final Authenticator authenticator;
   private final SessionCookies sessions;
   private final Admission admission;
+  private final Runnable requireStarted;
   private final IntFunction<String> listeners;
 
   /**
+   * @param requireStarted throws while the broker is still loading its metadata
    * @param listeners returns the name of the listener on a port
    */
   public AuthenticationFilter(Set<Mechanism> mechanisms, Authenticator authenticator, SessionCookies sessions,
-      Admission admission,
-      IntFunction<String> listeners) {
+      Admission admission, Runnable requireStarted, IntFunction<String> listeners) {
+    this.requireStarted = requireStarted;
     this.listeners = listeners;
     this.mechanisms = mechanisms;
     this.authenticator = authenticator;
@@ -54,6 +56,10 @@ public final class AuthenticationFilter implements RequestFilter {
     request.setAttribute(FILTER, this);
     RequestContext context;
     try {
+      if (!mechanisms.isEmpty()) {
+        // Without its users, the broker would reject valid credentials, start a back-off and end console sessions.
+        requireStarted.run();
+      }
       Authentication authentication = sessions.authenticate(request, response);
       if (authentication == null) {
         authentication =

@@ -49,10 +49,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
       throws InterruptedException {
     boolean first = !started;
     if (first) {
-      long registration = view.brokerEpoch();
-      if (registration < 0 || view.image().index() < registration) {
-        throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker is still starting.");
-      }
+      requireStarted();
       started = true;
     }
     if (topic != null && !view.outdated()) {
@@ -61,6 +58,16 @@ public final class StartedInterceptor implements HandlerInterceptor {
     if ((first || isUncertain(topic, partition)) && !view.catchUp(CATCH_UP_TIMEOUT) && isUncertain(topic, partition)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
           "This broker's metadata may be out of date, and no controller responds. Retry the request.");
+    }
+  }
+
+  /** Throws a retriable error until the metadata includes this broker's registration. */
+  public void requireStarted() {
+    if (!started) {
+      long registration = view.brokerEpoch();
+      if (registration < 0 || view.image().index() < registration) {
+        throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker is still starting.");
+      }
     }
   }
 

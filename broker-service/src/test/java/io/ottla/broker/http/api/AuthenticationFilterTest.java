@@ -31,7 +31,7 @@ class AuthenticationFilterTest {
         usage));
     AuthenticationFilter authenticationFilter =
         new AuthenticationFilter(Set.of(), mock(Authenticator.class), mock(SessionCookies.class), admission,
-            _ -> "CLIENT");
+            () -> {}, _ -> "CLIENT");
 
     assertThatThrownBy(() -> authenticationFilter.enter(request, new MockHttpServletResponse(), () -> {
       throw new IOException("Broken pipe");

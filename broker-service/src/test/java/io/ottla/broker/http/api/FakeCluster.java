@@ -206,6 +206,11 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
         && changes.isEmpty();
   }
 
+  /** Empties the metadata, as on a broker that has just started. */
+  void clearMetadata() {
+    image = MetadataImage.EMPTY;
+  }
+
   private static MetadataImage build() {
     List<MetadataRecord> records = new ArrayList<>();
     for (int id = 1; id <= 4; id++) {
