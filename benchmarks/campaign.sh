@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Fault-injection test. It starts a dedicated cluster of three controllers and three brokers, injects every supported
-# fault under load, and then checks the history that the clients observed.
+# The fault run. It starts three controllers and three brokers with ACLs, injects every fault while all workloads are
+# active, and then checks what the clients have observed.
 #   benchmarks/campaign.sh --seed 7 --minutes 10 [--faults KILL,STOP,CUT] [--combined]
-#   benchmarks/campaign.sh --kafka                     add Kafka's idempotent producers and consumer groups to the load
+#   benchmarks/campaign.sh --workloads QUEUE --workers 20 --load 10   concentrate the load on one feature
 #   benchmarks/campaign.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
 #   benchmarks/campaign.sh --small-disks               give each node a small file system that fills up; requires root
 #   OTTLA_BENCH_KEEP=1   keep the data, logs and history after a successful run too
-# The test is FaultInjectionIT in cluster-tests, which lists all options.
+# The test is FaultInjectionIT in cluster-tests, and RunOptions lists all options.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -32,4 +32,5 @@ case " $* " in *" --small-disks "*)
   done ;;
 esac
 cd "$root"
+cluster-tests/kafka-clients/install.sh kafka
 mvn -B -pl cluster-tests -am verify -Dit.test=FaultInjectionIT "-Dottla.faults=--minutes 5 --data-dir $data $*"

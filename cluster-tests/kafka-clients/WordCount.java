@@ -25,7 +25,7 @@ public final class WordCount {
         "default.value.serde", Serdes.StringSerde.class,
         "commit.interval.ms", 200));
     for (String setting : List.of(args).subList(3, args.length)) {
-      settings.put(setting.split("=")[0], setting.split("=")[1]);
+      settings.put(setting.split("=")[0], setting.split("=", 2)[1]);
     }
     try (var streams = new KafkaStreams(builder.build(), new StreamsConfig(settings))) {
       streams.setUncaughtExceptionHandler(failure -> {

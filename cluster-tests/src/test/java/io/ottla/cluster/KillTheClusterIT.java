@@ -2,16 +2,14 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.cluster.faults.CheckedRun.Clients;
 import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.RunOptions;
 import io.ottla.cluster.faults.Workload;
-import io.ottla.cluster.history.Terms;
 import io.ottla.cluster.history.Verdict;
 import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.StoredRecord;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +29,6 @@ class KillTheClusterIT {
   private static final int PARTITIONS = 6;
   private static final int RECORDS = 3_000;
   private static final int QUARTER = RECORDS / 4;
-  private static final Duration PROGRESS = Duration.ofMinutes(1);
   private static final Duration RECOVERY = Duration.ofSeconds(90);
 
   @RegisterExtension
@@ -44,13 +41,13 @@ class KillTheClusterIT {
   private final Map<Integer, List<StoredRecord>> before = new TreeMap<>();
 
   @Test
-  void everyAcknowledgedRecordSurvivesKillsOfALeaderTheActiveControllerAndTheWholeCluster() throws IOException {
-    CheckedRun.say("seed " + seed);
-    Verdict verdict = new CheckedRun(cluster, new Clients(6, 1, 1, 0, false, Duration.ofSeconds(15)), seed)
-        .run(directory.resolve("history.jsonl"), Terms.USUAL, (workload, _) -> {
-          killLeaderAndController(workload);
+  void everyAcknowledgedRecordSurvivesKillsOfALeaderTheActiveControllerAndTheWholeCluster() throws Exception {
+    CheckedRun.log("seed " + seed);
+    RunOptions options = RunOptions.parse("--workloads HTTP --readers 1 --consumers 1 --load 20");
+    Verdict verdict = CheckedRun.execute(cluster, options, directory.resolve("history.jsonl"), run -> {
+          killLeaderAndController(run);
           before.putAll(last().readAll(TOPIC, PARTITIONS, RECOVERY));
-          killEverything(workload);
+          killEverything(run);
         });
     System.out.print(verdict.text());
     assertThat(verdict.isClean()).as(verdict.text()).isTrue();
@@ -59,31 +56,35 @@ class KillTheClusterIT {
         .as("records of partition %s", partition).startsWith(records.toArray(StoredRecord[]::new)));
   }
 
+  private static void awaitMore(CheckedRun run, int records) {
+    run.await(records + " more records are acknowledged", Workload.growth(run.topics()::acknowledged, records));
+  }
+
   private BrokerApi last() {
     return cluster.api(cluster.brokers().getLast());
   }
 
-  private void killLeaderAndController(Workload workload) {
-    workload.awaitMore(QUARTER, PROGRESS);
+  private void killLeaderAndController(CheckedRun run) {
+    awaitMore(run, QUARTER);
     Node leader = cluster.node(last().describe(TOPIC).leaderOf(0));
     leader.kill();
-    CheckedRun.say("killed the leader of partition 0, " + leader);
-    workload.awaitMore(QUARTER, PROGRESS);
+    CheckedRun.log("killed the leader of partition 0, " + leader);
+    awaitMore(run, QUARTER);
     Node active = cluster.awaitActiveController(RECOVERY);
     active.kill();
-    CheckedRun.say("killed the active controller, " + active);
-    workload.awaitMore(QUARTER, PROGRESS);
+    CheckedRun.log("killed the active controller, " + active);
+    awaitMore(run, QUARTER);
     cluster.startAll(random.nextBoolean() ? List.of(leader, active) : List.of(active, leader));
-    workload.awaitMore(QUARTER, PROGRESS);
+    awaitMore(run, QUARTER);
     cluster.awaitReady();
   }
 
-  private void killEverything(Workload workload) {
+  private void killEverything(CheckedRun run) {
     cluster.killTogether(cluster.nodes());
     List<Node> order = cluster.inAnotherOrder(random);
-    CheckedRun.say("killed everything, starting again as " + order);
+    CheckedRun.log("killed everything, starting again as " + order);
     cluster.startAll(order);
     cluster.awaitReady();
-    workload.awaitMore(QUARTER / 2, PROGRESS);
+    awaitMore(run, QUARTER / 2);
   }
 }

@@ -1,100 +1,221 @@
 package io.ottla.cluster.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.HistoryChecker;
 import io.ottla.cluster.history.HistoryFile;
 import io.ottla.cluster.history.HistoryWriter;
 import io.ottla.cluster.history.Outcome;
-import io.ottla.cluster.history.Terms;
 import io.ottla.cluster.history.Verdict;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Clients at work while something happens to the cluster; then it has to recover, everything in it is looked at, and
- * the history of all calls is judged. One thread.
+ * Runs workloads while a scenario disturbs the cluster. It then waits for the cluster to recover, and runs each
+ * workload's checker and the checker of the history. The run fails if a node exits unexpectedly.
  */
 public final class CheckedRun {
-  private static final int REPLICAS = 3;
-  private static final Duration SETTLED = Duration.ofMinutes(1);
+  public static final int REPLICAS = 3;
+  /** The time after which a wait counts as a hang. */
+  public static final Duration DEADLINE = Duration.ofMinutes(3);
+  /** How long a client retries a request. Consecutive faults can keep the cluster unavailable for minutes. */
+  public static final Duration RETRY_DEADLINE = Duration.ofMinutes(10);
 
   private final ClusterHarness cluster;
-  private final Clients clients;
-  private final long seed;
-  private @Nullable KafkaWorkload kafka;
+  private final RunOptions options;
+  private final HistoryWriter history;
+  private final ClientThreads threads;
+  private final Administrator administrator;
+  private final RecordedTopics topics = new RecordedTopics();
+  private final Map<String, Workload> workloads = new LinkedHashMap<>();
+  private volatile Predicate<Node> reachable = _ -> true;
+  private volatile long availableSince = Long.MAX_VALUE;
 
-  /**
-   * How many there are of each.
-   *
-   * @param pauseMs the longest time between an answer and the next produce
-   * @param churn whether topics come and go as well: a broker that does not know a new topic yet refuses records for
-   *     it, so not where nothing may fail
-   * @param limit of each call
-   */
-  public record Clients(int producers, int readers, int consumers, int pauseMs, boolean churn, Duration limit) {}
-
-  /** What happens to the cluster while clients are at work. */
-  public interface Course {
-    void run(Workload workload, HistoryWriter history);
-  }
-
-  /** @param cluster runs, with at least three brokers */
-  public CheckedRun(ClusterHarness cluster, Clients clients, long seed) {
+  private CheckedRun(ClusterHarness cluster, RunOptions options, HistoryWriter history, ClientThreads threads) {
     this.cluster = cluster;
-    this.clients = clients;
-    this.seed = seed;
-  }
-
-  /** Adds Kafka clients to the HTTP clients. */
-  CheckedRun with(KafkaWorkload added) {
-    kafka = added;
-    return this;
+    this.options = options;
+    this.history = history;
+    this.threads = threads;
+    administrator = new Administrator(cluster);
   }
 
   /**
-   * Runs it.
-   *
-   * @param file where the history goes
+   * @param cluster a running cluster with three brokers
+   * @param file the file to which the history is written
    */
-  public Verdict run(Path file, Terms terms, Course course) throws IOException {
-    try (HistoryWriter history = new HistoryWriter(file)) {
-      RecordingClient client = new RecordingClient(history, clients.limit());
-      Node broker = cluster.brokers().getFirst();
-      Workload.TOPICS.forEach((topic, partitions) -> {
-        if (client.create("setup", broker, topic, partitions, REPLICAS) != Outcome.OK
-            || !Waiting.holdsWithin(SETTLED, () -> cluster.isInSync(topic))) {
-          throw new IllegalStateException("cannot create " + topic + " and have it in sync");
-        }
-      });
-      FinalInspection inspection = new FinalInspection(cluster, history, client);
-      Workload workload = new Workload(cluster, client, seed);
-      try (workload) {
-        workload.start(clients);
-        if (kafka != null) {
-          kafka.start(workload, history, terms);
-        }
-        course.run(workload, history);
-        inspection.awaitRecovery();
-        workload.stopProducing();
-        if (kafka != null) {
-          kafka.awaitDelivery(workload, history);
-        }
+  public static Verdict execute(ClusterHarness cluster, RunOptions options, Path file, Consumer<CheckedRun> scenario)
+      throws Exception {
+    try (HistoryWriter history = new HistoryWriter(file);
+        ClientThreads threads = new ClientThreads(options.seed, options.load)) {
+      CheckedRun run = new CheckedRun(cluster, options, history, threads);
+      try {
+        run.start();
+        scenario.accept(run);
+        run.finish();
+      } finally {
+        run.workloads.values().forEach(Workload::close);
       }
-      workload.check();
-      inspection.inspect();
     }
-    return HistoryChecker.check(new HistoryFile(file), terms);
+    return HistoryChecker.check(new HistoryFile(file), options.terms());
   }
 
-  /** For a person who watches. */
-  public static void say(String line) {
+  private void start() throws Exception {
+    for (Class<? extends Workload> type : options.workloads()) {
+      String name = Implementations.name(type);
+      workloads.put(name, ReflectionSupport.newInstance(type, new WorkloadContext(this, name)));
+    }
+    // A broker that knows these topics has also applied the earlier users and ACLs.
+    RecordedTopics.PARTITIONS.forEach((topic, partitions) -> assertThat(
+        adminClient().create("setup", cluster.brokers().getFirst(), topic, partitions, REPLICAS))
+        .as("the creation of %s", topic).isEqualTo(Outcome.OK));
+    awaitHealthy();
+    for (Workload workload : workloads.values()) {
+      workload.start();
+    }
+    awaitProgress();
+  }
+
+  private RecordingClient adminClient() {
+    return new RecordingClient(cluster.clientHttp(), history, options.requestTimeout());
+  }
+
+  private void finish() throws Exception {
+    awaitHealthy();
+    awaitProgress();
+    threads.stopProducers();
+    for (Workload workload : workloads.values()) {
+      workload.drain();
+    }
+    threads.stop();
+    for (Map.Entry<String, Workload> workload : workloads.entrySet()) {
+      try {
+        log(workload.getKey() + ": " + workload.getValue().check());
+      } catch (AssertionError e) {
+        history.add(new Event.Observation("the check of " + workload.getKey(), false, e.toString()));
+      }
+    }
+    new FinalInspection(this, adminClient()).inspect();
+    checkProcesses();
+  }
+
+  /** Fails if a node has exited unexpectedly or a client has failed. */
+  void checkProcesses() {
+    assertThat(cluster.nodes().stream().filter(Node::endedByItself)).as("nodes that exited unexpectedly").isEmpty();
+    threads.check();
+  }
+
+  public void await(String description, BooleanSupplier condition) {
+    await(() -> description, condition);
+  }
+
+  /** Waits for a condition. After the deadline, it saves the nodes' thread dumps and fails. */
+  public void await(Supplier<String> description, BooleanSupplier condition) {
+    if (!Waiting.holdsWithin(DEADLINE, () -> {
+      checkProcesses();
+      return condition.getAsBoolean();
+    })) {
+      cluster.nodes().stream().filter(Node::isRunning).forEach(Node::dumpThreads);
+      throw new AssertionError("not within " + DEADLINE.toSeconds() + " s: " + description.get());
+    }
+  }
+
+  /** Waits until all nodes are ready and all replicas of the permanent topics are in sync. */
+  public void awaitHealthy() {
+    cluster.nodes().forEach(node -> await(node + " is ready", () -> cluster.internal().isReady(node)));
+    listTopics(cluster.brokers().getFirst()).stream().filter(topic -> !topic.startsWith(RecordedTopics.TEMPORARY))
+        .forEach(topic -> await("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic)));
+  }
+
+  List<String> listTopics(Node broker) {
+    return Waiting.until("the topics at " + broker, DEADLINE, () -> cluster.api(broker).topics(), () -> "");
+  }
+
+  /** Waits until every workload has completed new work. */
+  public void awaitProgress() {
+    Map<String, BooleanSupplier> conditions = new LinkedHashMap<>();
+    workloads.forEach((name, workload) -> conditions.put(name, workload.progress()));
+    long start = System.nanoTime();
+    Map<String, Long> seconds = new LinkedHashMap<>();
+    await(() -> "progress of " + conditions.keySet(), () -> {
+      conditions.keySet().forEach(name -> seconds.put(name, Duration.ofNanos(System.nanoTime() - start).toSeconds()));
+      conditions.values().removeIf(BooleanSupplier::getAsBoolean);
+      return conditions.isEmpty();
+    });
+    log("progress after seconds: " + seconds);
+  }
+
+  /** Runs a disturbance during which the other brokers must continue to serve requests. */
+  public void whileAvailable(Runnable disturbance) {
+    availableSince = System.nanoTime();
+    disturbance.run();
+    availableSince = Long.MAX_VALUE;
+  }
+
+  /** Returns whether the cluster has had to be available ever since the given {@link System#nanoTime}. */
+  public boolean mustHaveServedSince(long start) {
+    return availableSince <= start;
+  }
+
+  /** Restricts the brokers that {@link #broker} returns, as a load balancer does. */
+  void routeTo(Predicate<Node> brokers) {
+    reachable = brokers;
+  }
+
+  /** Returns a random broker, which may be down. */
+  public Node broker(Random random) {
+    return any(cluster.brokers().stream().filter(reachable).toList(), random);
+  }
+
+  public <T extends Workload> Optional<T> workload(Class<T> type) {
+    return Optional.ofNullable(workloads.get(Implementations.name(type))).map(type::cast);
+  }
+
+  public ClusterHarness cluster() {
+    return cluster;
+  }
+
+  public RunOptions options() {
+    return options;
+  }
+
+  public HistoryWriter history() {
+    return history;
+  }
+
+  public ClientThreads threads() {
+    return threads;
+  }
+
+  public RecordedTopics topics() {
+    return topics;
+  }
+
+  Administrator administrator() {
+    return administrator;
+  }
+
+  public static <T> T any(List<T> list, Random random) {
+    return list.get(random.nextInt(list.size()));
+  }
+
+  public static void log(String line) {
     System.out.println(LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + " " + line);
   }
 }

@@ -8,62 +8,40 @@ import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.QuorumView;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 
-/** When all faults are over: whether the cluster comes back, and what is in it. One thread. */
+/** Compares the replicas and writes the final contents of the topics to the history, after all clients have stopped. */
 final class FinalInspection {
-  private static final Duration RECOVERY = Duration.ofMinutes(3);
   private static final int READ_BYTES = 1 << 20;
 
+  private final CheckedRun run;
   private final ClusterHarness cluster;
   private final HistoryWriter history;
   private final RecordingClient client;
+  private final Map<String, Boolean> compacted = new HashMap<>();
   private Map<String, Event.Replicas> replicas = Map.of();
 
-  FinalInspection(ClusterHarness cluster, HistoryWriter history, RecordingClient client) {
-    this.cluster = cluster;
-    this.history = history;
+  FinalInspection(CheckedRun run, RecordingClient client) {
+    this.run = run;
+    this.cluster = run.cluster();
+    this.history = run.history();
     this.client = client;
   }
 
-  /** Waits for the cluster to come back while clients are still at work, and notes whether it did. */
-  void awaitRecovery() {
-    observe("all nodes are ready", () -> cluster.nodes().stream().allMatch(cluster.internal()::isReady));
-    for (String topic : Workload.TOPICS.keySet()) {
-      observe("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic));
-    }
-  }
-
-  /** Looks at everything, now that no client is at work. */
   void inspect() {
-    observe("all controllers have the same metadata", this::metadataAgrees);
+    run.await("all controllers have the same metadata", this::metadataAgrees);
     List<String> topics = listTopics();
     for (String topic : topics) {
-      observe("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic));
+      run.await("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic));
     }
-    if (!Waiting.holdsWithin(RECOVERY, this::replicasAgree)) {
-      CheckedRun.say("replicas do not become equal");
-    }
+    history.add(new Event.Observation("all replicas become equal",
+        Waiting.holdsWithin(CheckedRun.DEADLINE, this::replicasAgree), ""));
     replicas.values().forEach(history::add);
-    topics.stream().filter(topic -> !isCompacted(topic)).forEach(this::readThroughEveryBroker);
-  }
-
-  private void observe(String what, BooleanSupplier condition) {
-    long start = System.nanoTime();
-    boolean holds = Waiting.holdsWithin(RECOVERY, condition);
-    long tookMs = Duration.ofNanos(System.nanoTime() - start).toMillis();
-    if (!holds || tookMs > 1_000) {
-      CheckedRun.say(what + ": " + holds + " after " + tookMs + " ms");
-    }
-    if (!holds) {
-      cluster.nodes().forEach(Node::dumpThreads);
-    }
-    history.add(new Event.Observation(what, holds, "after " + tookMs + " ms"));
+    topics.stream().filter(RecordedTopics::contains).forEach(this::readThroughEveryBroker);
   }
 
   private boolean metadataAgrees() {
@@ -78,7 +56,7 @@ final class FinalInspection {
   private List<String> listTopics() {
     List<String> last = List.of();
     for (Node broker : cluster.brokers()) {
-      last = Waiting.until("topics at " + broker, RECOVERY, () -> cluster.api(broker).topics(), () -> "");
+      last = run.listTopics(broker);
       history.add(new Event.TopicList(broker.id(), last));
     }
     return last;
@@ -100,14 +78,16 @@ final class FinalInspection {
             + replica.digest()).distinct().count() == 1);
   }
 
-  /** Each replica of the offsets topic compacts its log at a different time, so only their offsets are comparable. */
-  private static boolean isCompacted(String topic) {
-    return topic.equals(KafkaWorkload.OFFSETS_TOPIC);
+  /** Each replica compacts its log at a different time, so only the offsets of compacted topics are comparable. */
+  private boolean isCompacted(String topic) {
+    return compacted.computeIfAbsent(topic,
+        _ -> cluster.clientHttp().getJson(cluster.brokers().getFirst().clientUrl() + "/topics/" + topic, CheckedRun.DEADLINE)
+            .at("/configs/cleanup.policy").asText().contains("compact"));
   }
 
   private void readThroughEveryBroker(String topic) {
     for (Node broker : cluster.brokers()) {
-      int partitions = Waiting.until(topic + " at " + broker, RECOVERY, () -> cluster.api(broker).describe(topic),
+      int partitions = Waiting.until(topic + " at " + broker, CheckedRun.DEADLINE, () -> cluster.api(broker).describe(topic),
           () -> "").partitions().size();
       for (int partition = 0; partition < partitions; partition++) {
         readToTheEnd(broker, topic, partition);
@@ -116,7 +96,7 @@ final class FinalInspection {
   }
 
   private void readToTheEnd(Node broker, String topic, int partition) {
-    long deadline = System.nanoTime() + RECOVERY.toNanos();
+    long deadline = System.nanoTime() + CheckedRun.DEADLINE.toNanos();
     long from = 0;
     boolean more = true;
     while (more && System.nanoTime() < deadline) {

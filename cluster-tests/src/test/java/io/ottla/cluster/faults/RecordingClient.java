@@ -6,8 +6,8 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.HistoryWriter;
 import io.ottla.cluster.history.Outcome;
-import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.BrokerApi;
+import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.TopicOutcome;
@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** What clients do, each call written down with its outcome. Any thread, but one call at a time of each process. */
-final class RecordingClient {
-  private final Http http = new Http();
+public final class RecordingClient {
+  private final Http http;
   private final HistoryWriter history;
   private final Duration limit;
 
   /** @param limit of each call */
-  RecordingClient(HistoryWriter history, Duration limit) {
+  public RecordingClient(Http http, HistoryWriter history, Duration limit) {
+    this.http = http;
     this.history = history;
     this.limit = limit;
   }
@@ -35,7 +36,7 @@ final class RecordingClient {
   }
 
   /** Sends records in one request with acks=all. */
-  List<Event.Produce> produce(String process, Node broker, String topic, List<KeyedValue> records) {
+  public List<Event.Produce> produce(String process, Node broker, String topic, List<KeyedValue> records) {
     long start = System.nanoTime();
     List<WriteOutcome> outcomes = api(broker).produce(topic, records, limit);
     long end = System.nanoTime();
@@ -58,10 +59,10 @@ final class RecordingClient {
   }
 
   /** The result of a read: where to go on, and how it ended. */
-  record ReadEnd(long next, Outcome outcome) {}
+  public record ReadEnd(long next, Outcome outcome) {}
 
   /** Reads from an offset. */
-  ReadEnd read(String process, Event.Reader reader, Node broker, String topic, int partition, long from, long waitMs,
+  public ReadEnd read(String process, Event.Reader reader, Node broker, String topic, int partition, long from, long waitMs,
       int maxBytes) {
     long start = System.nanoTime();
     Result result = api(broker).read(topic, partition, from, waitMs, maxBytes, limit);
@@ -79,7 +80,7 @@ final class RecordingClient {
   }
 
   /** Asks for the end of a partition. */
-  void end(String process, Node broker, String topic, int partition) {
+  public void end(String process, Node broker, String topic, int partition) {
     long start = System.nanoTime();
     Result result = api(broker).offsets(topic, partition, limit);
     long end = System.nanoTime();
@@ -95,13 +96,13 @@ final class RecordingClient {
   }
 
   /** Creates a topic. */
-  Outcome create(String process, Node broker, String topic, int partitions, int replicas) {
+  public Outcome create(String process, Node broker, String topic, int partitions, int replicas) {
     return change(process, broker, true, topic, partitions,
         () -> api(broker).createTopic(topic, partitions, replicas, limit));
   }
 
   /** Deletes a topic. */
-  Outcome delete(String process, Node broker, String topic) {
+  public Outcome delete(String process, Node broker, String topic) {
     return change(process, broker, false, topic, 0, () -> api(broker).deleteTopic(topic, limit));
   }
 

@@ -11,6 +11,7 @@ import io.ottla.cluster.history.HistoryFile;
 import io.ottla.cluster.history.HistoryWriter;
 import io.ottla.cluster.history.Outcome;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
+import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.OrphanGuard;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class RecordingClientTest {
     });
     server.start();
     history = new HistoryWriter(home.resolve("h"));
-    client = new RecordingClient(history, Duration.ofSeconds(5));
+    client = new RecordingClient(new Http(), history, Duration.ofSeconds(5));
   }
 
   @AfterEach

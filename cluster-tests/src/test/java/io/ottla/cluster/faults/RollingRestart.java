@@ -1,57 +1,51 @@
 package io.ottla.cluster.faults;
 
 import io.ottla.cluster.history.Event;
-import io.ottla.cluster.history.HistoryWriter;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
-import java.time.Duration;
+import java.util.Map;
 
 /**
- * Each node after the other is stopped by SIGTERM and started again, the next when all replicas are in sync (F13).
- * Clients turn to another broker a moment before one is stopped, as those behind a load balancer do that looks at
- * readiness.
+ * Restarts one node at a time with this checkout's build, brokers first, as the manual describes (F13). Clients stop
+ * using a broker shortly before its restart, as they do behind a load balancer. After an upgrade from another build,
+ * the feature level is raised.
  */
 final class RollingRestart {
-  private static final Duration IN_SYNC = Duration.ofMinutes(2);
-  private static final long CLIENTS_LEAVE_MS = 12_000;
+  /** Longer than a request, so that the broker has responded to all its clients. */
+  private static final long DRAIN_MS = 12_000;
 
-  private final ClusterHarness cluster;
-  private final HistoryWriter history;
+  private final CheckedRun run;
 
-  RollingRestart(ClusterHarness cluster, HistoryWriter history) {
-    this.cluster = cluster;
-    this.history = history;
+  RollingRestart(CheckedRun run) {
+    this.run = run;
   }
 
-  void run(int rounds, Workload workload) {
-    Waiting.pause(5_000);
-    for (int round = 0; round < rounds; round++) {
-      for (Node node : cluster.nodes()) {
-        restart(node, workload);
+  void run() {
+    run.awaitHealthy();
+    run.cluster().useBuildOf(ClusterHarness.projectRoot());
+    run.whileAvailable(() -> {
+      for (int round = 0; round < run.options().rounds; round++) {
+        run.cluster().nodes().reversed().forEach(this::restart);
       }
-    }
+      if (run.options().upgradeFrom != null) {
+        CheckedRun.log("metadata level " + run.administrator().post("/features:upgrade", Map.of()).path("level"));
+      }
+    });
   }
 
-  private void restart(Node node, Workload workload) {
-    workload.reach(other -> other != node);
+  private void restart(Node node) {
+    run.routeTo(other -> !other.equals(node));
     if (node.isBroker()) {
-      Waiting.pause(CLIENTS_LEAVE_MS); // so that it has answered all that it was asked
+      Waiting.pause(DRAIN_MS);
     }
     long start = System.nanoTime();
-    node.signalTerm();
-    boolean ended = node.awaitStop();
-    long stopped = System.nanoTime();
+    node.terminate();
     node.start();
-    boolean back = Waiting.holdsWithin(IN_SYNC, () -> cluster.internal().isReady(node)
-        && Workload.TOPICS.keySet().stream().allMatch(cluster::isInSync));
-    long end = System.nanoTime();
-    CheckedRun.say(node + " stopped in " + Duration.ofNanos(stopped - start).toMillis() + " ms, in sync after "
-        + Duration.ofNanos(end - start).toMillis() + " ms");
-    history.add(new Event.Fault("ROLLING", node.toString(), start, end));
-    history.add(new Event.Observation(node + " stops when told to", ended, ""));
-    history.add(new Event.Observation("all in sync after the restart of " + node, back, ""));
-    workload.reach(_ -> true);
-    Waiting.pause(1_000);
+    run.awaitHealthy();
+    CheckedRun.log("restarted " + node);
+    run.history().add(new Event.Fault("ROLLING", node.toString(), start, System.nanoTime()));
+    run.routeTo(_ -> true);
+    run.awaitProgress();
   }
 }

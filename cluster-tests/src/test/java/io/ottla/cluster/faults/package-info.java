@@ -1,7 +1,4 @@
-/**
- * Clients at work while things happen to real processes, the faults that are injected, and what is looked at when they
- * are over.
- */
+/** The fault run: it starts workloads on real processes, injects faults, and runs the checkers. */
 @NullMarked
 package io.ottla.cluster.faults;
 

@@ -4,13 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.Waiting;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +37,12 @@ final class GroupMember {
     this.name = name;
   }
 
-  /** Begins, as often as it takes. */
+  /** Creates the consumer and subscribes it. After a lost response, a retry finds that the consumer exists. */
   void join(String topic) {
-    while (status(call("POST", "/consumers/" + group,
-        "{\"name\":\"" + name + "\",\"format\":\"json\",\"auto.offset.reset\":\"earliest\"}")) != 200) {
-      Thread.onSpinWait();
-    }
-    while (status(call("POST", instance() + "/subscription", "{\"topics\":[\"" + topic + "\"]}")) != 204) {
-      Thread.onSpinWait();
-    }
+    String settings = "{\"name\":\"" + name + "\",\"format\":\"json\",\"auto.offset.reset\":\"earliest\"}";
+    Waiting.until(name + " joins the group", CheckedRun.RETRY_DEADLINE,
+        () -> Set.of(200, 409).contains(status(call("POST", "/consumers/" + group, settings)))
+            && status(call("POST", instance() + "/subscription", "{\"topics\":[\"" + topic + "\"]}")) == 204);
   }
 
   private String instance() {

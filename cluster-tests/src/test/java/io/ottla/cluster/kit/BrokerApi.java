@@ -64,10 +64,26 @@ public final class BrokerApi {
     return changed(http.delete(topicsUrl() + "/" + name, limit));
   }
 
+  /** Sends a request to a path below the cluster's URL, and retries it for as long as it has had no effect. */
+  public JsonNode administer(String method, String path, Map<String, ?> body, Duration limit) {
+    return Waiting.until(method + " " + path, limit, () -> {
+      Result result = http.send(method, clusterUrl() + path, body, Map.of(), limit);
+      if (result instanceof Result.Responded(Reply reply) && (reply.ok() || reply.errorCode() == NOT_TAKEN)) {
+        return reply.ok() ? reply.json() : null;
+      }
+      throw new AssertionError(method + " " + path + ": " + Http.text(result));
+    }, () -> "");
+  }
+
   private String topicsUrl() {
+    return clusterUrl() + "/topics";
+  }
+
+  /** Returns the base URL of the v3 API. */
+  public String clusterUrl() {
     String clusterId = http.getJson(base + "/v3/clusters", STATUS_LIMIT).path("data").path(0).path("cluster_id")
         .asText();
-    return base + "/v3/clusters/" + clusterId + "/topics";
+    return base + "/v3/clusters/" + clusterId;
   }
 
   private static TopicOutcome changed(Result result) {

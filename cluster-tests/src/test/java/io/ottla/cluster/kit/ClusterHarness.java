@@ -58,11 +58,12 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private final List<Node> nodes = new ArrayList<>();
   private Http http = new Http(this::secrets, null);
   private final Map<Integer, String> kafkaAddresses = new HashMap<>();
+  private volatile @Nullable Http authenticated;
   private boolean kafka;
   private boolean open;
   private boolean trained = Boolean.getBoolean("ottla.cluster.aot");
   private final String java = ProcessHandle.current().info().command().orElseThrow();
-  private final Distribution distribution = new Distribution(new Installation(projectRoot()), java);
+  private Distribution distribution = new Distribution(new Installation(projectRoot()), java);
   private @Nullable OrphanGuard guard;
   private @Nullable Path directory;
 
@@ -105,6 +106,20 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   public ClusterHarness with(String setting, String value) {
     settings.put(setting, value);
     return this;
+  }
+
+  public boolean hasSetting(String setting) {
+    return settings.containsKey(setting);
+  }
+
+  /** Makes the nodes that start from now on run the jars of the given checkout. */
+  public void useBuildOf(Path checkout) {
+    distribution = new Distribution(new Installation(checkout), java);
+  }
+
+  /** Sets the credentials of {@link #api} and {@link #clientHttp}. */
+  public void authenticateAs(Account account) {
+    authenticated = new Http(account);
   }
 
   /** Starts nodes as {@code ottla up} does, with AOT caches and both compilers: for what is measured. */
@@ -352,8 +367,13 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return http;
   }
 
+  /** Returns the client for the brokers' REST API. */
+  public Http clientHttp() {
+    return Objects.requireNonNullElse(authenticated, http);
+  }
+
   public BrokerApi api(Node broker) {
-    return new BrokerApi(http(), broker.clientUrl());
+    return new BrokerApi(clientHttp(), broker.clientUrl());
   }
 
   public InternalApi internal() {

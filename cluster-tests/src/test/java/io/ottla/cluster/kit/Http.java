@@ -6,10 +6,12 @@ import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.security.NodeCertificate;
+import io.ottla.common.wire.WireJson;
 import io.ottla.formats.security.NodeSecrets;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,11 @@ public final class Http {
   /** For clients. */
   public Http() {
     this(() -> NodeSecrets.NONE, null);
+  }
+
+  /** Creates a client that authenticates with the account. */
+  public Http(Account account) {
+    transport = account.transport();
   }
 
   /** For what nodes serve only to each other; the certificate is null where they talk without TLS. */
@@ -40,6 +47,11 @@ public final class Http {
 
   public Result delete(String url, Duration limit) {
     return exchange(url, new Call("DELETE", "", "*/*", "", new byte[0]), limit);
+  }
+
+  /** Sends a value as JSON. */
+  public Result send(String method, String url, Object body, Map<String, String> headers, Duration limit) {
+    return exchange(url, new Call(method, "", "*/*", "application/json", WireJson.write(body), headers, false), limit);
   }
 
   private Result exchange(String url, Call call, Duration limit) {

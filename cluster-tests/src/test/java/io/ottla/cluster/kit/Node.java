@@ -33,6 +33,7 @@ public final class Node {
   private final Map<String, String> settings = new TreeMap<>();
   private volatile @Nullable ProcessHandle process;
   private volatile boolean mustRun;
+  private volatile boolean exitedUnexpectedly;
   private int starts;
 
   /** @param starter makes the command that starts it */
@@ -103,6 +104,7 @@ public final class Node {
   /** Starts it unless it runs. */
   public void start() {
     if (!isRunning()) {
+      mayEnd();
       NodeProcess files = new NodeProcess(place, spec);
       ProcessHandle started = files.start(starter.command(spec, files.marker()));
       guard.started(started.pid());
@@ -117,13 +119,14 @@ public final class Node {
     return current != null && current.isAlive();
   }
 
-  /** Whether it ended although no test ended it. */
+  /** Returns whether any process of this node has exited unexpectedly, even if the node was restarted since. */
   public boolean endedByItself() {
-    return mustRun && !isRunning();
+    return exitedUnexpectedly || (mustRun && !isRunning());
   }
 
   /** From now on, until it is started again, it may end by itself. */
   public void mayEnd() {
+    exitedUnexpectedly = endedByItself();
     mustRun = false;
   }
 
@@ -141,7 +144,7 @@ public final class Node {
 
   /** SIGKILL, without waiting for the end. */
   public void signalKill() {
-    mustRun = false;
+    mayEnd();
     ProcessHandle current = process;
     if (current != null) {
       current.destroyForcibly();
@@ -175,7 +178,7 @@ public final class Node {
 
   /** SIGTERM, without waiting for the end. */
   public void signalTerm() {
-    mustRun = false;
+    mayEnd();
     running().destroy();
   }
 
@@ -187,7 +190,13 @@ public final class Node {
   /** SIGTERM; returns when the process has ended by itself. */
   public void terminate() {
     signalTerm();
+    awaitTermination();
+  }
+
+  /** Waits for the exit after SIGTERM. If the process hangs, this method saves a thread dump and fails. */
+  public void awaitTermination() {
     if (!awaitStop()) {
+      dumpThreads();
       throw new IllegalStateException(this + " did not end within " + STOP_LIMIT);
     }
   }

@@ -2,8 +2,8 @@ package io.ottla.cluster.queues;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.cluster.kit.Account;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -20,7 +20,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -57,18 +56,21 @@ final class QueueWorkers implements AutoCloseable {
   final Map<Integer, Queue<Delivery>> deliveries = new ConcurrentHashMap<>();
   /** Responses with a status that no worker should get. */
   final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
-  /** The messages that workers may still receive. It keeps them from finishing before the last fault. */
-  final Semaphore allowed = new Semaphore(0);
   final AtomicInteger received = new AtomicInteger();
   private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<String> queueUrls;
+  private final Account account;
   private final Thread[] threads;
   private final Random random;
 
-  QueueWorkers(List<String> queueUrls, int workers, long seed) {
+  QueueWorkers(List<String> queueUrls, Account account, int workers, long seed) {
     this.queueUrls = queueUrls;
+    this.account = account;
     this.random = new Random(seed);
     this.threads = new Thread[workers];
+  }
+
+  void startAll() {
     Arrays.setAll(threads, _ -> start());
   }
 
@@ -94,14 +96,9 @@ final class QueueWorkers implements AutoCloseable {
 
   private void work(Random choices) throws InterruptedException {
     int wanted = 1 + choices.nextInt(20);
-    allowed.acquire(wanted);
-    JsonNode messages = JSON.createArrayNode();
-    try {
-      messages = post(choices, "/receive?timeout=1000&max_records=" + wanted, Map.of()).orElse(messages);
-    } finally {
-      allowed.release(wanted - messages.size());
-      received.addAndGet(messages.size());
-    }
+    JsonNode messages =
+        post(choices, "/receive?timeout=1000&max_records=" + wanted, Map.of()).orElseGet(JSON::createArrayNode);
+    received.addAndGet(messages.size());
     Map<Treatment, Map<String, Delivery>> byTreatment = new EnumMap<>(Treatment.class);
     for (JsonNode message : messages) {
       int number = message.path("value").asInt();
@@ -133,7 +130,7 @@ final class QueueWorkers implements AutoCloseable {
   private Optional<JsonNode> post(Random choices, String path, Map<String, ?> body) throws InterruptedException {
     try {
       HttpResponse<String> response = client.send(
-          HttpRequest.newBuilder(URI.create(queueUrls.get(choices.nextInt(queueUrls.size())) + path)).timeout(TIMEOUT)
+          account.request(queueUrls.get(choices.nextInt(queueUrls.size())) + path).timeout(TIMEOUT)
               .header("Content-Type", "application/json")
               .POST(HttpRequest.BodyPublishers.ofString(body.isEmpty() ? "" : JSON.writeValueAsString(body))).build(),
           HttpResponse.BodyHandlers.ofString());
@@ -146,13 +143,13 @@ final class QueueWorkers implements AutoCloseable {
     } catch (IOException e) {
       // The broker is down.
     }
-    Thread.sleep(20);
+    Thread.sleep(choices.nextInt(600));
     return Optional.empty();
   }
 
   @Override
   public void close() {
-    Arrays.stream(threads).forEach(Thread::interrupt);
+    Arrays.stream(threads).filter(Objects::nonNull).forEach(Thread::interrupt);
     client.shutdownNow();
   }
 }

@@ -36,7 +36,7 @@ final class Archivist {
           "/consumers/archivists/instances/" + name + "/records?timeout=500&max_records=50&last_poll_id=" + pollId, "",
           "Accept", Bank.JSON_RECORDS);
       if (poll.status() != 200) {
-        Thread.sleep(50);
+        Bank.backOff(random);
         continue;
       }
       pollId = poll.headers().firstValue("Poll-Id").orElse(pollId);
@@ -63,7 +63,7 @@ final class Archivist {
           || (response.status() == 409 && !TEMPORARY.contains(response.body().path("error_code").asInt()))) {
         return response.status() == 200;
       }
-      Thread.sleep(20);
+      Bank.backOff(random);
     }
   }
 
@@ -75,7 +75,7 @@ final class Archivist {
       }
       assertThat(response.body().path("error_code").asInt()).as(response.toString()).isIn(0, 40913, 42902, 50003,
           50302);
-      Thread.sleep(50);
+      Bank.backOff(random);
     }
   }
 }

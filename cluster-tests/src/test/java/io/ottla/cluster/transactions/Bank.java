@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.cluster.kit.Account;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
@@ -55,10 +55,12 @@ final class Bank implements AutoCloseable {
 
   private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<String> brokers;
+  private final Account account;
   private final Duration patience;
 
-  Bank(List<String> brokers, Duration patience) {
+  Bank(List<String> brokers, Account account, Duration patience) {
     this.brokers = brokers;
+    this.account = account;
     this.patience = patience;
   }
 
@@ -69,7 +71,7 @@ final class Bank implements AutoCloseable {
 
   private Response send(String url, String body, Duration timeout, String... headers) throws InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(url)).timeout(timeout).header("Content-Type", "application/json");
+        account.request(url).timeout(timeout).header("Content-Type", "application/json");
     if (headers.length > 0) {
       request.headers(headers);
     }
@@ -102,6 +104,11 @@ final class Bank implements AutoCloseable {
     return response;
   }
 
+  /** Pauses before a retry, which leaves CPU time to the nodes that are starting. */
+  static void backOff(Random random) throws InterruptedException {
+    Thread.sleep(random.nextInt(600));
+  }
+
   static boolean hasKey(int transfer) {
     return transfer % 4 != 0;
   }
@@ -121,7 +128,9 @@ final class Bank implements AutoCloseable {
       for (response = write("{" + records + "}", random, "Idempotency-Key", "t" + number); response.status() != 200;
           response = write("{" + records + "}", random, "Idempotency-Key", "t" + number)) {
         assertThat(System.nanoTime() - deadline).as("transfer %d: %s", number, response).isNegative();
-        Thread.sleep(20);
+        if (!offsets.containsKey(number)) {
+          backOff(random);
+        }
       }
     } else if (number % 8 == 0) {
       response = write("{" + records
@@ -143,12 +152,12 @@ final class Bank implements AutoCloseable {
     }
   }
 
-  /** Books the next credits of a partition, without an idempotency key. Returns true if there were none. */
-  boolean book(int partition, Random random) throws InterruptedException {
+  /** Books the next credits of a partition, without an idempotency key. */
+  void book(int partition, Random random) throws InterruptedException {
     Response committed =
         send(random, "/consumers/books/offsets?topic=credits&partition=" + partition, "");
     if (committed.status() != 200) {
-      return false;
+      return;
     }
     long from = committed.body().path("offsets").path(0).path("offset").asLong(-1);
     Response page =
@@ -156,12 +165,11 @@ final class Bank implements AutoCloseable {
             + Math.max(0, from), "", "Accept", JSON_RECORDS);
     long next = page.headers().firstValueAsLong("Next-Offset").orElse(-1);
     if (page.status() != 200 || next == Math.max(0, from)) {
-      return page.status() == 200 && page.headers().firstValueAsLong("High-Watermark").orElseThrow() == next;
+      return;
     }
     write("{" + copies(page.body(), "booked") + ",'commit':{'group':'books','offsets':[{'topic':'credits','partition':"
         + partition + ",'next_offset':" + next
         + ",'expected_offset':" + from + "}]}}", random);
-    return false;
   }
 
   /** Returns the field {@code records} of a write that copies records to a topic. */

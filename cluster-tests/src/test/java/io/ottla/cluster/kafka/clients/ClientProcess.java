@@ -58,6 +58,12 @@ final class ClientProcess implements AutoCloseable {
     }
   }
 
+  void assertRunning() {
+    if (!process.isAlive()) {
+      throw failure("keep running");
+    }
+  }
+
   /** Closes standard input, and checks that the program then exits normally. */
   void finish() throws IOException, InterruptedException {
     process.getOutputStream().close();

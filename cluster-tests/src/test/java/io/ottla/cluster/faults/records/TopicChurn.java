@@ -1,5 +1,8 @@
-package io.ottla.cluster.faults;
+package io.ottla.cluster.faults.records;
 
+import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.RecordedTopics;
+import io.ottla.cluster.faults.RecordingClient;
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.Outcome;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
@@ -12,7 +15,6 @@ import java.util.function.Supplier;
 /** Topics that come, are written and read, go, and sometimes come again under their old name. One thread. */
 final class TopicChurn {
   private static final String PROCESS = "churn";
-  private static final int REPLICAS = 3;
   private static final int READ_BYTES = 32 * 1024;
   /** Topics that stay; each costs a little of everything else. */
   private static final int MOST_KEPT = 20;
@@ -28,7 +30,7 @@ final class TopicChurn {
 
   /** The life of one topic. */
   void round(Random random, Supplier<Node> broker) {
-    String topic = "side-" + topics++;
+    String topic = RecordedTopics.TEMPORARY + topics++;
     live(topic, random, broker);
     if (kept < MOST_KEPT && random.nextInt(4) == 0) {
       kept++;
@@ -42,7 +44,7 @@ final class TopicChurn {
   }
 
   private void live(String topic, Random random, Supplier<Node> broker) {
-    Outcome created = client.create(PROCESS, broker.get(), topic, 1, REPLICAS);
+    Outcome created = client.create(PROCESS, broker.get(), topic, 1, CheckedRun.REPLICAS);
     if (created == Outcome.FAIL) {
       return;
     }

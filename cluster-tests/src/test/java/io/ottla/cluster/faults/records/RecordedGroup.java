@@ -1,4 +1,4 @@
-package io.ottla.cluster.faults;
+package io.ottla.cluster.faults.records;
 
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.HistoryWriter;

@@ -1,15 +1,17 @@
-package io.ottla.cluster.faults;
+package io.ottla.cluster.faults.records;
 
+import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.ClientThreads;
+import io.ottla.cluster.faults.WorkloadContext;
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.HistoryWriter;
 import io.ottla.cluster.history.Outcome;
-import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,17 +32,19 @@ final class KafkaProducers {
   private static final List<String> CODECS = List.of("none", "none", "gzip", "snappy", "lz4", "zstd");
 
   private final String name;
-  private final String bootstrapServers;
-  private final Workload workload;
+  private final WorkloadContext context;
+  private final ClientThreads threads;
   private final HistoryWriter history;
+  private final AtomicLong acknowledged;
   private final Semaphore pending = new Semaphore(MAX_PENDING);
   private long records;
 
-  KafkaProducers(String name, String bootstrapServers, Workload workload, HistoryWriter history) {
+  KafkaProducers(String name, WorkloadContext context, AtomicLong acknowledged) {
     this.name = name;
-    this.bootstrapServers = bootstrapServers;
-    this.workload = workload;
-    this.history = history;
+    this.context = context;
+    this.threads = context.threads();
+    this.history = context.run().history();
+    this.acknowledged = acknowledged;
   }
 
   /**
@@ -51,12 +55,12 @@ final class KafkaProducers {
    */
   void runLongLived(Random random, boolean invalidRecords) {
     try (Producer<String, String> producer = idempotent(random)) {
-      while (workload.isProducing()) {
+      while (threads.isProducing()) {
         burst(producer, random);
         if (invalidRecords && random.nextInt(50) == 0) {
           sendInvalid(producer, random);
         }
-        Waiting.pause(random.nextInt(100));
+        threads.pace(random, 600);
       }
     }
   }
@@ -69,16 +73,16 @@ final class KafkaProducers {
     try (Producer<String, String> producer = idempotent(random)) {
       burst(producer, random);
     }
-    Waiting.pause(random.nextInt(300));
+    threads.pace(random, 3_000);
   }
 
   /** Runs a producer that never retries, so that the history contains the errors that other producers hide. */
   void runWithoutRetries(Random random) {
     try (Producer<String, String> producer = producer(Map.of("enable.idempotence", false, "retries", 0))) {
-      while (workload.isProducing()) {
+      while (threads.isProducing()) {
         send(producer, random.nextInt(KafkaWorkload.PARTITIONS), null);
         producer.flush();
-        Waiting.pause(random.nextInt(50));
+        threads.pace(random, 300);
       }
     }
   }
@@ -86,13 +90,13 @@ final class KafkaProducers {
   /** The small batch size spreads each burst over several requests, which are then in flight together. */
   private Producer<String, String> idempotent(Random random) {
     return producer(Map.of("enable.idempotence", true, "max.in.flight.requests.per.connection", 5, "batch.size", 128,
-        "compression.type", FaultInjector.any(CODECS, random)));
+        "compression.type", CheckedRun.any(CODECS, random)));
   }
 
   /** The request timeout is shorter than a pause of a broker, so the producer retries batches that were appended. */
   private Producer<String, String> producer(Map<String, Object> overrides) {
-    Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", bootstrapServers, "client.id", name,
-        "acks", "all", "linger.ms", 0, "request.timeout.ms", 5_000, "metric.reporters", ""));
+    Map<String, Object> settings = context.kafkaSettings(
+        Map.of("client.id", name, "acks", "all", "linger.ms", 0, "request.timeout.ms", 5_000));
     settings.putAll(overrides);
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
@@ -127,7 +131,8 @@ final class KafkaProducers {
               System.nanoTime(), outcome(error), error == null ? partition : Event.NOWHERE,
               error == null ? stored.offset() : Event.NOWHERE, error == null ? "" : error.toString());
           history.add(produce);
-          workload.produced(produce);
+          context.run().topics().produced(produce);
+          acknowledged.addAndGet(error == null ? 1 : 0);
           if (produce.outcome() == Outcome.INFO && !(error instanceof RetriableException)) {
             history.add(new Event.Observation("a Kafka producer receives only expected errors", false,
                 produce.toString()));

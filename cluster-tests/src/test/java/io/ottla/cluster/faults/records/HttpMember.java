@@ -1,9 +1,9 @@
-package io.ottla.cluster.faults;
+package io.ottla.cluster.faults.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
-import io.ottla.cluster.faults.RecordedGroup.Progress;
+import io.ottla.cluster.faults.records.RecordedGroup.Progress;
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.Outcome;
 import io.ottla.cluster.kit.BrokerApi;

@@ -1,5 +1,8 @@
-package io.ottla.cluster.faults;
+package io.ottla.cluster.faults.kinds;
 
+import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.Fault;
+import io.ottla.cluster.faults.FaultContext;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.common.fault.CallFaults;
@@ -7,30 +10,48 @@ import io.ottla.common.http.FaultEndpoints;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** What the nodes are told about the ways between them. One thread. */
+/** The faults of the network between the nodes. */
 final class NetworkFaults {
+  private final FaultContext context;
   private final ClusterHarness cluster;
 
-  /** Everything one node has to say to another, be it requests on its own connections or answers on the other's. */
+  /** One direction between two nodes: the requests of {@code from}, and its responses to {@code to}. */
   private record Way(Node from, Node to) {}
 
-  NetworkFaults(ClusterHarness cluster) {
-    this.cluster = cluster;
+  /** Drops the messages of a pair, of one node, or between two halves, in one direction or in both. */
+  static final class Cut implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      return new NetworkFaults(context).cut(context.random());
+    }
   }
 
-  /** Cuts some ways: of a pair, of one node, or between two halves; in one direction or both. Returns which. */
-  String cut(Random random) {
+  /** Delays the messages between some nodes. */
+  static final class Late implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      return new NetworkFaults(context).delay(context.random());
+    }
+  }
+
+  private NetworkFaults(FaultContext context) {
+    this.context = context;
+    this.cluster = context.cluster();
+  }
+
+  private Optional<Fault.Active> cut(Random random) {
     List<Node> nodes = cluster.nodes();
     Set<Node> inside = new HashSet<>();
-    Node first = FaultInjector.any(nodes, random);
+    Node first = CheckedRun.any(nodes, random);
     inside.add(first);
     Set<Way> ways = new HashSet<>();
     switch (random.nextInt(4)) {
       case 0 -> {
-        Node other = FaultInjector.any(nodes.stream().filter(node -> node != first).toList(), random);
+        Node other = CheckedRun.any(nodes.stream().filter(node -> node != first).toList(), random);
         ways.add(new Way(first, other));
         if (random.nextBoolean()) {
           ways.add(new Way(other, first));
@@ -46,8 +67,7 @@ final class NetworkFaults {
         between(inside, true, true, ways);
       }
     }
-    apply(ways, 0);
-    return names(ways);
+    return inject(ways, 0, 500 + random.nextInt(12_000));
   }
 
   private static String names(Set<Way> ways) {
@@ -69,8 +89,7 @@ final class NetworkFaults {
     }
   }
 
-  /** Makes some ways slow; returns which. */
-  String delay(Random random) {
+  private Optional<Fault.Active> delay(Random random) {
     Set<Way> ways = new HashSet<>();
     for (Node from : cluster.nodes()) {
       for (Node to : cluster.nodes()) {
@@ -79,12 +98,19 @@ final class NetworkFaults {
         }
       }
     }
-    apply(ways, 5 + random.nextInt(300));
-    return names(ways);
+    return inject(ways, 5 + random.nextInt(300), 500 + random.nextInt(8_000));
   }
 
-  private void apply(Set<Way> ways, long delayMs) {
-    for (Node node : cluster.nodes()) {
+  private Optional<Fault.Active> inject(Set<Way> ways, long delayMs, long holdMs) {
+    return apply(ways, delayMs)
+        ? Optional.of(new Fault.Active(List.of(), names(ways), holdMs, () -> apply(Set.of(), 0)))
+        : Optional.empty();
+  }
+
+  /** Returns whether any node has accepted a rule. A node that is still starting does not. */
+  private boolean apply(Set<Way> ways, long delayMs) {
+    boolean accepted = false;
+    for (Node node : context.all()) {
       List<CallFaults> rules = new ArrayList<>();
       for (Node peer : cluster.nodes()) {
         boolean there = ways.contains(new Way(node, peer));
@@ -95,14 +121,10 @@ final class NetworkFaults {
               : new CallFaults(peer.internalAddress(), there, back, 0, 0));
         }
       }
-      if (node.isRunning()) {
-        cluster.internal().tell(node, FaultEndpoints.CALLS, new FaultEndpoints.Calls(rules));
+      if (cluster.internal().tell(node, FaultEndpoints.CALLS, new FaultEndpoints.Calls(rules))) {
+        accepted |= !rules.isEmpty();
       }
     }
-  }
-
-  /** All ways are as they should be. */
-  void heal() {
-    apply(Set.of(), 0);
+    return accepted;
   }
 }

@@ -1,11 +1,10 @@
-package io.ottla.cluster;
+package io.ottla.cluster.retries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.cluster.kit.Http;
-import io.ottla.cluster.kit.Waiting;
+import io.ottla.cluster.kit.Account;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -29,10 +28,11 @@ import java.util.stream.IntStream;
 final class RetryingClient implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration ATTEMPT = Duration.ofSeconds(8);
-  private static final int RETRY_PAUSE_MS = 20;
+  private static final int RETRY_PAUSE_MS = 300;
 
   private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<String> brokers;
+  private final Account account;
   private final String topic;
   private final Duration patience;
   private final Map<String, String> reported = new ConcurrentHashMap<>();
@@ -41,8 +41,9 @@ final class RetryingClient implements AutoCloseable {
   private final AtomicInteger failed = new AtomicInteger();
   private final AtomicInteger replays = new AtomicInteger();
 
-  RetryingClient(List<String> brokers, String topic, Duration patience) {
+  RetryingClient(List<String> brokers, Account account, String topic, Duration patience) {
     this.brokers = brokers;
+    this.account = account;
     this.topic = topic;
     this.patience = patience;
   }
@@ -65,7 +66,7 @@ final class RetryingClient implements AutoCloseable {
     while (!attempt(number, broker(random))) {
       failed.incrementAndGet();
       assertThat(deadline - System.nanoTime()).as("time left for request %s", number).isPositive();
-      Thread.sleep(RETRY_PAUSE_MS);
+      Thread.sleep(random.nextInt(2 * RETRY_PAUSE_MS));
     }
   }
 
@@ -77,8 +78,10 @@ final class RetryingClient implements AutoCloseable {
   private void abandon(int number, String broker) {
     URI uri = URI.create(broker);
     String body = body(number);
+    String credentials = account.httpHeaders().entrySet().stream()
+        .map(header -> "\r\n" + header.getKey() + ": " + header.getValue()).collect(Collectors.joining());
     String request = "POST " + path(number) + " HTTP/1.1\r\nHost: " + uri.getAuthority() + "\r\nIdempotency-Key: r"
-        + number + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        + number + credentials + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
     try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       abandoned.incrementAndGet();
@@ -88,7 +91,7 @@ final class RetryingClient implements AutoCloseable {
   }
 
   private boolean attempt(int number, String broker) throws InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(broker + path(number))).timeout(ATTEMPT)
+    HttpRequest request = account.request(broker + path(number)).timeout(ATTEMPT)
         .header("Idempotency-Key", "r" + number).header("Content-Type", "application/json")
         .POST(HttpRequest.BodyPublishers.ofString(body(number))).build();
     HttpResponse<String> response;
@@ -133,20 +136,6 @@ final class RetryingClient implements AutoCloseable {
 
   private String path(int number) {
     return "/topics/" + topic + (number % 3 == 2 ? "/records" : "");
-  }
-
-  void growTopic(int partitions) {
-    String clusters = brokers.getFirst() + "/v3/clusters";
-    String id = Waiting.until("the cluster id is known", patience,
-        () -> new Http().getJson(clusters, ATTEMPT).at("/data/0/cluster_id").asText(), () -> "");
-    HttpRequest request = HttpRequest.newBuilder(URI.create(clusters + "/" + id + "/topics/" + topic))
-        .header("Content-Type", "application/json").timeout(patience)
-        .method("PATCH", HttpRequest.BodyPublishers.ofString("{\"partitions_count\":" + partitions + "}")).build();
-    Waiting.until("the topic has grown", patience, () -> {
-      HttpResponse<String> response = http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-      assertThat(response.statusCode()).as(response.body()).isIn(200, 400, 503);
-      return response.statusCode() == 200 || response.body().contains("has " + partitions + " partitions");
-    });
   }
 
   /** Returns {@code partition@offset} for each value that a response has reported as written. */

@@ -1,6 +1,7 @@
-package io.ottla.cluster.faults;
+package io.ottla.cluster.faults.records;
 
-import io.ottla.cluster.faults.RecordedGroup.Progress;
+import io.ottla.cluster.faults.WorkloadContext;
+import io.ottla.cluster.faults.records.RecordedGroup.Progress;
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.history.Outcome;
 import java.time.Duration;
@@ -46,12 +47,12 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
   private final Map<Integer, Progress> progress = new TreeMap<>();
   private boolean usable = true;
 
-  KafkaMember(RecordedGroup group, Protocol protocol, String bootstrapServers) {
+  KafkaMember(RecordedGroup group, Protocol protocol, WorkloadContext context) {
     this.group = group;
     this.name = group.newMemberName(protocol.name());
-    Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", bootstrapServers, "group.id", group.id(),
+    Map<String, Object> settings = context.kafkaSettings(Map.of("group.id", group.id(),
         "client.id", group.id() + "-" + name, "enable.auto.commit", false, "auto.offset.reset", "earliest",
-        "max.poll.interval.ms", KafkaWorkload.MAX_POLL_INTERVAL_MS, "metric.reporters", ""));
+        "max.poll.interval.ms", KafkaWorkload.MAX_POLL_INTERVAL_MS));
     settings.putAll(switch (protocol) {
       case EAGER -> classic(RangeAssignor.class);
       case COOPERATIVE -> classic(CooperativeStickyAssignor.class);

@@ -1,0 +1,34 @@
+package io.ottla.cluster.faults;
+
+import io.ottla.cluster.kit.Node;
+import java.util.List;
+import java.util.Optional;
+
+/** A kind of fault. The fault run finds every implementation below {@code io.ottla.cluster}. */
+public interface Fault {
+  /** The position of a fault within a round. */
+  enum Position {
+    FIRST,
+    RANDOM,
+    LAST
+  }
+
+  /** An injected fault. The run calls {@code heal} after {@code holdMs}, and keeps other faults off the victims. */
+  record Active(List<Node> victims, String target, long holdMs, Runnable heal) {
+    public Active(List<Node> victims, long holdMs, Runnable heal) {
+      this(victims, victims.toString(), holdMs, heal);
+    }
+  }
+
+  /** Injects the fault. Returns empty if that is not possible now; the run then retries on a healthy cluster. */
+  Optional<Active> inject(FaultContext context);
+
+  /** Returns whether the run has the nodes and workloads that this fault needs. */
+  default boolean appliesTo(CheckedRun run) {
+    return true;
+  }
+
+  default Position position() {
+    return Position.RANDOM;
+  }
+}

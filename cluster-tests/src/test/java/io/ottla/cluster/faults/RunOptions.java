@@ -1,0 +1,97 @@
+package io.ottla.cluster.faults;
+
+import io.ottla.cluster.history.Terms;
+import io.ottla.cluster.kit.ClusterHarness;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The options of a fault run, as {@code benchmarks/campaign.sh} and {@code -Dottla.faults} take them. */
+@Command(name = "campaign.sh")
+public final class RunOptions {
+  enum Mode {
+    FAULTS,
+    /** A rolling restart, in which no request in the history may fail. */
+    ROLLING
+  }
+
+  @Option(names = "--data-dir", description = "The directory for data, logs and the history.")
+  public Path dataDir = ClusterHarness.place("FaultInjectionIT");
+  @Option(names = "--mode", description = "${COMPLETION-CANDIDATES}.")
+  Mode mode = Mode.FAULTS;
+  @Option(names = "--seed", description = "Determines the faults and the clients' choices, but not their timing.")
+  public long seed = Long.getLong("ottla.cluster.seed", 1);
+  @Option(names = "--rounds", description = "How often each fault is injected, or each node is restarted.")
+  int rounds = 1;
+  @Option(names = "--minutes", description = "Inject faults for this long, instead of for a number of rounds.")
+  double minutes;
+  @Option(names = "--faults", split = ",", description = "The faults, such as KILL,CUT. The default is all.")
+  private List<String> faults = new ArrayList<>();
+  @Option(names = "--workloads", split = ",", description = "The workloads in addition to HTTP. The default is all.")
+  private List<String> workloads = new ArrayList<>();
+  @Option(names = "--kafka", description = "Add KAFKA to the workloads.")
+  private boolean kafka;
+  @Option(names = "--combined", description = "Start three combined nodes, instead of three nodes of each role.")
+  boolean combined;
+  @Option(names = "--open", description = "Disable authentication and ACLs.")
+  boolean open;
+  @Option(names = "--upgrade-from", description = "With ROLLING: the built checkout whose nodes are replaced.")
+  @Nullable
+  Path upgradeFrom;
+  @Option(names = "--small-disks", description = "Each node has a file system of its own, which DISK_FULL fills.")
+  public boolean smallDisks;
+  @Option(names = "--producers", description = "The HTTP producers.")
+  public int producers = 6;
+  @Option(names = "--readers", description = "The HTTP clients that read at random offsets.")
+  public int readers = 2;
+  @Option(names = "--consumers", description = "The HTTP clients that read every record.")
+  public int consumers = 2;
+  @Option(names = "--workers", description = "The clients of each of SAFE_RETRIES, ATOMIC_WRITES and QUEUE.")
+  public int workers = 8;
+  @Option(names = "--load", description = "Divides the clients' pauses. The default suits two CPUs.")
+  double load = 1;
+  @Option(names = "--timeout", description = "The brokers' produce timeout, in milliseconds.")
+  long produceTimeoutMs = 10_000;
+  @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of all nodes.")
+  Map<String, String> settings = new LinkedHashMap<>();
+
+  private RunOptions() {
+  }
+
+  public static RunOptions parse(String line) {
+    RunOptions options = new RunOptions();
+    new CommandLine(options).setOverwrittenOptionsAllowed(true)
+        .parseArgs(line.isBlank() ? new String[0] : line.strip().split("\\s+"));
+    if (options.upgradeFrom != null && options.mode != Mode.ROLLING) {
+      throw new IllegalArgumentException("--upgrade-from requires --mode ROLLING");
+    }
+    if (!options.workloads.isEmpty()) {
+      options.workloads.addAll(options.kafka ? List.of("HTTP", "KAFKA") : List.of("HTTP"));
+    }
+    return options;
+  }
+
+  List<Class<? extends Workload>> workloads() {
+    return Implementations.select(Workload.class, workloads).stream()
+        .filter(type -> !open || type != UnauthorizedWorkload.class).toList();
+  }
+
+  List<Class<? extends Fault>> faults() {
+    return Implementations.select(Fault.class, faults);
+  }
+
+  public Terms terms() {
+    return mode == Mode.FAULTS ? Terms.USUAL : Terms.USUAL.withoutFailures();
+  }
+
+  public Duration requestTimeout() {
+    return Duration.ofMillis(produceTimeoutMs + 5_000);
+  }
+}

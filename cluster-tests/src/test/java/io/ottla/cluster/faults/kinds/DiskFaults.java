@@ -1,0 +1,161 @@
+package io.ottla.cluster.faults.kinds;
+
+import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.Fault;
+import io.ottla.cluster.faults.FaultContext;
+import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.Waiting;
+import io.ottla.common.fault.StorageFaults;
+import io.ottla.common.http.FaultEndpoints;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** The faults of the nodes' disks. */
+final class DiskFaults {
+  private static final String FILLER = "filler";
+  private static final long MOST_FILLER_BYTES = 64L << 20;
+
+  private DiskFaults() {
+  }
+
+  /** Delays every flush. */
+  static final class SlowDisk implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      StorageFaults slow = new StorageFaults(false, 0, 50 + context.random().nextInt(1_450), false, false);
+      return hold(context, apply(context, context.several(1), slow), node -> repair(context, node));
+    }
+  }
+
+  /** Leaves no disk space. A controller may exit, but a broker must not. */
+  static final class DiskFull implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      List<Node> victims = oneReady(context);
+      victims.stream().filter(Node::isController).forEach(Node::mayEnd);
+      if (context.run().options().smallDisks) {
+        victims.forEach(DiskFaults::fillDisk);
+      } else {
+        apply(context, victims, new StorageFaults(false, 0, 0, false, true));
+      }
+      return hold(context, victims, node -> {
+        freeDisk(node);
+        if (node.isController()) {
+          restart(node);
+        } else {
+          repair(context, node);
+        }
+      });
+    }
+  }
+
+  /** Fails every flush, which stops the node. */
+  static final class ForceFails implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      List<Node> victims = oneReady(context);
+      victims.forEach(Node::mayEnd);
+      apply(context, victims, new StorageFaults(false, 0, 0, true, false));
+      return hold(context, victims, DiskFaults::restart);
+    }
+  }
+
+  /** Kills one node, several or all, which lose some or all of their unflushed writes. */
+  static final class PowerCut implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      Random random = context.random();
+      List<Node> victims = CheckedRun.any(List.of(context.one(), context.several(1), context.all()), random);
+      if (apply(context, victims, new StorageFaults(true, random.nextBoolean() ? 0 : 30, 0, false, false)).isEmpty()) {
+        return Optional.empty();
+      }
+      Waiting.pause(random.nextInt(1_500));
+      context.run().threads().surge();
+      return ProcessFaults.kill(context, victims);
+    }
+  }
+
+  /** Replaces a broker's disk with an empty one, but only while the other two brokers have all records. */
+  static final class Wipe implements Fault {
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      if (!context.active().isEmpty()) {
+        return Optional.empty();
+      }
+      context.run().awaitHealthy();
+      Node victim = context.one(node -> !node.isController()).getFirst();
+      context.run().threads().surge();
+      victim.kill();
+      victim.wipe();
+      return Optional.of(new Active(List.of(victim), context.random().nextInt(6_000), () -> {
+        victim.start();
+        context.run().awaitHealthy();
+      }));
+    }
+
+    @Override
+    public boolean appliesTo(CheckedRun run) {
+      return run.cluster().nodes().stream().anyMatch(node -> !node.isController());
+    }
+  }
+
+  private static List<Node> oneReady(FaultContext context) {
+    return context.one().stream().filter(context.cluster().internal()::isReady).toList();
+  }
+
+  /** Returns the nodes that have accepted the faults. A node that is still starting does not. */
+  private static List<Node> apply(FaultContext context, List<Node> nodes, StorageFaults faults) {
+    return nodes.stream().filter(node -> context.cluster().internal().tell(node, FaultEndpoints.STORAGE, faults))
+        .toList();
+  }
+
+  private static Optional<Fault.Active> hold(FaultContext context, List<Node> victims, Consumer<Node> heal) {
+    return victims.isEmpty() ? Optional.empty()
+        : Optional.of(new Fault.Active(victims, 1_000 + context.random().nextInt(8_000), () -> victims.forEach(heal)));
+  }
+
+  private static void repair(FaultContext context, Node node) {
+    context.run().await("the disk of " + node + " is repaired",
+        () -> !apply(context, List.of(node), StorageFaults.NONE).isEmpty());
+  }
+
+  private static void restart(Node node) {
+    node.kill();
+    node.start();
+  }
+
+  private static void fillDisk(Node node) {
+    Path filler = node.data().resolve(FILLER);
+    try {
+      long room = Files.getFileStore(node.data()).getUsableSpace();
+      new ProcessBuilder("fallocate", "-l", Long.toString(room), filler.toString()).inheritIO().start().waitFor();
+      try (OutputStream rest = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+        byte[] block = new byte[4096];
+        for (long written = 0; written < MOST_FILLER_BYTES; written += block.length) {
+          rest.write(block);
+        }
+      }
+    } catch (IOException e) {
+      // The disk is full.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+  }
+
+  private static void freeDisk(Node node) {
+    try {
+      Files.deleteIfExists(node.data().resolve(FILLER));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

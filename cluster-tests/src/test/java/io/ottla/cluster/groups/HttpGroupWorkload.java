@@ -1,0 +1,124 @@
+package io.ottla.cluster.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cli.client.HttpTransport;
+import io.ottla.cluster.faults.ClientThreads;
+import io.ottla.cluster.faults.Workload;
+import io.ottla.cluster.faults.WorkloadContext;
+import io.ottla.cluster.kit.BrokerApi.KeyedValue;
+import io.ottla.cluster.kit.Waiting;
+import io.ottla.cluster.kit.WriteOutcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The members of a group poll through random brokers and commit automatically. Some members leave, some are killed, and
+ * some stall beyond their session. Every record must be delivered, no partition may have two owners, and no poll may
+ * fail while only one broker is down.
+ */
+@Workload.Requires(settings = "group.consumer.session.timeout.ms=" + HttpGroupWorkload.SESSION_MS)
+final class HttpGroupWorkload implements Workload {
+  static final int SESSION_MS = 6_000;
+  private static final String TOPIC = "events";
+  private static final String GROUP = "readers";
+  private static final int PARTITIONS = 16;
+  private static final int MEMBERS = 4;
+  private static final int POLL_MS = 500;
+
+  private final WorkloadContext context;
+  private final ClientThreads threads;
+  private final HttpTransport transport;
+  private final GroupHistory history = new GroupHistory(Duration.ofMillis(SESSION_MS).toNanos());
+  private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger names = new AtomicInteger();
+  private final AtomicInteger values = new AtomicInteger();
+  private final AtomicLong delivered = new AtomicLong();
+
+  HttpGroupWorkload(WorkloadContext context) {
+    this.context = context;
+    threads = context.threads();
+    transport = context.account().transport();
+    context.createTopic(TOPIC, PARTITIONS);
+    context.allow("GROUP", GROUP, "READ");
+  }
+
+  @Override
+  public void start() {
+    threads.startProducer("group-producer", this::produce);
+    for (int i = 0; i < MEMBERS; i++) {
+      threads.start("group-member-" + i, this::runMember);
+    }
+    threads.start("group-offsets", this::queryOffsets);
+  }
+
+  private GroupMember member(String name, Random random) {
+    return new GroupMember(transport, () -> context.run().broker(random), history, GROUP, name);
+  }
+
+  private void produce(Random random) {
+    String value = "r" + values.getAndIncrement();
+    if (context.api(random)
+        .produce(TOPIC, List.of(KeyedValue.text(value, value)), context.run().options().requestTimeout())
+        .getFirst() instanceof WriteOutcome.Acknowledged) {
+      history.acknowledged(value);
+    }
+    threads.pace(random, 150);
+  }
+
+  private void runMember(Random random) {
+    GroupMember member = member("m" + names.incrementAndGet(), random);
+    member.join(TOPIC);
+    for (int polls = 20 + random.nextInt(60); threads.isRunning() && (polls > 0 || !threads.isProducing()); polls--) {
+      long start = System.nanoTime();
+      GroupMember.Polled polled = member.poll(POLL_MS);
+      delivered.addAndGet(polled.records());
+      String error = polled.refusal();
+      if (error != null && (context.run().mustHaveServedSince(start) || !error.startsWith("503 "))) {
+        unexpected.add(Instant.now() + " " + error);
+      }
+      threads.pace(random, 500);
+      if (threads.isProducing() && random.nextInt(100) == 0) {
+        Waiting.pause(SESSION_MS + 2_000);
+      }
+    }
+    if (random.nextBoolean()) {
+      member.leave();
+    }
+  }
+
+  private void queryOffsets(Random random) {
+    Map<Integer, Long> committed = member("", random).committed();
+    if (committed != null) {
+      history.committed(committed);
+    }
+    threads.pace(random, 500);
+  }
+
+  @Override
+  public BooleanSupplier progress() {
+    return Workload.growth(delivered::get, 10);
+  }
+
+  @Override
+  public void drain() {
+    context.run().await(() -> "the group receives " + history.missing(), () -> history.missing().isEmpty());
+  }
+
+  @Override
+  public String check() {
+    assertThat(history.count()).as("acknowledged records").isGreaterThan(100);
+    assertThat(history.sharedPartitions()).as("partitions with two owners").isEmpty();
+    assertThat(history.lostCommits()).as("lost commits").isEmpty();
+    assertThat(unexpected).as("failed polls").isEmpty();
+    return history.toString();
+  }
+}
