@@ -8,6 +8,8 @@ import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
+import java.util.List;
+import java.util.function.IntFunction;
 
 /** A peer that answers one kind of calls as a test wants, and the way to it. */
 final class StreamPeer implements AutoCloseable {
@@ -15,8 +17,13 @@ final class StreamPeer implements AutoCloseable {
   final StreamLoop streams = new StreamLoop(NodeFaults.OFF, NodeCredentials.NONE);
 
   void serve(int kind, StreamServer.Handler handler) {
-    new StreamServer(MemoryBudget.unlimited(), streams).route(kind, MemoryUse.REPLICATION, 1 << 20, handler)
-        .addTo(server);
+    serve(List.of(kind), _ -> handler);
+  }
+
+  void serve(List<Integer> kinds, IntFunction<StreamServer.Handler> handlers) {
+    StreamServer routes = new StreamServer(MemoryBudget.unlimited(), streams);
+    kinds.forEach(kind -> routes.route(kind, MemoryUse.REPLICATION, 1 << 20, handlers.apply(kind)));
+    routes.addTo(server);
   }
 
   Endpoint endpoint() {

@@ -1,0 +1,100 @@
+package io.ottla.broker.http.outbound;
+
+import static io.ottla.broker.golden.SampleValues.CLIENTS;
+import static io.ottla.broker.golden.SampleValues.CLUSTER;
+import static java.util.Objects.requireNonNull;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.coordinator.GroupCallJson;
+import io.ottla.broker.coordinator.GroupCalls;
+import io.ottla.broker.coordinator.MarkerCalls;
+import io.ottla.broker.coordinator.QueueCall;
+import io.ottla.broker.coordinator.QueueCallCodec;
+import io.ottla.broker.coordinator.TransactionCall;
+import io.ottla.broker.coordinator.TransactionCalls;
+import io.ottla.broker.golden.GoldenFile;
+import io.ottla.broker.golden.GoldenFile.Conversion;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.record.TransactionMarker;
+import io.ottla.common.stream.StreamClient;
+import io.ottla.common.wire.WireJson;
+import io.ottla.common.wire.replica.BinaryFrame;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardGroupResponse;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
+import io.ottla.common.wire.replica.ReplicaCalls;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Compares a coordinator request and its response with their golden bytes. The production client sends the request over
+ * a stream and decodes the stored response. The opposite directions use the same codecs as the endpoints.
+ */
+final class CoordinatorExchanges {
+  private static final long TIMEOUT_MS = 30_000;
+
+  private final GoldenFile golden;
+  private final StreamClient client;
+  private final PeerTransactionCalls transactions;
+  private final Map<Integer, byte[]> received = new ConcurrentHashMap<>();
+  private volatile ByteBuffer nextResponse = ByteBuffer.allocate(0);
+
+  CoordinatorExchanges(GoldenFile golden, StreamPeer peer) {
+    this.golden = golden;
+    this.client = peer.streams.to(peer.endpoint());
+    this.transactions = new PeerTransactionCalls(client, CLUSTER, MemoryBudget.unlimited());
+    peer.serve(List.of(ReplicaCalls.READ, ReplicaCalls.QUEUE, ReplicaCalls.TRANSACTION, ReplicaCalls.MARKERS),
+        kind -> (call, body, _) -> {
+          received.put(kind, body);
+          call.respond(nextResponse);
+        });
+  }
+
+  <A> void group(String name, GroupCall<A> call, A result) {
+    GroupCalls groups = new PeerGroupCalls(client, CLUSTER, CLIENTS, MemoryBudget.unlimited());
+    byte[] encoded = BinaryFrame.head(new ForwardGroupResponse(call.hasLargeResponse()
+        ? GroupCallJson.writeLarge(result, HeldMemory.unlimited())
+        : GroupCallJson.write(result)));
+    response("group " + name, result, encoded, () -> groups.call(call, TIMEOUT_MS));
+    request("group " + name, ReplicaCalls.READ, call,
+        bytes -> GroupCallJson.readCall(requireNonNull(WireJson.read(bytes, ForwardReadRequest.class).group())));
+  }
+
+  <A> void queue(String name, QueueCall<A> call, A result) {
+    response("queue " + name, result, QueueCallCodec.writeResponse(result),
+        () -> new PeerQueueCalls(client, CLUSTER, CLIENTS).call(call, TIMEOUT_MS, HeldMemory.unlimited()));
+    request("queue " + name, ReplicaCalls.QUEUE, new QueueCallCodec.Request(CLUSTER, CLIENTS, call),
+        bytes -> WireJson.read(bytes, QueueCallCodec.Request.class));
+  }
+
+  <A> void transaction(String name, TransactionCall<A> call, A result) {
+    response("transaction " + name, result, WireJson.write(result), () -> transactions.call(call, TIMEOUT_MS));
+    request("transaction " + name, ReplicaCalls.TRANSACTION, new TransactionCalls.Request(CLUSTER, call),
+        bytes -> WireJson.read(bytes, TransactionCalls.Request.class));
+  }
+
+  void markers(String name, TransactionMarker marker, List<TopicIdPartition> partitions, MarkerCalls.Written result) {
+    response("markers " + name, result, WireJson.write(result),
+        () -> transactions.write(marker, partitions, TIMEOUT_MS));
+    request("markers " + name, ReplicaCalls.MARKERS, new MarkerCalls.Request(CLUSTER, marker, partitions, TIMEOUT_MS),
+        bytes -> WireJson.read(bytes, MarkerCalls.Request.class));
+  }
+
+  private <A> void response(String name, A result, byte[] encoded, Supplier<CompletableFuture<A>> send) {
+    golden.check(name + " response", result, _ -> encoded, stored -> {
+      nextResponse = ByteBuffer.wrap(stored);
+      return send.get().join();
+    });
+  }
+
+  /** Checks the request that the preceding call of {@link #response} has sent. */
+  private void request(String name, int kind, Object request, Conversion<byte[], Object> decode) {
+    golden.check(name + " request", request, _ -> requireNonNull(received.remove(kind), "no request on route " + kind),
+        decode);
+  }
+}

@@ -1,0 +1,146 @@
+package io.ottla.broker.http.outbound;
+
+import static io.ottla.broker.golden.SampleValues.PARTICIPANTS;
+import static io.ottla.broker.golden.SampleValues.PARTITION;
+import static io.ottla.broker.golden.SampleValues.PRODUCER;
+import static io.ottla.broker.golden.SampleValues.SUBSCRIPTIONS;
+import static io.ottla.broker.golden.SampleValues.TIME_MS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.coordinator.MarkerCalls;
+import io.ottla.broker.coordinator.QueueCall;
+import io.ottla.broker.coordinator.TransactionCall;
+import io.ottla.broker.group.Assignment;
+import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.MemberClient;
+import io.ottla.broker.group.MemberSettings;
+import io.ottla.broker.group.OffsetCommit;
+import io.ottla.broker.group.Poll;
+import io.ottla.broker.group.Position;
+import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.queue.Lease;
+import io.ottla.broker.queue.Message;
+import io.ottla.broker.queue.PushFailure;
+import io.ottla.broker.queue.QueueCounts;
+import io.ottla.broker.queue.QueuePartition;
+import io.ottla.broker.queue.Settlement;
+import io.ottla.broker.transaction.AtomicWrite;
+import io.ottla.broker.transaction.Producer;
+import io.ottla.broker.transaction.TransactionDescription;
+import io.ottla.broker.transaction.TransactionState;
+import io.ottla.broker.transaction.WriteStart;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.Record;
+import io.ottla.common.record.TransactionMarker;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** The golden samples of the requests to the group, queue and transaction coordinators, each with a response. */
+record CoordinatorSamples(CoordinatorExchanges exchanges) {
+  private static final String GROUP = "billing";
+  private static final String MEMBER = "member-1";
+  private static final String USER = "User:alice";
+  private static final String ID = "transfer-1";
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 3);
+  private static final Position POSITION = new Position(41, 2);
+  private static final MemberSettings SETTINGS = new MemberSettings(true, new TreeMap<>(Map.of("format", "json")));
+
+  void check() {
+    members();
+    offsets();
+    groups();
+    queues();
+    transactions();
+  }
+
+  private void members() {
+    Assignment.Part part = new Assignment.Part(PARTITION, "orders", POSITION);
+    Assignment assignment = new Assignment(7, true, List.of(part));
+    Poll poll = new Poll(11, assignment, true);
+    exchanges.group("create", new GroupCall.CreateMember(GROUP, MEMBER, SETTINGS), assignment);
+    exchanges.group("delete", new GroupCall.DeleteMember(GROUP, MEMBER), true);
+    for (int i = 0; i < SUBSCRIPTIONS.size(); i++) {
+      exchanges.group("subscribe " + i, new GroupCall.Subscribe(GROUP, MEMBER, SUBSCRIPTIONS.get(i)), assignment);
+    }
+    exchanges.group("assignment", new GroupCall.AwaitAssignment(GROUP, MEMBER, 500),
+        new Assignment(7, false, List.of(new Assignment.Part(PARTITION, "orders", null))));
+    exchanges.group("poll", new GroupCall.BeginPoll(GROUP, MEMBER, 11, 12, 500, 10L), poll);
+    exchanges.group("poll without receipt", new GroupCall.BeginPoll(GROUP, MEMBER, 11, GroupCall.NO_BROKER, 500, null),
+        poll);
+    exchanges.group("change", new GroupCall.AwaitChange(GROUP, MEMBER, 11, 7, 500), poll);
+    exchanges.group("deliver",
+        new GroupCall.Deliver(GROUP, MEMBER, 11, List.of(new GroupCall.Read(PARTITION, POSITION, new Position(50, 4)))),
+        PARTICIPANTS.partitions());
+    exchanges.group("confirm", new GroupCall.Confirm(GROUP, MEMBER, 11, true), true);
+    exchanges.group("seek", new GroupCall.Seek(GROUP, MEMBER, List.of(new GroupCall.Target(ORDERS, POSITION))),
+        assignment);
+    exchanges.group("rewind", new GroupCall.Rewind(GROUP, MEMBER), true);
+    exchanges.group("start",
+        new GroupCall.StartAt(GROUP, MEMBER, List.of(new GroupCall.Start(part, new Position(50, 4)))), assignment);
+  }
+
+  private void offsets() {
+    List<OffsetCommit> offsets = List.of(new OffsetCommit(ORDERS, POSITION, "metadata", true, OffsetCommit.NONE),
+        new OffsetCommit(ORDERS, POSITION, ""));
+    exchanges.group("commit", new GroupCall.Commit(GROUP, MEMBER, offsets), true);
+    exchanges.group("commit-delivered", new GroupCall.CommitDelivered(GROUP, MEMBER), true);
+    exchanges.group("commit-for-group", new GroupCall.CommitForGroup(GROUP, offsets, USER), true);
+    exchanges.group("committed", new GroupCall.Committed(GROUP, true), offsets);
+    exchanges.group("delete-offsets", new GroupCall.DeleteOffsets(GROUP, "orders"), true);
+    exchanges.group("stage-offsets", new GroupCall.StageOffsets(GROUP, MEMBER, ID, PRODUCER, offsets, USER), true);
+    exchanges.group("end-transaction", new GroupCall.EndTransaction(GROUP, PRODUCER.id(), 9, true), true);
+  }
+
+  private void groups() {
+    var member = new GroupDescription.MemberDescription(MEMBER, 7, true, SETTINGS, SUBSCRIPTIONS.get(1),
+        List.of(ORDERS), 250, new MemberClient("client-1", "/192.0.2.1", "instance-1", "rack-1"));
+    var protocol = new GroupDescription.Protocol(GroupDescription.Phase.COMPLETING, "consumer", "range", true);
+    exchanges.group("describe", new GroupCall.DescribeMember(GROUP, MEMBER), member);
+    exchanges.group("describe-group", new GroupCall.DescribeGroup(GROUP),
+        new GroupDescription(GROUP, GroupDescription.State.RECONCILING, List.of(member), protocol));
+    exchanges.group("list-groups", new GroupCall.ListGroups(List.of(1, 2)),
+        List.of(new GroupDescription.Summary(GROUP, GroupDescription.State.STABLE, true, protocol)));
+    exchanges.group("delete-group", new GroupCall.DeleteGroup(GROUP), true);
+  }
+
+  private void queues() {
+    QueueCall.Target queue = new QueueCall.Target("jobs", new UUID(3, 4), 5);
+    Lease lease = new Lease(2, 3, 41, -77);
+    Record full = new Record(41, TIME_MS, "key".getBytes(UTF_8), "value".getBytes(UTF_8),
+        List.of(new Header("trace", new byte[] {1, -1}), new Header("null", null)));
+    exchanges.queue("receive", new QueueCall.Receive(queue, -77, 10, 4_096, 30_000, 500, 101, List.of(75L, 76L)),
+        new QueueCall.Received(List.of(new Message(lease, full, 4, TIME_MS + 1),
+            new Message(lease, new Record(41, TIME_MS, null, null, List.of()), 5, TIME_MS + 2))));
+    exchanges.queue("cancel", new QueueCall.Cancel(queue, List.of(75L, 76L)), true);
+    exchanges.queue("settle",
+        new QueueCall.Settle(queue, List.of(lease),
+            new Settlement(Settlement.Action.RELEASE, Settlement.DEFAULT, "timeout")),
+        new QueueCall.Settled(List.of(TIME_MS, QueuePartition.LOST)));
+    exchanges.queue("describe", new QueueCall.Describe(queue), new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5),
+        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable")));
+    exchanges.queue("redrive", new QueueCall.Redrive(queue, 9, 100), new QueueCall.Redriven(98, 2, true));
+  }
+
+  private void transactions() {
+    Producer next = new Producer(PRODUCER.id(), (short) 301);
+    var description = new TransactionDescription(ID, PRODUCER, TransactionState.ONGOING, 60_000, TIME_MS, PARTICIPANTS);
+    exchanges.transaction("init", new TransactionCall.Init(ID, USER, 60_000, PRODUCER), next);
+    exchanges.transaction("first init", new TransactionCall.Init(ID, USER, 60_000, null), PRODUCER);
+    exchanges.transaction("join", new TransactionCall.Join(ID, PRODUCER, PARTICIPANTS, true), 9L);
+    exchanges.transaction("verify", new TransactionCall.Join(ID, PRODUCER, PARTICIPANTS, false), 9L);
+    exchanges.transaction("end", new TransactionCall.End(ID, PRODUCER, true, true), next);
+    exchanges.transaction("begin-write",
+        new TransactionCall.BeginWrite(ID, USER, new AtomicWrite(true, -21, 22, 23), 60_000, PARTICIPANTS),
+        new WriteStart(PRODUCER, "result"));
+    exchanges.transaction("end-write", new TransactionCall.EndWrite(ID, PRODUCER, "result", true), true);
+    exchanges.transaction("abort", new TransactionCall.Abort(ID), true);
+    exchanges.transaction("describe", new TransactionCall.Describe(ID), description);
+    exchanges.transaction("list", new TransactionCall.ListAll(List.of(1, 2), true),
+        new TransactionCall.Listing(List.of(description)));
+    exchanges.markers("commit", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, true),
+        List.copyOf(PARTICIPANTS.partitions()), new MarkerCalls.Written(List.of(PARTITION)));
+  }
+}

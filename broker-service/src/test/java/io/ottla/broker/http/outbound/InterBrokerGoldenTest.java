@@ -1,0 +1,57 @@
+package io.ottla.broker.http.outbound;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.golden.GoldenFile;
+import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.queue.Settlement;
+import io.ottla.broker.transaction.TransactionState;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.wire.replica.ReplicaCalls;
+import io.ottla.common.wire.replica.UsageMessages;
+import java.lang.reflect.Field;
+import org.junit.jupiter.api.Test;
+
+/** During a rolling upgrade, this build exchanges the stored requests and responses with released builds. */
+class InterBrokerGoldenTest {
+
+  @Test
+  void everyRequestAndResponseHasItsReleasedForm() throws Exception {
+    GoldenFile golden = GoldenFile.open("inter-broker.txt");
+    try (StreamPeer peer = new StreamPeer()) {
+      new CoordinatorSamples(new CoordinatorExchanges(golden, peer)).check();
+    }
+    new ReplicaSamples(golden).check();
+    QuerySamples.check(golden);
+    constants(golden, "error code", ErrorCode.class);
+    constants(golden, "group state", GroupDescription.State.class);
+    constants(golden, "group phase", GroupDescription.Phase.class);
+    constants(golden, "settlement", Settlement.Action.class);
+    constants(golden, "transaction state", TransactionState.class);
+    constants(golden, "usage detail", UsageMessages.Detail.class);
+    routes(golden);
+    // The two group calls never leave their broker, and a plain outcome is sent as an append response.
+    golden.verify(GroupCall.Local.class, GroupCall.StageKafkaOffsets.class, GuardedOutcome.Plain.class);
+  }
+
+  private static <E extends Enum<E>> void constants(GoldenFile golden, String name, Class<E> type) {
+    for (E constant : type.getEnumConstants()) {
+      golden.checkJson(name + " " + constant.name(), constant);
+    }
+  }
+
+  /** The names of a route's samples start with the last segment of its HTTP path. */
+  private static void routes(GoldenFile golden) throws IllegalAccessException {
+    for (Field route : ReplicaCalls.class.getFields()) {
+      int kind = route.getInt(null);
+      String path = ReplicaCalls.httpPath(kind);
+      golden.encoded("route " + kind, path.getBytes(UTF_8));
+      String prefix = path.substring(path.lastIndexOf('/') + 1) + " ";
+      assertThat(golden.names().stream().filter(name -> name.startsWith(prefix))).as("samples of %s", path)
+          .anyMatch(name -> name.contains(" request")).anyMatch(name -> name.contains(" response"));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.ottla.broker.http.outbound;
+
+import static io.ottla.broker.golden.SampleValues.CLUSTER;
+import static io.ottla.broker.golden.SampleValues.TIME_MS;
+import static io.ottla.broker.golden.SampleValues.TOPIC_ID;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.ottla.broker.golden.GoldenFile;
+import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.http.InternalServer;
+import io.ottla.common.http.NodeCredentials;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.wire.replica.AppliedResponse;
+import io.ottla.common.wire.replica.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.TrafficReport;
+import io.ottla.common.wire.replica.UsageMessages;
+import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
+import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The golden samples of the queries that brokers serve over plain HTTP, such as those of the console. */
+final class QuerySamples {
+  private QuerySamples() {
+  }
+
+  static void check(GoldenFile golden) {
+    UsageRequest usage = new UsageRequest(CLUSTER, 101, UsageMessages.Detail.REPLICAS, Set.of(TOPIC_ID));
+    golden.checkJson("usage request", usage);
+    golden.checkJson("usage response", new UsageResponse(1, 2, 3, 4, 5,
+        List.of(new UsageMessages.LeaderUsage(TOPIC_ID, 6, 7, 8)),
+        List.of(new UsageMessages.ReplicaUsage(TOPIC_ID, 3, true, 10, 42, 44, 4_096))));
+    List<TrafficReport.@Nullable Step> steps = new ArrayList<>();
+    steps.add(null);
+    steps.add(new TrafficReport.Step(1, 2, 3, Map.of(4, 5L)));
+    golden.checkJson("traffic response", new TrafficReport(steps, new TrafficReport.Step(6, 7, 8, Map.of(9, 10L))));
+    golden.checkJson("applied response", new AppliedResponse(17));
+    golden.checkJson("status response", new ReplicaStatusResponse(101, 11, 17, true,
+        List.of(new ReplicaStatusResponse.Replica(TOPIC_ID, "orders", 3, "leader", 8, 10, 42, 43, 44, "digest"))));
+
+    try (InternalServer server = InternalServer.start("127.0.0.1", 0);
+        HttpNodeQueries nodes = new HttpNodeQueries(NodeFaults.OFF, NodeCredentials.NONE);
+        HttpAppliedCalls applied = new HttpAppliedCalls(NodeFaults.OFF, NodeCredentials.NONE)) {
+      Endpoint at = new Endpoint(Endpoint.INTERNAL, "127.0.0.1", server.port());
+      BrokerRegistration broker =
+          new BrokerRegistration(101, 1, TOPIC_ID, List.of(), List.of(at), null, new TreeMap<>(), false, false, 1);
+      golden.encoded("applied url",
+          url(server, "GET", AppliedResponse.PATH, () -> applied.haveApplied(at, 17, 30_000)));
+      golden.encoded("usage url", url(server, "POST", UsageMessages.PATH, () -> nodes.usage(broker, usage)));
+      golden.encoded("traffic url",
+          url(server, "GET", TrafficReport.PATH, () -> nodes.traffic(broker, TIME_MS, TOPIC_ID)));
+    }
+  }
+
+  /** Returns the path and query that a client requests. It retries, because the clients have short timeouts. */
+  private static byte[] url(InternalServer server, String method, String path, Supplier<CompletableFuture<?>> send) {
+    CompletableFuture<String> url = new CompletableFuture<>();
+    server.route(method, path,
+        (in, _) -> url.complete(in.getQueryString() == null ? path : path + "?" + in.getQueryString()));
+    await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(60))
+        .until(() -> send.get().handle((_, _) -> url.isDone()).join());
+    return url.join().getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,179 @@
+package io.ottla.broker.http.outbound;
+
+import static io.ottla.broker.golden.SampleValues.CLIENTS;
+import static io.ottla.broker.golden.SampleValues.CLUSTER;
+import static io.ottla.broker.golden.SampleValues.TIME_MS;
+import static io.ottla.broker.golden.SampleValues.TOPIC_ID;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.coordinator.GroupCallJson;
+import io.ottla.broker.golden.GoldenFile;
+import io.ottla.broker.golden.GoldenFile.Conversion;
+import io.ottla.broker.partition.AssignedTimestamp;
+import io.ottla.broker.partition.GuardOptions;
+import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.http.PeerResponse;
+import io.ottla.common.record.GuardFormat;
+import io.ottla.common.record.WriteGuard;
+import io.ottla.common.wire.ErrorReply;
+import io.ottla.common.wire.LeaderAddress;
+import io.ottla.common.wire.WireJson;
+import io.ottla.common.wire.replica.BinaryFrame;
+import io.ottla.common.wire.replica.BinaryHeaders;
+import io.ottla.common.wire.replica.BinaryHeaders.WithBatches;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.FetchResponse;
+import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsResponse;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadManyResponse;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
+import io.ottla.common.wire.replica.GuardedMessages;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The golden samples of replica fetches, of the requests that are forwarded to a leader, and of error responses. */
+record ReplicaSamples(GoldenFile golden) {
+  /** The codecs do not parse the record batches that follow a header. */
+  private static final String BATCHES = "batches";
+  private static final int LENGTH = BATCHES.length();
+
+  void check() {
+    fetch("json", false);
+    fetch("binary", true);
+    append("json", false);
+    append("binary", true);
+    guardedAppend();
+    read();
+    golden.checkJson("delete-records request", new DeleteRecordsRequest(CLUSTER, TOPIC_ID, 3, 41, CLIENTS));
+    golden.checkJson("delete-records response", new DeleteRecordsResponse(41));
+    golden.check("error response", new ErrorReply(ErrorCode.BUSY, "reason", new LeaderAddress(1, 2, "host", 9_093)),
+        WireJson::write, bytes -> new PeerResponse(503, bytes).error());
+  }
+
+  private void fetch(String form, boolean binary) {
+    var positions = List.of(new FetchRequest.Partition(TOPIC_ID, 3, new UUID(5, 6), 8, 44, 7, 43, 42, 10, 1_024));
+    BiConsumer<String, FetchRequest> request = (name, sample) -> golden.check("fetch request " + form + name, sample,
+        one -> bytes(BinaryHeaders.write(one, binary)), BinaryHeaders::fetchRequest);
+    request.accept("", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, positions,
+        new FetchRequest.Session(13, FetchRequest.Session.HURRY)));
+    request.accept(" without session", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, positions));
+
+    BiConsumer<String, FetchResponse.Partition> response = (name, sample) -> withBatches(
+        "fetch response " + form + name, new FetchResponse(List.of(sample), true),
+        one -> BinaryHeaders.write(one, binary), BinaryHeaders::fetchResponse);
+    response.accept("", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH));
+    response.accept(" error",
+        new FetchResponse.Partition(TOPIC_ID, 3, ErrorCode.OFFSET_OUT_OF_RANGE, 8, 42, 10, null, LENGTH));
+    response.accept(" diverging",
+        new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, new FetchResponse.Diverging(6, 40), LENGTH));
+  }
+
+  private void append(String form, boolean binary) {
+    var items = List.of(new ForwardAppendRequest.Item(TOPIC_ID, 3, LENGTH));
+    BiConsumer<String, ForwardAppendRequest> request = (name, sample) -> withBatches("append request " + form + name,
+        sample, one -> BinaryHeaders.write(one, binary), BinaryHeaders::appendRequest);
+    request.accept("", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS));
+    request.accept(" without principals", new ForwardAppendRequest(CLUSTER, 101, 1, 500, items, null));
+
+    BiConsumer<String, ForwardAppendResponse.Item> response = (name, sample) -> golden.check(
+        "append response " + form + name, new ForwardAppendResponse(List.of(sample)),
+        one -> bytes(BinaryHeaders.write(one, binary)), BinaryHeaders::appendResponse);
+    response.accept("", new ForwardAppendResponse.Item(null, null, 41, 8, TIME_MS, true, null));
+    response.accept(" without time", new ForwardAppendResponse.Item(null, null, 41, 8, null, false, null));
+    response.accept(" error", new ForwardAppendResponse.Item(ErrorCode.INVALID_REQUEST, "reason", -1, -1, null, false,
+        List.of(new ForwardAppendResponse.RejectedRecord(2, ErrorCode.NOT_AUTHORIZED, "detail"))));
+  }
+
+  private void guardedAppend() {
+    withBatches("guarded-append request",
+        new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, false, 41, true, 6, CLIENTS), GuardedMessages::write,
+        GuardedMessages::request);
+    withBatches("guarded-append request lookup",
+        new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, true, GuardOptions.ANY_OFFSET, false, 6, null),
+        GuardedMessages::write, GuardedMessages::request);
+    guard("key", new WriteGuard.Key(new UUID(1, 2), TIME_MS, 3, 4, 5, 6, false));
+    guard("one-time key", new WriteGuard.Key(new UUID(1, 2), TIME_MS, 3, 4, 5, 6, true));
+    guard("session", new WriteGuard.Session(new UUID(1, 2), TIME_MS, 3, 4));
+    outcome("known", new GuardedMessages.Response(GuardedMessages.Response.KNOWN, 0,
+        List.of(new GuardedMessages.Run(1, 2, 41, 6, TIME_MS, true),
+            new GuardedMessages.Run(3, 4, 43, 6, null, false))),
+        new GuardedOutcome.Known(List.of(new GuardedOutcome.Run(1, 2, 41, 6, new AssignedTimestamp(TIME_MS, true)),
+            new GuardedOutcome.Run(3, 4, 43, 6, null))));
+    outcome("superseded", rejection(GuardedMessages.Response.SUPERSEDED), new GuardedOutcome.Superseded(9));
+    outcome("sequence gap", rejection(GuardedMessages.Response.SEQUENCE_GAP), new GuardedOutcome.SequenceGap(9));
+    outcome("fenced", rejection(GuardedMessages.Response.FENCED), new GuardedOutcome.Fenced(9));
+    outcome("offset mismatch", rejection(GuardedMessages.Response.OFFSET_MISMATCH),
+        new GuardedOutcome.OffsetMismatch(9));
+  }
+
+  private void guard(String name, WriteGuard sample) {
+    golden.check("guarded-append guard " + name, sample, guard -> {
+      ByteBuffer out = ByteBuffer.allocate(GuardFormat.BYTES);
+      GuardFormat.write(guard, out);
+      return out.array();
+    }, bytes -> requireNonNull(GuardFormat.read(ByteBuffer.wrap(bytes))));
+  }
+
+  private static GuardedMessages.Response rejection(int kind) {
+    return new GuardedMessages.Response(kind, 9, List.of());
+  }
+
+  private void outcome(String name, GuardedMessages.Response response, GuardedOutcome outcome) {
+    golden.check("guarded-append response " + name, outcome, _ -> bytes(GuardedMessages.write(response)),
+        GuardedResponses::parse);
+  }
+
+  private void read() {
+    var many = new ForwardReadRequest.Many(List.of(new ForwardReadRequest.Position(5, 43)), 8_192, 250);
+    golden.checkJson("read request",
+        new ForwardReadRequest(CLUSTER, TOPIC_ID, 3, 41, 4_096, 2, 500, null, null, null, false));
+    golden.checkJson("read request with all fields",
+        new ForwardReadRequest(CLUSTER, TOPIC_ID, 3, 41, 4_096, 2, 500, many,
+            GroupCallJson.write(new GroupCall.DescribeGroup("billing")), CLIENTS, true));
+    offset("at", new OffsetSpec.At(41));
+    offset("earliest", OffsetSpec.earliest());
+    offset("latest", OffsetSpec.latest());
+    offset("before end", new OffsetSpec.BeforeEnd(5));
+    offset("at time", new OffsetSpec.AtTime(TIME_MS));
+    framed("read response", new ForwardReadResponse(41, 50, 10, 8, LENGTH, 45L));
+    framed("read response without open transaction", new ForwardReadResponse(41, 50, 10, 8, LENGTH, null));
+    framed("read response many",
+        new ForwardReadManyResponse(List.of(new ForwardReadManyResponse.Part(null, null, 41, 50, 10, 8, LENGTH, 45L),
+            new ForwardReadManyResponse.Part(ErrorCode.OFFSET_OUT_OF_RANGE, "reason", -1, -1, -1, -1, 0, null))));
+  }
+
+  private void offset(String name, OffsetSpec sample) {
+    golden.check("read offset " + name, sample, offset -> WireJson.write(offset.wire()),
+        bytes -> OffsetSpec.ofWire(WireJson.read(bytes, Long.class)));
+  }
+
+  private void framed(String name, Object header) {
+    withBatches(name, header, one -> ByteBuffer.wrap(BinaryFrame.head(one)), bytes -> {
+      BinaryFrame frame = BinaryFrame.parse(bytes);
+      return new WithBatches<Object>(frame.header(header.getClass()), frame.payload());
+    });
+  }
+
+  private <T> void withBatches(String name, T header, Function<T, ByteBuffer> encode,
+      Conversion<byte[], WithBatches<T>> decode) {
+    golden.check(name, new WithBatches<>(header, UTF_8.encode(BATCHES)),
+        sample -> bytes(encode.apply(sample.header()), sample.batches()), decode);
+  }
+
+  private static byte[] bytes(ByteBuffer... parts) {
+    ByteBuffer whole = ByteBuffer.allocate(Arrays.stream(parts).mapToInt(ByteBuffer::remaining).sum());
+    Arrays.stream(parts).forEach(part -> whole.put(part.duplicate()));
+    return whole.array();
+  }
+}
