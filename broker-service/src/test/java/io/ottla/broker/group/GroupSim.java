@@ -33,7 +33,7 @@ final class GroupSim {
     }
   }
 
-  /** Makes the coordinator's context, perhaps with a planted bug. */
+  /** Makes the coordinator's context, perhaps with an injected bug. */
   interface Contexts {
     CoordinatorContext make(long logEndOffset, StateLog log, GroupSettings settings);
   }

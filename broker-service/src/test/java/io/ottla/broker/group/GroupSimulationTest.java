@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A group under changes of its coordinator, its members and its topics; and bugs planted on purpose, which must be
+ * A group under changes of its coordinator, its members and its topics; and bugs injected on purpose, which must be
  * noticed.
  */
 @Tag("simulation")
@@ -177,20 +177,20 @@ class GroupSimulationTest {
     });
   }
 
-  private static void assertFound(String invariant, GroupSim.Contexts planted) {
-    assertFound(invariant, Members.HTTP, planted);
+  private static void assertFound(String invariant, GroupSim.Contexts injected) {
+    assertFound(invariant, Members.HTTP, injected);
   }
 
-  private static void assertFound(String invariant, Members members, GroupSim.Contexts planted) {
+  private static void assertFound(String invariant, Members members, GroupSim.Contexts injected) {
     for (long seed = 1; seed <= 500; seed++) {
       try {
-        new GroupSim(seed, planted, members).run();
+        new GroupSim(seed, injected, members).run();
       } catch (Violation expected) {
         assertThat(expected).hasMessageContaining(invariant);
         new GroupSim(seed, CoordinatorContext::new, members).run();
         return;
       }
     }
-    fail("no seed found the planted bug");
+    fail("no seed found the injected bug");
   }
 }

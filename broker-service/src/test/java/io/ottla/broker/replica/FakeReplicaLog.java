@@ -60,7 +60,7 @@ class FakeReplicaLog implements ReplicaLog {
     return new Entry(offset, epoch, batch.getLong(0), batch.getLong(8), batch.getShort(16), batch.getInt(18));
   }
 
-  /** For planted bugs. */
+  /** For injected bugs. */
   final void forgetProducers() {
     producers = ProducerStates.EMPTY;
   }

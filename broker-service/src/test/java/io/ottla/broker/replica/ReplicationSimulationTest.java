@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replication under crashes, lost disks, leader changes and a bad network; and bugs planted on purpose, which must be
+ * Replication under crashes, lost disks, leader changes and a bad network; and bugs injected on purpose, which must be
  * noticed.
  */
 @Tag("simulation")
@@ -158,18 +158,18 @@ class ReplicationSimulationTest {
     });
   }
 
-  private static void assertFound(PartitionReplica.Roles planted) {
-    assertFound(planted, FakeReplicaLog::new);
+  private static void assertFound(PartitionReplica.Roles injected) {
+    assertFound(injected, FakeReplicaLog::new);
   }
 
-  private static void assertFound(PartitionReplica.Roles planted, Function<UUID, FakeReplicaLog> logs) {
+  private static void assertFound(PartitionReplica.Roles injected, Function<UUID, FakeReplicaLog> logs) {
     for (long seed = 1; seed <= 2_000; seed++) {
       try {
-        new ReplicationSim(seed, planted, logs).run();
+        new ReplicationSim(seed, injected, logs).run();
       } catch (Violation expected) {
         return;
       }
     }
-    fail("no seed found the planted bug");
+    fail("no seed found the injected bug");
   }
 }

@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bugs that replication has really had somewhere, each planted alone into a replica that is otherwise the production
+ * Bugs that replication has really had somewhere, each injected alone into a replica that is otherwise the production
  * one.
  */
 public enum ReplicaBug {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Bugs in how controllers decide about brokers and partitions, each planted alone into a control that is otherwise the
+ * Bugs in how controllers decide about brokers and partitions, each injected alone into a control that is otherwise the
  * production one.
  */
 public enum ControlBug {

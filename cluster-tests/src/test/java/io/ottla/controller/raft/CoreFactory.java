@@ -20,7 +20,7 @@ public final class CoreFactory {
     return new RaftCore(identity, address, config, rules, hardState, log, snapshots, random, nowMs);
   }
 
-  /** Rules to plant a bug in. */
+  /** Rules to inject a bug into. */
   public abstract static class BrokenRules extends RaftRules {
     /** Starts from the protocol's rules. */
     protected BrokenRules() {

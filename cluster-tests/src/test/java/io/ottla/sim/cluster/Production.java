@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 
-/** What a run takes from production. A planted bug replaces one of these. */
+/** What a run takes from production. An injected bug replaces one of these. */
 class Production {
   static final Production AS_IT_IS = new Production();
 

@@ -12,7 +12,7 @@ import io.ottla.controller.raft.VoterSet;
 import java.util.List;
 import java.util.Set;
 
-/** The order in which a simulated driver does things: the production order, unless a bug is planted. */
+/** The order in which a simulated driver does things: the production order, unless a bug is injected. */
 interface DriverOrder {
   /** What every real driver does. */
   DriverOrder PRODUCTION = new DriverOrder() {};

@@ -1,6 +1,6 @@
 package io.ottla.sim.quorum;
 
-/** How a simulated node opens its disk: as production does, unless a bug is planted. */
+/** How a simulated node opens its disk: as production does, unless a bug is injected. */
 interface Recovery {
   /** What every real node does. */
   Recovery PRODUCTION = new Recovery() {};

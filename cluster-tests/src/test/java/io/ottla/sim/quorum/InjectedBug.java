@@ -23,11 +23,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Bugs that Raft implementations have really had, each planted alone into a core or driver that is otherwise the
+ * Bugs that Raft implementations have really had, each injected alone into a core or driver that is otherwise the
  * production one.
  */
 @SuppressWarnings("ImmutableEnumChecker") // neither rules nor orders hold state
-enum PlantedBug {
+enum InjectedBug {
   /** A voter votes for every candidate that asks (Q16). */
   VOTES_TWICE_IN_A_TERM(new BrokenRules() {
     @Override
@@ -401,19 +401,19 @@ enum PlantedBug {
 
   private final Production production;
 
-  PlantedBug(RaftRules rules) {
+  InjectedBug(RaftRules rules) {
     this(new Production(rules, DriverOrder.PRODUCTION, Recovery.PRODUCTION));
   }
 
-  PlantedBug(DriverOrder order) {
+  InjectedBug(DriverOrder order) {
     this(new Production(CoreFactory.PROTOCOL, order, Recovery.PRODUCTION));
   }
 
-  PlantedBug(Recovery recovery) {
+  InjectedBug(Recovery recovery) {
     this(new Production(CoreFactory.PROTOCOL, DriverOrder.PRODUCTION, recovery));
   }
 
-  PlantedBug(Production production) {
+  InjectedBug(Production production) {
     this.production = production;
   }
 

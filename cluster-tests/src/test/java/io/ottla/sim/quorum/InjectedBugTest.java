@@ -9,16 +9,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The simulator bites: each planted bug breaks an invariant within two thousand seeds, nearly all within 300, where the
+ * The simulator bites: each injected bug breaks an invariant within two thousand seeds, nearly all within 300, where the
  * real core breaks none.
  */
-@Tag("slow")
-final class PlantedBugTest {
+@Tag("extended")
+final class InjectedBugTest {
   private static final int SEEDS = 2_000;
 
   @ParameterizedTest
-  @EnumSource(PlantedBug.class)
-  void plantedBugIsFound(PlantedBug bug) {
+  @EnumSource(InjectedBug.class)
+  void injectedBugIsFound(InjectedBug bug) {
     SimulationFailure failure = SeedRuns.firstFailure(SEEDS, bug::quorum)
         .orElseThrow(() -> new AssertionError(bug + " was not found within " + SEEDS + " seeds"));
     System.out.printf("%s: %s%n", bug, String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulator bites: each planted bug breaks an invariant within so many seeds, where production breaks none. */
+/** The simulator bites: each injected bug breaks an invariant within so many seeds, where production breaks none. */
 @ExtendWith(QuietLogs.class)
-@Tag("slow")
-final class PlantedClusterBugTest {
+@Tag("extended")
+final class InjectedClusterBugTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.bugSeeds", 300);
 
   /** Seeds that found the rare ones, tried first to save time. One that no longer does only costs the search. */
@@ -26,12 +26,12 @@ final class PlantedClusterBugTest {
       "WHO_SLEPT_TRUSTS_ITS_METADATA", 73, "CONFIRMATIONS_OF_OLDER_CONNECTIONS_COUNT", 39, "ISR_FROM_THE_ANSWER", 47);
 
   static Stream<Arguments> bugs() {
-    return PlantedClusterBugs.all().map(bug -> Arguments.of(bug, FOUND_BY.get(bug.getName())));
+    return InjectedClusterBugs.all().map(bug -> Arguments.of(bug, FOUND_BY.get(bug.getName())));
   }
 
   @ParameterizedTest
   @MethodSource("bugs")
-  void plantedBugIsFound(Production broken, @Nullable Integer foundBy) {
+  void injectedBugIsFound(Production broken, @Nullable Integer foundBy) {
     SimulationFailure failure = Optional.ofNullable(foundBy)
         .flatMap(seed -> ClusterSeedRuns.failureOf(new SimCluster(seed, broken, false)))
         .or(() -> ClusterSeedRuns.firstFailure(SEEDS, () -> broken))

@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 
-/** Every planted bug as a production that has it. */
-final class PlantedClusterBugs {
-  private PlantedClusterBugs() {
+/** Every injected bug as a production that has it. */
+final class InjectedClusterBugs {
+  private InjectedClusterBugs() {
   }
 
   static Stream<Named<Production>> all() {
