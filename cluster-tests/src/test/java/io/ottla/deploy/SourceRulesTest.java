@@ -19,7 +19,10 @@ class SourceRulesTest {
   private static final int MAX_COLUMNS = 120;
   private static final String TEXT_BLOCK = "\"".repeat(3);
   private static final Pattern UNBREAKABLE = Pattern.compile("^import |https?://\\S{60}");
-  private static final Pattern READS_SEEDS = Pattern.compile("\\(\"ottla\\.sim\\.seeds\"");
+  private static final Pattern USES_SEED_RANGE = Pattern.compile("SeedRange\\.configured\\(");
+  private static final Pattern READS_SEED_OPTION = Pattern.compile("get\\w+\\(\"ottla\\.sim\\.(seeds?|firstSeed)\"");
+  private static final Pattern SIMULATION_METHOD = Pattern.compile("(?m)^ +@Tag\\(\"simulation\"\\)");
+  private static final Pattern SIMULATION_CLASS = Pattern.compile("(?m)^@Tag\\(\"simulation\"\\)");
   private static final Map<Path, String> SOURCES = new TreeMap<>();
 
   @BeforeAll
@@ -68,11 +71,20 @@ class SourceRulesTest {
         .containsExactly(2, 6);
   }
 
-  /** Without the tag, a simulation would run only with the few seeds of the default build. */
+  /** A simulation without the tag would run only a few seeds, and any other test with the tag would run twice. */
   @Test
-  void everyTestThatReadsTheSeedCountIsTaggedAsASimulation() {
-    assertThat(SOURCES.keySet().stream().filter(file -> READS_SEEDS.matcher(SOURCES.get(file)).find())).isNotEmpty()
-        .allSatisfy(file -> assertThat(String.valueOf(SOURCES.get(file)).contains("@Tag(\"simulation\")"))
-            .as("%s has @Tag(\"simulation\")", file).isTrue());
+  void theSimulationTagIsOnMethodsOfTheTestsThatUseTheSeedRange() {
+    assertThat(filesWith(SIMULATION_METHOD)).isNotEmpty().containsExactlyElementsOf(filesWith(USES_SEED_RANGE));
+    assertThat(filesWith(SIMULATION_CLASS)).as("classes that are tagged as a whole").isEmpty();
+  }
+
+  @Test
+  void onlySeedRangeReadsTheSeedOptions() {
+    assertThat(filesWith(READS_SEED_OPTION)).singleElement().asString().endsWith("SeedRange.java");
+  }
+
+  private static List<String> filesWith(Pattern pattern) {
+    return SOURCES.entrySet().stream().filter(source -> pattern.matcher(source.getValue()).find())
+        .map(source -> source.getKey().toString()).toList();
   }
 }

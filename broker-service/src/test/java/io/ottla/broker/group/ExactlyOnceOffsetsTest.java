@@ -6,6 +6,7 @@ import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.CoordinatorResult.Accepted;
 import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.seeds.SeedRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -25,19 +27,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  * delayed and repeated, sessions and transactions time out, and coordinators fail in the middle of an append. The
  * committed transactions must cover each record exactly once.
  */
-@Tag("simulation")
 class ExactlyOnceOffsetsTest {
-  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 100);
+  private static final SeedRange SEEDS = SeedRange.configured();
   private static final int STEPS = 1_500;
 
+  @Tag("simulation")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void committedTransactionsCoverEachRecordOnce(boolean withConsumers) {
-    int commits = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      commits += new Run(seed, withConsumers).run();
+    LongAdder commits = new LongAdder();
+    SEEDS.forEach(seed -> commits.add(new Run(seed, withConsumers).run()));
+    if (SEEDS.checksCoverage()) {
+      assertThat(commits.sum() / SEEDS.count()).as("commits per seed").isGreaterThan(10);
     }
-    assertThat(commits / SEEDS).as("commits per seed").isGreaterThan(10);
   }
 
   private static final class Transaction {
@@ -67,7 +69,6 @@ class ExactlyOnceOffsetsTest {
   }
 
   private static final class Run extends GroupFixture {
-    private final long seed;
     private final boolean withConsumers;
     private final Random random;
     private final List<Worker> workers = List.of(new Worker("a"), new Worker("b"), new Worker("c"));
@@ -79,7 +80,6 @@ class ExactlyOnceOffsetsTest {
     private int commits;
 
     Run(long seed, boolean withConsumers) {
-      this.seed = seed;
       this.withConsumers = withConsumers;
       this.random = new Random(seed);
     }
@@ -102,9 +102,8 @@ class ExactlyOnceOffsetsTest {
       while (!messages.isEmpty()) {
         deliverMessage();
       }
-      assertThat(accepted(coordinator.kafkaOffsets().fetchStable(GROUP, null, now())).unstable()).as("seed " + seed)
-          .isEmpty();
-      assertThat(committed().values()).as("seed " + seed).containsExactlyElementsOf(processed.values());
+      assertThat(accepted(coordinator.kafkaOffsets().fetchStable(GROUP, null, now())).unstable()).isEmpty();
+      assertThat(committed().values()).containsExactlyElementsOf(processed.values());
       return commits;
     }
 
@@ -235,7 +234,7 @@ class ExactlyOnceOffsetsTest {
       if (commit) {
         commits++;
         transaction.read.forEach((partition, range) -> {
-          assertThat(range.from().offset()).as("seed " + seed).isEqualTo(processed.getOrDefault(partition, 0L));
+          assertThat(range.from().offset()).isEqualTo(processed.getOrDefault(partition, 0L));
           processed.put(partition, range.next().offset());
         });
       }

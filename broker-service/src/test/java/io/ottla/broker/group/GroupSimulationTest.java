@@ -1,13 +1,15 @@
 package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.ottla.broker.group.GroupSim.Members;
 import io.ottla.broker.group.GroupSim.Violation;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.seeds.DetectingSeeds;
+import io.ottla.seeds.SeedRange;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -15,44 +17,47 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * A group under changes of its coordinator, its members and its topics; and bugs injected on purpose, which must be
- * noticed.
- */
-@Tag("simulation")
+/** Simulates a group while its coordinator, its members and its topics change, with and without injected bugs. */
 class GroupSimulationTest {
-  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 100);
+  private static final SeedRange SEEDS = SeedRange.configured();
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("group", 500);
 
   /** I45–I48. */
+  @Tag("simulation")
   @Test
   void everyRecordIsDeliveredAndNoPartitionHasTwoOwners() {
-    int records = 0;
-    int accepted = 0;
-    int refused = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    LongAdder records = new LongAdder();
+    LongAdder accepted = new LongAdder();
+    LongAdder refused = new LongAdder();
+    SEEDS.forEach(seed -> {
       GroupSim sim = new GroupSim(seed, CoordinatorContext::new);
-      records += sim.run();
-      accepted += sim.checks().acceptedCommits();
-      refused += sim.checks().refusedCommits();
+      records.add(sim.run());
+      accepted.add(sim.checks().acceptedCommits());
+      refused.add(sim.checks().refusedCommits());
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(records.sum() / SEEDS.count()).as("records delivered per seed").isGreaterThan(500);
+      assertThat(accepted.sum() / SEEDS.count()).as("commits accepted per seed").isGreaterThan(100);
+      assertThat(refused.sum()).as("commits refused").isGreaterThan(SEEDS.count() / 2);
     }
-    assertThat(records / SEEDS).as("records delivered per seed").isGreaterThan(500);
-    assertThat(accepted / SEEDS).as("commits accepted per seed").isGreaterThan(100);
-    assertThat(refused).as("commits refused").isGreaterThan(SEEDS / 2);
   }
 
   /** I45–I48. */
+  @Tag("simulation")
   @ParameterizedTest
   @EnumSource(names = {"CLASSIC", "KIP_848", "MIXED"})
   void groupsWithKafkaMembersConvergeWithoutTwoOwnersOrLostCommits(Members members) {
-    int records = 0;
-    int refused = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    LongAdder records = new LongAdder();
+    LongAdder refused = new LongAdder();
+    SEEDS.forEach(seed -> {
       GroupSim sim = new GroupSim(seed, CoordinatorContext::new, members);
-      records += sim.run();
-      refused += sim.checks().refusedCommits();
+      records.add(sim.run());
+      refused.add(sim.checks().refusedCommits());
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(records.sum() / SEEDS.count()).as("records delivered per seed").isGreaterThan(500);
+      assertThat(refused.sum()).as("commits rejected").isGreaterThan(SEEDS.count() / 2);
     }
-    assertThat(records / SEEDS).as("records delivered per seed").isGreaterThan(500);
-    assertThat(refused).as("commits rejected").isGreaterThan(SEEDS / 2);
   }
 
   @ParameterizedTest
@@ -67,7 +72,7 @@ class GroupSimulationTest {
   /** G5: what a member says that has lost its partitions. */
   @Test
   void findsACommitOfAFencedMember() {
-    assertFound("I47",
+    assertFound("FENCED_MEMBER_COMMITS", "I47",
         (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
           @Override
           boolean mayCommit(MemberState state, TopicIdPartition partition) {
@@ -79,7 +84,7 @@ class GroupSimulationTest {
   /** G3: a partition is given away before its owner has given it up. */
   @Test
   void findsTwoOwnersDuringAHandOver() {
-    assertFound("I45",
+    assertFound("OWNED_PARTITION_IS_FREE", "I45",
         (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
           @Override
           boolean isFree(Group group, String memberId, TopicIdPartition partition) {
@@ -91,7 +96,7 @@ class GroupSimulationTest {
   /** G5: offsets that are found by a topic's name. */
   @Test
   void findsOffsetsOfADeletedTopicAppliedToItsSuccessor() {
-    assertFound("I48",
+    assertFound("OFFSETS_OUTLIVE_THEIR_TOPIC", "I48",
         (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
           @Override
           @Nullable
@@ -110,7 +115,7 @@ class GroupSimulationTest {
   /** G2. */
   @Test
   void findsACoordinatorThatServesBeforeItHasLoaded() {
-    assertFound("I4",
+    assertFound("SERVES_WHILE_LOADING", "I4",
         (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
           @Override
           boolean isLoaded() {
@@ -122,7 +127,7 @@ class GroupSimulationTest {
   /** G2: what an answer rests on may be lost with the coordinator. */
   @Test
   void findsAnswersThatDoNotWait() {
-    assertFound("I4",
+    assertFound("RESPONDS_BEFORE_COMMIT", "I4",
         (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
           @Override
           <A> CoordinatorResult<A> execute(Supplier<A> call) {
@@ -135,62 +140,65 @@ class GroupSimulationTest {
   /** G10: the next generation starts while a member still consumes. */
   @Test
   void findsARebalanceThatDoesNotWaitForAllMembers() {
-    assertFound("I45", Members.CLASSIC, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean haveAllJoined(Group group, Set<String> joined) {
-        return !joined.isEmpty();
-      }
-    });
+    assertFound("REBALANCE_ENDS_EARLY", "I45", Members.CLASSIC,
+        (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+          @Override
+          boolean haveAllJoined(Group group, Set<String> joined) {
+            return !joined.isEmpty();
+          }
+        });
   }
 
   /** G11. */
   @Test
   void findsAPartitionThatMovesBeforeItsOwnerHasReleasedIt() {
-    assertFound("I45", Members.KIP_848, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean hasReleased(Set<TopicIdPartition> revoking, @Nullable Set<TopicIdPartition> reported) {
-        return true;
-      }
-    });
+    assertFound("MOVES_BEFORE_RELEASE", "I45", Members.KIP_848,
+        (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+          @Override
+          boolean hasReleased(Set<TopicIdPartition> revoking, @Nullable Set<TopicIdPartition> reported) {
+            return true;
+          }
+        });
   }
 
   /** G12. */
   @Test
   void findsAConversionThatForgetsWhatTheMembersConsume() {
-    assertFound("I45", Members.MIXED, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean awaitsRejoins(Group group, String memberId) {
-        return false;
-      }
-    });
+    assertFound("CONVERSION_FORGETS_OWNERS", "I45", Members.MIXED,
+        (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+          @Override
+          boolean awaitsRejoins(Group group, String memberId) {
+            return false;
+          }
+        });
   }
 
   /** G13. */
   @ParameterizedTest
   @EnumSource(names = {"CLASSIC", "KIP_848"})
   void findsACommitFromAnEarlierGenerationOrEpoch(Members members) {
-    assertFound("I4", members, (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean isCurrentEpoch(int given, int current) {
-        return true;
-      }
-    });
+    assertFound("STALE_EPOCH_COMMITS", "I4", members,
+        (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+          @Override
+          boolean isCurrentEpoch(int given, int current) {
+            return true;
+          }
+        });
   }
 
-  private static void assertFound(String invariant, GroupSim.Contexts injected) {
-    assertFound(invariant, Members.HTTP, injected);
+  private static void assertFound(String bug, String invariant, GroupSim.Contexts injected) {
+    assertFound(bug, invariant, Members.HTTP, injected);
   }
 
-  private static void assertFound(String invariant, Members members, GroupSim.Contexts injected) {
-    for (long seed = 1; seed <= 500; seed++) {
+  private static void assertFound(String bug, String invariant, Members members, GroupSim.Contexts injected) {
+    long detecting = DETECTING_SEEDS.find(bug + "." + members, seed -> {
       try {
         new GroupSim(seed, injected, members).run();
+        return false;
       } catch (Violation expected) {
-        assertThat(expected).hasMessageContaining(invariant);
-        new GroupSim(seed, CoordinatorContext::new, members).run();
-        return;
+        return String.valueOf(expected.getMessage()).contains(invariant);
       }
-    }
-    fail("no seed found the injected bug");
+    });
+    new GroupSim(detecting, CoordinatorContext::new, members).run();
   }
 }

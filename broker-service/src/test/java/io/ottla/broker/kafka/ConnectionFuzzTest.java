@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.seeds.SeedRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -22,7 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -33,12 +35,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Feeds seeded sequences of valid, misplaced and mutated frames to the decoder and to a secured connection. */
-@Tag("simulation")
 class ConnectionFuzzTest {
-  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 10);
+  private static final SeedRange SEEDS = SeedRange.configured();
   private static final int CONNECTIONS_PER_SEED = 60;
   private static final int[] EXTREMES = {0, 1, 0x7f, 0x80, 0xff};
 
+  @Tag("simulation")
   @Test
   void anyInputEndsTheConnectionInAnOrderlyWay() throws Exception {
     Set<String> principals = ConcurrentHashMap.newKeySet();
@@ -51,23 +53,28 @@ class ConnectionFuzzTest {
         })).toArray(KafkaApi[]::new);
     try (TestServer server = new TestServer(KafkaAuthenticationTest.BEARER, apis);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int seed = 0; seed < SEEDS * CONNECTIONS_PER_SEED; seed += 40) {
+      SeedRange seeds = SEEDS.times(CONNECTIONS_PER_SEED);
+      for (long first = seeds.first(); first < seeds.end(); first += 40) {
         // The connections run concurrently because a failed authentication delays its connection.
-        List<? extends Future<?>> runs = IntStream.range(seed, seed + 40)
-            .mapToObj(one -> threads.submit(() -> runConnection(server, one))).toList();
+        List<? extends Future<?>> runs = LongStream.range(first, Math.min(first + 40, seeds.end()))
+            .mapToObj(one -> threads.submit(() -> SeedRange.run(one, seed -> runConnection(server, seed)))).toList();
         for (Future<?> run : runs) {
           run.get();
         }
+        String batch = "after the 40 seeds from " + first;
+        assertThat(principals).as(batch).isSubsetOf("User:alice");
+        assertThat(server.closed(CloseReason.INTERNAL_ERROR)).as(batch).isZero();
+        assertThat(server.memory.used(MemoryUse.PRODUCE) + server.memory.used(MemoryUse.READ)).as(batch).isZero();
       }
 
-      assertThat(principals).containsExactly("User:alice");
-      assertThat(server.closed(CloseReason.INTERNAL_ERROR)).isZero();
-      assertThat(server.closed(CloseReason.MALFORMED_REQUEST)).isPositive();
-      assertThat(server.memory.used(MemoryUse.PRODUCE) + server.memory.used(MemoryUse.READ)).isZero();
+      if (SEEDS.checksCoverage()) {
+        assertThat(principals).isNotEmpty();
+        assertThat(server.closed(CloseReason.MALFORMED_REQUEST)).isPositive();
+      }
     }
   }
 
-  private static void runConnection(TestServer server, int seed) {
+  private static void runConnection(TestServer server, long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     List<byte[]> frames = new ArrayList<>(List.of(frame(TestClient.apiVersions("fuzz"), random.nextInt(6), 1),
         frame(TestClient.handshake("PLAIN"), 1, 2),
@@ -93,23 +100,23 @@ class ConnectionFuzzTest {
 
     List<Integer> responses = socket.correlationIds();
     if (fault == 2 || fault == 3) {
-      assertThat(responses).as("seed %d", seed).hasSizeGreaterThanOrEqualTo(at);
+      assertThat(responses).hasSizeGreaterThanOrEqualTo(at);
       return;
     }
     List<Integer> requests = frames.stream().map(frame -> ByteBuffer.wrap(frame).getInt(8)).toList();
-    assertThat(responses).as("seed %d", seed)
-        .isEqualTo(fault == 4 ? requests : requests.subList(0, responses.size()));
+    assertThat(responses).isEqualTo(fault == 4 ? requests : requests.subList(0, responses.size()));
     if (fault == 0 && (at == 1 || at == 2)) {
       assertThat(responses).as("seed %d skips a step of the authentication", seed).allMatch(id -> id <= 3);
     }
   }
 
+  @Tag("simulation")
   @Test
   void aMutatedRequestOfAnyApiDecodesWithinItsAllowanceOrIsRejected() {
     List<ApiKeys> keys = Arrays.stream(ApiKeys.values()).filter(key -> key.hasValidVersion() && key.id < 70).toList();
-    int decoded = 0;
-    int rejected = 0;
-    for (int seed = 0; seed < SEEDS * 300; seed++) {
+    LongAdder decoded = new LongAdder();
+    LongAdder rejected = new LongAdder();
+    SEEDS.times(300).forEach(seed -> {
       Random random = new Random(seed * 0x9E3779B97F4A7C15L);
       ApiKeys key = keys.get(random.nextInt(keys.size()));
       ApiMessage request = ApiMessageType.fromApiKey(key.id).newRequest();
@@ -122,14 +129,16 @@ class ConnectionFuzzTest {
       short version = (short) random.nextInt(key.oldestVersion(), key.latestVersion() + 1);
       long allowance = random.nextInt(4_000);
       try {
-        assertThat(RequestDecoder.decode(key, version, body, allowance, () -> 0).decodedBytes()).as("seed %d", seed)
+        assertThat(RequestDecoder.decode(key, version, body, allowance, () -> 0).decodedBytes())
             .isLessThanOrEqualTo(allowance);
-        decoded++;
+        decoded.increment();
       } catch (CloseException e) {
-        rejected++;
+        rejected.increment();
       }
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(List.of(decoded, rejected)).allMatch(count -> count.sum() > SEEDS.count());
     }
-    assertThat(List.of(decoded, rejected)).allMatch(count -> count > SEEDS);
   }
 
   private static byte[] mutated(byte[] frame, Random random) {

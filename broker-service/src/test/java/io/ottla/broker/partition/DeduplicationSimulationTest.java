@@ -3,17 +3,17 @@ package io.ottla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.partition.DeduplicationSim.Bug;
-import java.util.stream.LongStream;
+import io.ottla.seeds.DetectingSeeds;
+import io.ottla.seeds.SeedRange;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("simulation")
 class DeduplicationSimulationTest {
-  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 300);
-  private static final int SEEDS_PER_BUG = 50;
+  private static final SeedRange SEEDS = SeedRange.configured();
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("deduplication", 50);
 
   private static @Nullable String violation(long seed, Bug bug) {
     try {
@@ -24,11 +24,10 @@ class DeduplicationSimulationTest {
     }
   }
 
+  @Tag("simulation")
   @Test
   void everyRetriedRequestIsCommittedOnceAtTheOffsetsThatItsResultsReport() {
-    for (long seed = 0; seed < SEEDS; seed++) {
-      assertThat(violation(seed, Bug.NONE)).isNull();
-    }
+    SEEDS.forEach(seed -> new DeduplicationSim(seed, Bug.NONE).run());
   }
 
   @Test
@@ -41,8 +40,7 @@ class DeduplicationSimulationTest {
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void anInjectedBugIsDetected(Bug bug) {
-    long seed = LongStream.range(0, SEEDS_PER_BUG).filter(one -> violation(one, bug) != null).findFirst().orElse(-1);
-    assertThat(seed).as("the first seed that detects the bug").isNotNegative();
+    long seed = DETECTING_SEEDS.find(bug.name(), one -> violation(one, bug) != null);
     assertThat(violation(seed, Bug.NONE)).isNull();
   }
 }

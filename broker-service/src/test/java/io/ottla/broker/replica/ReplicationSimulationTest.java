@@ -1,28 +1,27 @@
 package io.ottla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.replica.ReplicationSim.Violation;
 import io.ottla.broker.replica.port.BrokerStates;
+import io.ottla.seeds.DetectingSeeds;
+import io.ottla.seeds.SeedRange;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Replication under crashes, lost disks, leader changes and a bad network; and bugs injected on purpose, which must be
- * noticed.
- */
-@Tag("simulation")
+/** Simulates replication under crashes, lost disks, elections and network faults, with and without injected bugs. */
 class ReplicationSimulationTest {
-  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 300);
+  private static final SeedRange SEEDS = SeedRange.configured();
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("replication", 2_000);
 
   private static final PartitionReplica.Roles SOUND = roles(LeaderReplica::new, FollowerReplica::new);
 
@@ -46,17 +45,21 @@ class ReplicationSimulationTest {
   }
 
   /** I24–I28, I30, I33, I34, I36. */
+  @Tag("simulation")
   @Test
   void nothingAcknowledgedIsLostAndReplicasConverge() {
-    long acknowledged = 0;
-    long toProducers = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    LongAdder acknowledged = new LongAdder();
+    LongAdder toProducers = new LongAdder();
+    SEEDS.forEach(seed -> {
       ReplicationSim sim = new ReplicationSim(seed, SOUND);
-      acknowledged += sim.run();
-      toProducers += sim.acknowledgedToProducers();
+      acknowledged.add(sim.run());
+      toProducers.add(sim.acknowledgedToProducers());
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(toProducers.sum() / SEEDS.count()).as("records acknowledged to idempotent producers per seed")
+          .isGreaterThan(20);
+      assertThat(acknowledged.sum() / SEEDS.count()).as("acknowledged records per seed").isGreaterThan(20);
     }
-    assertThat(toProducers / SEEDS).as("records acknowledged to idempotent producers per seed").isGreaterThan(20);
-    assertThat(acknowledged / SEEDS).as("acknowledged records per seed").isGreaterThan(20);
   }
 
   @Test
@@ -70,7 +73,7 @@ class ReplicationSimulationTest {
   /** P18: an accepted expansion is in force at the controllers before the leader knows. */
   @Test
   void findsAHighWatermarkThatIgnoresProposedMembers() {
-    assertFound(roles((context, view, now) -> new LeaderReplica(context, view, now) {
+    assertFound("PROPOSED_ISR_IGNORED", roles((context, view, now) -> new LeaderReplica(context, view, now) {
       @Override
       Collection<Integer> countedForHighWatermark() {
         return isrState().committed();
@@ -81,7 +84,7 @@ class ReplicationSimulationTest {
   /** P13, P27: KIP-101's mistake. */
   @Test
   void findsTruncationToTheHighWatermark() {
-    assertFound(roles(LeaderReplica::new, (context, view) -> new FollowerReplica(context, view) {
+    assertFound("TRUNCATES_TO_HW", roles(LeaderReplica::new, (context, view) -> new FollowerReplica(context, view) {
       @Override
       long truncationPoint(EpochEnd leaderEnd) {
         return highWatermarkValue();
@@ -92,7 +95,7 @@ class ReplicationSimulationTest {
   /** P33: what a follower has only in its page cache is gone after a power cut. */
   @Test
   void findsAnAcknowledgementBeforeTheFollowersForce() {
-    assertFound(roles((context, view, now) -> new LeaderReplica(context, view, now) {
+    assertFound("ACK_BEFORE_FLUSH", roles((context, view, now) -> new LeaderReplica(context, view, now) {
       @Override
       long replicationOffset(FollowerProgress progress) {
         return progress.fetchOffset();
@@ -103,7 +106,7 @@ class ReplicationSimulationTest {
   /** P18, M22: the ELR is derived from the promise that nothing commits below min ISR. */
   @Test
   void findsAHighWatermarkThatMovesBelowMinIsr() {
-    assertFound(roles((context, view, now) -> new LeaderReplica(context, view, now) {
+    assertFound("COMMITS_BELOW_MIN_ISR", roles((context, view, now) -> new LeaderReplica(context, view, now) {
       @Override
       boolean ignoresMinIsr() {
         return true;
@@ -114,7 +117,7 @@ class ReplicationSimulationTest {
   /** P23: a follower that has not reached this leadership's start may lack what is committed. */
   @Test
   void findsAnExpansionByAFollowerThatIsBehind() {
-    assertFound(roles((context, view, now) -> new LeaderReplica(context, view, now) {
+    assertFound("LAGGING_FOLLOWER_JOINS", roles((context, view, now) -> new LeaderReplica(context, view, now) {
       @Override
       boolean mayJoin(int replica, BrokerStates brokers) {
         return brokers.active(replica);
@@ -125,7 +128,7 @@ class ReplicationSimulationTest {
   /** P38: what a leader knows of producers is in its log, whoever wrote it. */
   @Test
   void findsProducersForgottenWithTheLeaderChange() {
-    assertFound(SOUND, incarnation -> new FakeReplicaLog(incarnation) {
+    assertFound("NEW_LEADER_FORGETS_PRODUCERS", SOUND, incarnation -> new FakeReplicaLog(incarnation) {
       @Override
       public void startEpoch(int epoch) {
         super.startEpoch(epoch);
@@ -137,7 +140,7 @@ class ReplicationSimulationTest {
   /** P9: the original may not be committed, and may never be. */
   @Test
   void findsARepetitionAcknowledgedBeforeItIsCommitted() {
-    assertFound(roles((context, view, now) -> new LeaderReplica(context, view, now) {
+    assertFound("DUPLICATE_ACK_BEFORE_COMMIT", roles((context, view, now) -> new LeaderReplica(context, view, now) {
       @Override
       @Nullable
       ProducerBatch duplicateOf(ByteBuffer batch) {
@@ -150,7 +153,7 @@ class ReplicationSimulationTest {
   /** P38: what a truncation removed was never written. */
   @Test
   void findsProducersRememberedBeyondATruncation() {
-    assertFound(SOUND, incarnation -> new FakeReplicaLog(incarnation) {
+    assertFound("PRODUCERS_OUTLIVE_TRUNCATION", SOUND, incarnation -> new FakeReplicaLog(incarnation) {
       @Override
       void rebuildProducers() {
         // stays as it was
@@ -158,18 +161,19 @@ class ReplicationSimulationTest {
     });
   }
 
-  private static void assertFound(PartitionReplica.Roles injected) {
-    assertFound(injected, FakeReplicaLog::new);
+  private static void assertFound(String bug, PartitionReplica.Roles injected) {
+    assertFound(bug, injected, FakeReplicaLog::new);
   }
 
-  private static void assertFound(PartitionReplica.Roles injected, Function<UUID, FakeReplicaLog> logs) {
-    for (long seed = 1; seed <= 2_000; seed++) {
+  private static void assertFound(String bug, PartitionReplica.Roles injected, Function<UUID, FakeReplicaLog> logs) {
+    long detecting = DETECTING_SEEDS.find(bug, seed -> {
       try {
         new ReplicationSim(seed, injected, logs).run();
+        return false;
       } catch (Violation expected) {
-        return;
+        return true;
       }
-    }
-    fail("no seed found the injected bug");
+    });
+    new ReplicationSim(detecting, SOUND).run();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.cli.produce.CsvRows.BadRow;
 import io.ottla.cli.produce.CsvRows.Row;
+import io.ottla.seeds.SeedRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,9 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every table that a spreadsheet can write is read as it was; what is ambiguous is refused. */
-@Tag("simulation")
 class CsvRowsTest {
-  private static final int TABLES = Integer.getInteger("ottla.sim.seeds", 2_000);
+  private static final SeedRange SEEDS = SeedRange.configured().times(20);
   private static final List<String> PIECES = List.of("a", "É", "李", "😀", " ", ",", ";", "\"", "\n", "ß", "007",
       "\u00a0", "\u00ff");
 
@@ -47,10 +47,12 @@ class CsvRowsTest {
     };
   }
 
+  @Tag("simulation")
   @Test
-  void whateverIsWrittenIsRead() throws IOException {
-    for (int seed = 0; seed < TABLES; seed++) {
-      Random random = new Random(seed);
+  void whateverIsWrittenIsRead() {
+    SEEDS.forEach(seed -> {
+      // Without the multiplication, consecutive seeds would all choose the same separator.
+      Random random = new Random(seed * 0x9E3779B97F4A7C15L);
       char separator = random.nextBoolean() ? ',' : ';';
       String lineEnd = List.of("\n", "\r\n", "\r").get(random.nextInt(3));
       int columns = 1 + random.nextInt(3);
@@ -58,9 +60,8 @@ class CsvRowsTest {
           .mapToObj(_ -> IntStream.range(0, columns).mapToObj(_ -> cell(random)).toList()).toList();
       String text = table.stream().map(row -> row.stream().map(cell -> quoted(cell, separator, random))
           .collect(Collectors.joining("" + separator))).collect(Collectors.joining(lineEnd));
-      assertThat(read(text + (random.nextBoolean() ? lineEnd : ""), separator)).as("seed %d: %s", seed, text)
-          .isEqualTo(table);
-    }
+      assertThat(read(text + (random.nextBoolean() ? lineEnd : ""), separator)).as("%s", text).isEqualTo(table);
+    });
   }
 
   private static String cell(Random random) {

@@ -1,14 +1,12 @@
 package io.ottla.sim.cluster;
 
+import io.ottla.seeds.SeedRange;
 import io.ottla.sim.cluster.SimCluster.Result;
 import io.ottla.sim.cluster.SimCluster.SimulationFailure;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.LongStream;
 
 /**
  * Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and
@@ -16,7 +14,6 @@ import java.util.stream.LongStream;
  */
 final class ClusterSeedRuns {
   private static final long PROGRESS_EVERY = 500;
-  private static final long BATCH = 8;
 
   private final NavigableMap<Long, String> failures = new TreeMap<>();
   private final Map<ClusterFaults.Kind, Long> faults = new EnumMap<>(ClusterFaults.Kind.class);
@@ -33,31 +30,10 @@ final class ClusterSeedRuns {
   private ClusterSeedRuns() {
   }
 
-  /** Runs the seeds from {@code first} on. */
-  static ClusterSeedRuns of(long first, long seeds) {
+  static ClusterSeedRuns of(SeedRange seeds) {
     var all = new ClusterSeedRuns();
-    LongStream.range(first, first + seeds).parallel().forEach(all::run);
+    seeds.stream().parallel().forEach(all::run);
     return all;
-  }
-
-  /** The failure of the first of these seeds that fails, if one does. */
-  static Optional<SimulationFailure> firstFailure(long seeds, Supplier<Production> production) {
-    Optional<SimulationFailure> found = Optional.empty();
-    for (long first = 1; first <= seeds && found.isEmpty(); first += BATCH) {
-      found = LongStream.range(first, Math.min(first + BATCH, seeds + 1)).parallel()
-          .mapToObj(seed -> failureOf(new SimCluster(seed, production.get(), false))).flatMap(Optional::stream)
-          .findFirst();
-    }
-    return found;
-  }
-
-  static Optional<SimulationFailure> failureOf(SimCluster cluster) {
-    try {
-      cluster.run();
-      return Optional.empty();
-    } catch (SimulationFailure failure) {
-      return Optional.of(failure);
-    }
   }
 
   private void run(long seed) {

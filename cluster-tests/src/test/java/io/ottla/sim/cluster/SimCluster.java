@@ -112,7 +112,7 @@ final class SimCluster {
           checker.elections(), clients.acknowledged(), clients.unknown(), clients.refused(), clients.recordsRead(),
           Map.copyOf(faults.done()));
     } catch (RuntimeException broken) {
-      throw new SimulationFailure(seed, describe(broken), broken);
+      throw new SimulationFailure(describe(broken), broken);
     }
   }
 
@@ -242,15 +242,8 @@ final class SimCluster {
   static final class SimulationFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final long seed;
-
-    SimulationFailure(long seed, String message, RuntimeException cause) {
+    SimulationFailure(String message, RuntimeException cause) {
       super(message, cause);
-      this.seed = seed;
-    }
-
-    long seed() {
-      return seed;
     }
   }
 }

@@ -2,31 +2,32 @@ package io.ottla.sim.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.seeds.SeedRange;
 import io.ottla.sim.quorum.SimQuorum.Production;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the quorum under many seeds. {@code -Dottla.sim.seeds=N} sets how many, {@code -Dottla.sim.firstSeed=N} where to
- * start, {@code -Dottla.sim.seed=N} replays one and prints every step.
- */
-@Tag("simulation")
+/** Runs the quorum under many seeds. {@code -Dottla.sim.seed=N} replays one and prints every step. */
 final class QuorumSimulationTest {
   private static SimQuorum.Result run(long seed, boolean verbose) {
     return new SimQuorum(seed, Production.AS_IT_IS, verbose).run();
   }
 
+  @Tag("simulation")
   @Test
   void everySeedKeepsEveryInvariant() {
-    Long replay = Long.getLong("ottla.sim.seed");
-    if (replay != null) {
-      System.out.println(run(replay, true));
+    SeedRange range = SeedRange.configured();
+    if (range.isReplay()) {
+      System.out.println(run(range.first(), true));
       return;
     }
-    long seeds = Long.getLong("ottla.sim.seeds", 300);
-    SeedRuns runs = SeedRuns.of(Long.getLong("ottla.sim.firstSeed", 1), seeds);
+    SeedRuns runs = SeedRuns.of(range);
     System.out.println("quorum simulation: " + runs);
     assertThat(runs.failures()).isEmpty();
+    if (!range.checksCoverage()) {
+      return;
+    }
+    long seeds = range.count();
     // A simulation in which nothing happens keeps every invariant; make sure that things happened.
     assertThat(runs.sum().elections()).isGreaterThan(3 * seeds);
     assertThat(runs.sum().acknowledged()).isGreaterThan(30 * seeds);

@@ -1,15 +1,13 @@
 package io.ottla.sim.quorum;
 
+import io.ottla.seeds.SeedRange;
 import io.ottla.sim.quorum.SimQuorum.Production;
 import io.ottla.sim.quorum.SimQuorum.Result;
 import io.ottla.sim.quorum.SimQuorum.SimulationFailure;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 
 /**
  * Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and
@@ -17,7 +15,6 @@ import java.util.stream.LongStream;
  */
 final class SeedRuns {
   private static final long PROGRESS_EVERY = 1000;
-  private static final long BATCH = 16;
 
   private final NavigableMap<Long, String> failures = new TreeMap<>();
   private final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
@@ -28,30 +25,10 @@ final class SeedRuns {
   private SeedRuns() {
   }
 
-  /** Runs the seeds from {@code first} on. */
-  static SeedRuns of(long first, long seeds) {
+  static SeedRuns of(SeedRange seeds) {
     var all = new SeedRuns();
-    LongStream.range(first, first + seeds).parallel().forEach(all::run);
+    seeds.stream().parallel().forEach(all::run);
     return all;
-  }
-
-  /** The failure of the first of these seeds that fails, if one does. */
-  static Optional<SimulationFailure> firstFailure(long seeds, LongFunction<SimQuorum> quorums) {
-    Optional<SimulationFailure> found = Optional.empty();
-    for (long first = 1; first <= seeds && found.isEmpty(); first += BATCH) {
-      found = LongStream.range(first, Math.min(first + BATCH, seeds + 1)).parallel()
-          .mapToObj(seed -> failureOf(quorums.apply(seed))).flatMap(Optional::stream).findFirst();
-    }
-    return found;
-  }
-
-  static Optional<SimulationFailure> failureOf(SimQuorum quorum) {
-    try {
-      quorum.run();
-      return Optional.empty();
-    } catch (SimulationFailure failure) {
-      return Optional.of(failure);
-    }
   }
 
   private void run(long seed) {

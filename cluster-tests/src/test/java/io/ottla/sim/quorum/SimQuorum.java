@@ -113,7 +113,7 @@ final class SimQuorum {
           checker.committed().lastIndex(), checker.committed().voterChanges(), snapshotsWritten, snapshotsInstalled,
           clients.acknowledged(), clients.readsServed(), faults.done());
     } catch (RuntimeException connectionFailed) {
-      throw new SimulationFailure(seed, describe(connectionFailed), connectionFailed);
+      throw new SimulationFailure(describe(connectionFailed), connectionFailed);
     }
   }
 
@@ -284,15 +284,8 @@ final class SimQuorum {
   static final class SimulationFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final long seed;
-
-    SimulationFailure(long seed, String message, RuntimeException cause) {
+    SimulationFailure(String message, RuntimeException cause) {
       super(message, cause);
-      this.seed = seed;
-    }
-
-    long seed() {
-      return seed;
     }
   }
 }

@@ -3,52 +3,59 @@ package io.ottla.controller.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
+import io.ottla.seeds.SeedRange;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link ControlLife} lived with many seeds. */
-@Tag("simulation")
 class ControlSimulationTest {
-  private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 5);
+  private static final SeedRange SEEDS = SeedRange.configured().dividedBy(5);
 
+  @Tag("simulation")
   @Test
   void everyLifeKeepsTheInvariants() {
-    int commits = 0;
-    int elections = 0;
-    int moved = 0;
-    int losses = 0;
-    int unregistered = 0;
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    LongAdder commits = new LongAdder();
+    LongAdder elections = new LongAdder();
+    LongAdder moved = new LongAdder();
+    LongAdder losses = new LongAdder();
+    LongAdder unregistered = new LongAdder();
+    SEEDS.forEach(seed -> {
       ControlLife life = new ControlLife(seed, "sync");
       life.live();
-      commits += life.data.commits();
-      elections += life.leaderChanges;
-      moved += life.moves.moved;
-      losses += life.losses;
-      unregistered += (int) life.cluster.log.stream().flatMap(List::stream).filter(UnregisterBroker.class::isInstance)
-          .count();
+      commits.add(life.data.commits());
+      elections.add(life.leaderChanges);
+      moved.add(life.moves.moved);
+      losses.add(life.losses);
+      unregistered.add(life.cluster.log.stream().flatMap(List::stream).filter(UnregisterBroker.class::isInstance)
+          .count());
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(commits.sum()).as("a run that commits nothing proves nothing").isGreaterThan(SEEDS.count() * 10L);
+      assertThat(elections.sum()).isGreaterThan(SEEDS.count() * 5L);
+      assertThat(moved.sum()).as("moves completed, cancelled or replaced").isGreaterThan(SEEDS.count() * 3L);
+      assertThat(unregistered.sum()).as("brokers gone for good").isPositive();
+      assertThat(losses.sum()).as("replicas that lost their log").isGreaterThan(SEEDS.count());
     }
-    assertThat(commits).as("a run that commits nothing proves nothing").isGreaterThan(SEEDS * 10);
-    assertThat(elections).isGreaterThan(SEEDS * 5);
-    assertThat(moved).as("moves completed, cancelled or replaced").isGreaterThan(SEEDS * 3);
-    assertThat(unregistered).as("brokers gone for good").isPositive();
-    assertThat(losses).as("replicas that lost their log").isGreaterThan(SEEDS);
   }
 
   /**
    * With unclean recovery allowed, data may go, but only where an unclean election was counted; the metadata stays
    * sound.
    */
+  @Tag("simulation")
   @Test
   void everyLifeInOsModeKeepsTheMetadataInvariants() {
-    long unclean = 0;
-    for (int seed = 1; seed <= SEEDS / 2 + 1; seed++) {
+    LongAdder unclean = new LongAdder();
+    SEEDS.dividedBy(2).forEach(seed -> {
       ControlLife life = new ControlLife(seed, "os");
       life.live();
-      unclean += life.cluster.uncleanElections();
+      unclean.add(life.cluster.uncleanElections());
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(unclean.sum()).as("unclean elections happened at all").isPositive();
     }
-    assertThat(unclean).as("unclean elections happened at all").isPositive();
   }
 
   @Test

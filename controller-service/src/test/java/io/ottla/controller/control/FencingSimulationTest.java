@@ -3,9 +3,11 @@ package io.ottla.controller.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.controller.control.FencingLife.Fault;
+import io.ottla.seeds.SeedRange;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,79 +24,96 @@ import org.junit.jupiter.api.Test;
  * <li>I15 to I18, after every entry.
  * </ol>
  */
-@Tag("simulation")
 class FencingSimulationTest {
-  private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 10);
+  private static final SeedRange SEEDS = SeedRange.configured().dividedBy(10);
 
   private final List<Long> noticedMs = new ArrayList<>();
   private int fencings;
   private int falseFencings;
   private int losses;
 
-  private void live(Fault... faults) {
+  /** Runs every seed with the given faults, and applies {@code check} to each run. */
+  private void live(Consumer<FencingLife> check, Fault... faults) {
     EnumSet<Fault> allowed = EnumSet.noneOf(Fault.class);
     allowed.addAll(List.of(faults));
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    SEEDS.forEach(seed -> {
       FencingLife life = new FencingLife(seed, allowed);
       life.live();
+      check.accept(life);
       noticedMs.addAll(life.noticedMs);
       fencings += life.fencings;
       falseFencings += life.falseFencings;
       losses += life.losses;
-    }
+    });
     noticedMs.sort(null);
   }
 
+  @Tag("simulation")
   @Test
   void everyLifeKeepsItsPromises() {
-    live(Fault.values());
-    assertThat(noticedMs).as("brokers died").hasSizeGreaterThan(SEEDS);
-    assertThat(falseFencings).as("addresses lied").isPositive();
+    live(_ -> {
+    }, Fault.values());
+    if (SEEDS.checksCoverage()) {
+      assertThat(noticedMs).as("brokers died").hasSizeGreaterThan(SEEDS.count());
+      assertThat(falseFencings).as("addresses lied").isPositive();
+    }
   }
 
+  @Tag("simulation")
   @Test
   void aDeadProcessIsFencedAtOnce() {
-    live(Fault.CRASH);
-    assertThat(noticedMs).hasSizeGreaterThan(SEEDS);
-    assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
-    assertThat(noticedMs.getLast()).as("worst: its last heartbeat was read after the refusal")
-        .isLessThan(TestCluster.SESSION_MS / 2);
+    live(life -> assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
+        .allMatch(ms -> ms < TestCluster.SESSION_MS / 2), Fault.CRASH);
+    if (SEEDS.checksCoverage()) {
+      assertThat(noticedMs).hasSizeGreaterThan(SEEDS.count());
+      assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
+    }
   }
 
+  @Tag("simulation")
   @Test
   void aConnectionThatMerelyDropsFencesNobody() {
-    live(Fault.DROP);
-    assertThat(losses).isGreaterThan(SEEDS);
-    assertThat(fencings).isZero();
+    live(life -> assertThat(life.fencings).isZero(), Fault.DROP);
+    if (SEEDS.checksCoverage()) {
+      assertThat(losses).isGreaterThan(SEEDS.count());
+    }
   }
 
+  @Tag("simulation")
   @Test
   void aMiddleboxThatResetsEverythingFencesNobody() {
-    live(Fault.RESET_ALL);
-    assertThat(losses).isGreaterThan(SEEDS);
-    assertThat(fencings).isZero();
+    live(life -> assertThat(life.fencings).isZero(), Fault.RESET_ALL);
+    if (SEEDS.checksCoverage()) {
+      assertThat(losses).isGreaterThan(SEEDS.count());
+    }
   }
 
   /** Shorter than a session; a longer one is a timeout's business. */
+  @Tag("simulation")
   @Test
   void aPauseThatEndsFencesNobody() {
-    live(Fault.SHORT_PAUSE, Fault.DROP);
-    assertThat(losses).isGreaterThan(SEEDS);
-    assertThat(fencings).isZero();
+    live(life -> assertThat(life.fencings).isZero(), Fault.SHORT_PAUSE, Fault.DROP);
+    if (SEEDS.checksCoverage()) {
+      assertThat(losses).isGreaterThan(SEEDS.count());
+    }
   }
 
+  @Tag("simulation")
   @Test
   void aLongPauseAndALostNetworkAreLeftToTheTimeout() {
-    live(Fault.LONG_PAUSE, Fault.CUT);
-    assertThat(fencings).isPositive();
-    assertThat(noticedMs).as("nobody died").isEmpty();
+    live(life -> assertThat(life.noticedMs).as("nobody died").isEmpty(), Fault.LONG_PAUSE, Fault.CUT);
+    if (SEEDS.checksCoverage()) {
+      assertThat(fencings).isPositive();
+    }
   }
 
+  @Tag("simulation")
   @Test
   void hintsThatAreLateRepeatedOrFalseCostALivingBrokerOneFencing() {
-    live(Fault.LIE, Fault.LATE_HINT);
-    assertThat(falseFencings).isPositive();
-    assertThat(noticedMs).isEmpty();
+    live(life -> assertThat(life.noticedMs).isEmpty(), Fault.LIE, Fault.LATE_HINT);
+    if (SEEDS.checksCoverage()) {
+      assertThat(falseFencings).isPositive();
+    }
   }
 
   @Test

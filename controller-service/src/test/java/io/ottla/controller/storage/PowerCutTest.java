@@ -10,6 +10,7 @@ import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
+import io.ottla.seeds.SeedRange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,9 +20,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A controller's whole directory on a disk that a power cut tears page by page (F2, F3): whatever was forced is there
@@ -29,25 +30,21 @@ import org.jspecify.annotations.Nullable;
  * fails, which ends the process; the next one reads what the disk never got, and what it counts as durable has to
  * survive the next power cut all the same (Q42).
  */
-@Tag("simulation")
 final class PowerCutTest {
-  private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 2);
-  private static final int FIRST_SEED = Integer.getInteger("ottla.sim.firstSeed", 0);
+  private static final SeedRange SEEDS = SeedRange.configured().dividedBy(2);
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(5, 6));
   private static final VoterSet VOTERS = new VoterSet(List.of(new Voter(SELF, "one.example", 9090)));
 
+  @Tag("simulation")
   @Test
   void powerCutsBetweenSectorsLoseNothingThatWasForced() {
-    for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      new Run(seed, 512, 3_000).run();
-    }
+    SEEDS.forEach(seed -> new Run(seed, 512, 3_000).run());
   }
 
+  @Tag("simulation")
   @Test
   void powerCutsBetweenPagesLoseNothingThatWasForced() {
-    for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      new Run(seed, 4096, 20_000).run();
-    }
+    SEEDS.forEach(seed -> new Run(seed, 4096, 20_000).run());
   }
 
   /**
@@ -94,7 +91,6 @@ final class PowerCutTest {
 
   /** Several lives of one directory, each ended by a power cut, and what must be found after it. */
   private static final class Run {
-    private final int seed;
     private final Random random;
     private final LossyDirectory disk;
     private final int segmentBytes;
@@ -107,8 +103,7 @@ final class PowerCutTest {
     private @Nullable SnapshotId unsure;
     private boolean installing;
 
-    Run(int seed, int pageBytes, int segmentBytes) {
-      this.seed = seed;
+    Run(long seed, int pageBytes, int segmentBytes) {
       this.random = new Random(seed);
       this.disk = new LossyDirectory(seed, pageBytes);
       this.segmentBytes = segmentBytes;
@@ -124,14 +119,6 @@ final class PowerCutTest {
     }
 
     void run() {
-      try {
-        live();
-      } catch (RuntimeException | AssertionError e) {
-        throw new AssertionError("seed " + seed, e);
-      }
-    }
-
-    private void live() {
       for (int life = 0; life < 8; life++) {
         if (random.nextInt(3) == 0) {
           crashWhileRecovering();

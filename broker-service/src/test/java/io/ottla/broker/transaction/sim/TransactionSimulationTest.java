@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ottla.seeds.DetectingSeeds;
+import io.ottla.seeds.SeedRange;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,11 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-@Tag("simulation")
 class TransactionSimulationTest {
-  private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 300);
-  private static final long FIRST_SEED = Long.getLong("ottla.sim.firstSeed", 0);
-  private static final int SEEDS_PER_BUG = 200;
+  private static final SeedRange SEEDS = SeedRange.configured();
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("transaction", 200);
   /** The seeds that have reported a bug, and were therefore also run without it. */
   private static final Set<Long> CONTROL_SEEDS = new HashSet<>();
 
@@ -39,20 +41,18 @@ class TransactionSimulationTest {
     return (Logger) LoggerFactory.getLogger("io.ottla");
   }
 
+  @Tag("simulation")
   @Test
   void transactionsAreAtomicAndExactlyOnceUnderEveryFault() {
-    Long traced = Long.getLong("ottla.sim.seed");
-    if (traced != null) {
-      assertThat(new TransactionSim(traced, Bug.NONE, System.out::println).run()).isEmpty();
-      return;
+    LongAdder acknowledged = new LongAdder();
+    SEEDS.forEach(seed -> {
+      TransactionSim simulation = new TransactionSim(seed, Bug.NONE, SEEDS.isReplay() ? System.out::println : null);
+      assertThat(simulation.run()).as("anomalies").isEmpty();
+      acknowledged.add(simulation.acknowledged());
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(acknowledged.sum()).as("acknowledged transactions").isGreaterThan(10L * SEEDS.count());
     }
-    long acknowledged = 0;
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      TransactionSim simulation = new TransactionSim(seed, Bug.NONE, null);
-      assertThat(simulation.run()).as("anomalies; replay with -Dottla.sim.seed=%d", seed).isEmpty();
-      acknowledged += simulation.acknowledged();
-    }
-    assertThat(acknowledged).as("acknowledged transactions").isGreaterThan(10L * SEEDS);
   }
 
   @Test
@@ -70,13 +70,13 @@ class TransactionSimulationTest {
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void anInjectedBugIsReportedAsItsAnomalies(Bug bug) {
-    Set<Anomaly> missing = EnumSet.copyOf(bug.anomalies());
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS_PER_BUG && !missing.isEmpty(); seed++) {
-      if (missing.removeAll(new TransactionSim(seed, bug, null).run().keySet()) && CONTROL_SEEDS.add(seed)) {
+    Map<Long, Set<Anomaly>> reported = new HashMap<>();
+    for (Anomaly anomaly : bug.anomalies()) {
+      long seed = DETECTING_SEEDS.find(bug + "." + anomaly, one -> reported
+          .computeIfAbsent(one, _ -> new TransactionSim(one, bug, null).run().keySet()).contains(anomaly));
+      if (CONTROL_SEEDS.add(seed)) {
         assertThat(new TransactionSim(seed, Bug.NONE, null).run()).as("seed %d without the bug", seed).isEmpty();
       }
     }
-
-    assertThat(missing).as("the anomalies that no seed has reported").isEmpty();
   }
 }
