@@ -2,9 +2,8 @@ package io.ottla.cluster;
 
 import io.ottla.broker.http.api.Conformance;
 import io.ottla.broker.http.api.Conformance.Scenario;
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
-import io.ottla.cluster.kit.SharedCluster;
 import io.ottla.common.config.Dialect;
 import java.util.List;
 import java.util.Random;
@@ -19,12 +18,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients of Kafka's REST proxies get from three brokers what they know, whichever of them answers: each call goes to
  * another, by chance. {@code -Dottla.conformance.seed=N} repeats a run.
  */
+@Tag(Fixture.TAG)
 class ConformanceIT {
   private static final long SEED = Long.getLong("ottla.conformance.seed", System.nanoTime());
 
   @RegisterExtension
-  static final SharedCluster SHARED = new SharedCluster(
-      ClusterHarness.combined(3).withListeners(Dialect.STRIMZI, Dialect.REDPANDA));
+  static final Fixture FIXTURE = Fixture.OPEN;
 
   private static final Random RANDOM = new Random(SEED);
 
@@ -57,12 +56,12 @@ class ConformanceIT {
   }
 
   private static void run(Scenario scenario, Dialect dialect) throws Exception {
-    scenario.run(new ConformanceCluster(SHARED.cluster(), ConformanceIT::anyBroker, dialect, UnaryOperator.identity()),
+    scenario.run(new ConformanceCluster(FIXTURE.cluster(), ConformanceIT::anyBroker, dialect, UnaryOperator.identity()),
         dialect);
   }
 
   private static Node anyBroker() {
-    List<Node> brokers = SHARED.cluster().brokers();
+    List<Node> brokers = FIXTURE.cluster().brokers();
     return brokers.get(RANDOM.nextInt(brokers.size()));
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Ottla;
 import io.ottla.cluster.kit.Prometheus;
@@ -19,17 +20,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every panel of the dashboard has data of a cluster that is used, and no alert fires for one that is well. */
+@Tag(Fixture.TAG)
 class MonitoringIT {
   private static final Path MONITORING = ClusterHarness.projectRoot().resolve("monitoring");
+  private static final String TOPIC = "monitored";
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   @RegisterExtension
-  final ClusterHarness cluster = ClusterHarness.of(3, 3);
+  static final Fixture FIXTURE = Fixture.OPEN;
+
+  private final ClusterHarness cluster = FIXTURE.cluster();
 
   @TempDir
   Path home;
@@ -40,7 +46,7 @@ class MonitoringIT {
     try (Prometheus prometheus = Prometheus.start(home, cluster.nodes(),
         Files.readString(MONITORING.resolve("alerts.yml")))) {
       Node broker = cluster.brokers().getFirst();
-      assertThat(cluster.api(broker).createTopic("orders", 3, 3, LIMIT).kind())
+      assertThat(cluster.api(broker).createTopic(TOPIC, 3, 3, LIMIT).kind())
           .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
       List<String> empty = new ArrayList<>();
       Waiting.until("all panels have data", LIMIT, () -> {
@@ -57,9 +63,9 @@ class MonitoringIT {
 
   /** Writes, reads in a group, and asks for what is not there. */
   private void use(Node broker) {
-    cluster.api(broker).produce("orders", List.of(KeyedValue.text("a", "1"), KeyedValue.text("b", "2")), LIMIT);
+    cluster.api(broker).produce(TOPIC, List.of(KeyedValue.text("a", "1"), KeyedValue.text("b", "2")), LIMIT);
     cluster.http().get(broker.clientUrl() + "/topics/nowhere", "*/*", LIMIT);
-    Ottla.run(List.of("consume", "orders", "--group", "billing", "--from-beginning", "--max", "1", "--server",
+    Ottla.run(List.of("consume", TOPIC, "--group", "monitored", "--from-beginning", "--max", "1", "--server",
         broker.clientUrl()));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.FreePorts;
 import io.ottla.cluster.kit.Waiting;
 import java.io.IOException;
@@ -15,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's queue workers and webhook receiver against a node. Only their ports are changed. */
+/** Runs the manual's queue workers and webhook receiver against a node. Only ports and names are changed. */
+@Tag(Fixture.TAG)
 class QueueExamplesIT {
   private static final String WORKERS = "docs/guides/queue-workers.md";
   private static final String WEBHOOKS = "docs/reference/webhooks.md";
@@ -29,8 +32,9 @@ class QueueExamplesIT {
   private final List<Process> processes = new ArrayList<>();
 
   @RegisterExtension
-  final ClusterHarness cluster =
-      ClusterHarness.combined(1).with("webhook.allowed.destinations", "127.0.0.1:" + receiverPort);
+  static final Fixture FIXTURE = Fixture.SINGLE;
+
+  private final ClusterHarness cluster = FIXTURE.cluster();
 
   @TempDir
   private Path directory = Path.of(".");
@@ -46,19 +50,20 @@ class QueueExamplesIT {
 
   @Test
   void theShellWorkerAcknowledgesValidRecordsAndRejectsTheOthers() throws Exception {
-    work("sh", example(WORKERS, "A worker in shell"));
+    work("sh", "A worker in shell");
   }
 
   @Test
   void thePythonWorkerAcknowledgesValidRecordsAndRejectsTheOthers() throws Exception {
-    work("python3", example(WORKERS, "A worker in Python"));
+    work("python3", "A worker in Python");
   }
 
-  private void work(String interpreter, String worker) throws Exception {
-    run(example(WORKERS, "Create a queue"));
-    start(interpreter, worker);
-
-    awaitSettled("/queues/charges", 1);
+  /** Each worker has its own queue and topics, whose names start with the name of its interpreter. */
+  private void work(String interpreter, String heading) throws Exception {
+    String names = "payments|charges";
+    run(example(WORKERS, "Create a queue").replaceAll(names, interpreter + "-$0"));
+    start(interpreter, example(WORKERS, heading).replaceAll(names, interpreter + "-$0"));
+    awaitSettled("/queues/" + interpreter + "-charges", 1);
     assertThat(output().lines()).containsExactlyInAnyOrder("charged 12", "charged 30");
   }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cluster.RepositoryHistory.Line;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Release;
 import io.ottla.cluster.kit.StoredRecord;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * This repository's own history goes in through {@code ottla produce} and through curl, and comes back complete, in
  * order per key.
  */
+@Tag(Fixture.TAG)
 class RealInputIT {
   private static final int PARTITIONS = 6;
   private static final int REPLICAS = 3;
@@ -40,7 +43,9 @@ class RealInputIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension
-  final ClusterHarness cluster = ClusterHarness.of(3, 3);
+  static final Fixture FIXTURE = Fixture.OPEN;
+
+  private final ClusterHarness cluster = FIXTURE.cluster();
 
   @TempDir
   Path directory;

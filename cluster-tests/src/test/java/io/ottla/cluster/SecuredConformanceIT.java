@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.Conformance;
 import io.ottla.broker.http.api.Conformance.Scenario;
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
-import io.ottla.cluster.kit.SharedCluster;
 import io.ottla.common.config.Dialect;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,14 +31,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * user, so leaders, coordinators and controllers authorize its forwarded requests as well. The test harness is the
  * anonymous super user.
  */
+@Tag(Fixture.TAG)
 class SecuredConformanceIT {
   private static final String PASSWORD = "correct horse battery";
   private static final String RECORDS = "application/vnd.kafka.json.v2+json";
 
   @RegisterExtension
-  static final SharedCluster SHARED = new SharedCluster(
-      ClusterHarness.combined(3).with("authentication.mechanisms", "basic").with("allow.anonymous", "true")
-          .with("authorizer", "acl").with("super.users", "User:ANONYMOUS"));
+  static final Fixture FIXTURE = Fixture.SECURED;
 
   private static String clusterPath = "";
   private static int requests;
@@ -61,7 +60,7 @@ class SecuredConformanceIT {
   }
 
   private static Node nextBroker() {
-    List<Node> brokers = SHARED.cluster().brokers();
+    List<Node> brokers = FIXTURE.cluster().brokers();
     return brokers.get(requests++ % brokers.size());
   }
 
@@ -114,7 +113,7 @@ class SecuredConformanceIT {
   /** Starts a partition read and a topic read on each broker, and gives them time to resolve {@code latest}. */
   private static List<CompletableFuture<HttpResponse<String>>> startReads(String user, String topic, int timeoutMs)
       throws Exception {
-    List<String> urls = SHARED.cluster().brokers().stream().<String>mapMulti((broker, each) -> {
+    List<String> urls = FIXTURE.cluster().brokers().stream().<String>mapMulti((broker, each) -> {
       each.accept(broker.clientUrl() + "/topics/" + topic + "/partitions/0/records?offset=latest&min_bytes=100000");
       each.accept(broker.clientUrl() + "/topics/" + topic + "/records?offset=latest&min_bytes=100000");
     }).toList();
@@ -133,7 +132,7 @@ class SecuredConformanceIT {
   }
 
   private static ConformanceCluster asApp() {
-    return new ConformanceCluster(SHARED.cluster(), SecuredConformanceIT::nextBroker, Dialect.CONFLUENT,
+    return new ConformanceCluster(FIXTURE.cluster(), SecuredConformanceIT::nextBroker, Dialect.CONFLUENT,
         request -> as("app", request));
   }
 }

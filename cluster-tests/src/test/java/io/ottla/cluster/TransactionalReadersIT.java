@@ -6,10 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.terminal.ExitCode;
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Ottla;
-import io.ottla.cluster.kit.SharedCluster;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,19 +24,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line reads and backs up a topic with transactions, through its leader and through other brokers. */
-@Tag("slow")
+@Tag(Fixture.TAG)
 class TransactionalReadersIT {
   @RegisterExtension
-  static final SharedCluster SHARED = new SharedCluster(ClusterHarness.combined(3).withKafka());
+  static final Fixture FIXTURE = Fixture.OPEN;
 
-  private final List<Node> brokers = SHARED.cluster().brokers();
+  private final List<Node> brokers = FIXTURE.cluster().brokers();
 
   private static List<String> arguments(Node broker, String line) {
     return List.of((line + " --server " + broker.clientUrl()).split(" "));
   }
 
   private static String ottla(Node broker, String line) {
-    return Ottla.run(arguments(broker, line), SHARED.cluster().environment());
+    return Ottla.run(arguments(broker, line), FIXTURE.cluster().environment());
   }
 
   private static List<String> values(Node broker, String line) {
@@ -46,7 +45,7 @@ class TransactionalReadersIT {
 
   private KafkaProducer<String, String> producer(String id) {
     KafkaProducer<String, String> producer = new KafkaProducer<>(Map.of("bootstrap.servers",
-        SHARED.cluster().kafkaAddress(brokers.getFirst()), "transactional.id", id, "transaction.timeout.ms", 600_000),
+        FIXTURE.cluster().kafkaAddress(brokers.getFirst()), "transactional.id", id, "transaction.timeout.ms", 600_000),
         new StringSerializer(), new StringSerializer());
     producer.initTransactions();
     return producer;
@@ -55,19 +54,19 @@ class TransactionalReadersIT {
   private static void begin(KafkaProducer<String, String> producer, String... values) throws Exception {
     producer.beginTransaction();
     for (String value : values) {
-      producer.send(new ProducerRecord<>("orders", value)).get();
+      producer.send(new ProducerRecord<>("ledger", value)).get();
     }
   }
 
   private static void awaitEnd(Node broker, long end) {
     ClusterClient api = new ClusterClient(List.of(URI.create(broker.clientUrl())), Duration.ofSeconds(30));
-    await().atMost(Duration.ofSeconds(60)).until(() -> new Topics(api).offsets("orders", 0).end() == end);
+    await().atMost(Duration.ofSeconds(60)).until(() -> new Topics(api).offsets("ledger", 0).end() == end);
   }
 
   @Test
   void readersAndBackupsHaveExactlyTheCommittedRecords(@TempDir Path directory) throws Exception {
     Node first = brokers.getFirst();
-    ottla(first, "topics create orders --partitions 1");
+    ottla(first, "topics create ledger --partitions 1");
     try (KafkaProducer<String, String> one = producer("one"); KafkaProducer<String, String> two = producer("two")) {
       begin(one, "a", "b");
       one.commitTransaction();
@@ -78,30 +77,30 @@ class TransactionalReadersIT {
       one.commitTransaction();
       awaitEnd(first, 5);
       for (Node broker : brokers) {
-        assertThat(values(broker, "consume orders --from-beginning")).containsExactly("a", "b");
-        assertThat(values(broker, "consume orders --from-beginning --isolation read_uncommitted"))
+        assertThat(values(broker, "consume ledger --from-beginning")).containsExactly("a", "b");
+        assertThat(values(broker, "consume ledger --from-beginning --isolation read_uncommitted"))
             .containsExactly("a", "b", "aborted", "c", "d");
-        assertThat(values(broker, "tail orders --from-beginning --isolation read_uncommitted --max 5")).endsWith("d");
+        assertThat(values(broker, "tail ledger --from-beginning --isolation read_uncommitted --max 5")).endsWith("d");
       }
-      assertThat(values(first, "consume orders --group billing --from-beginning")).containsExactly("a", "b");
-      assertThat(ottla(first, "groups describe billing")).containsPattern("orders +0 +5 +5 +0");
+      assertThat(values(first, "consume ledger --group audit --from-beginning")).containsExactly("a", "b");
+      assertThat(ottla(first, "groups describe audit")).containsPattern("ledger +0 +5 +5 +0");
 
       Process partial =
           Ottla.command(arguments(first, "backup " + directory.resolve("partial") + " --transaction-wait 0"))
               .redirectErrorStream(true).start();
       assertThat(new String(partial.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .contains("may lack the records of orders:0 from offset 5");
+          .contains("may lack the records of ledger:0 from offset 5");
       assertThat(partial.waitFor()).isEqualTo(ExitCode.PARTLY_DONE);
 
       Process whole = Ottla.command(arguments(first, "backup " + directory.resolve("whole"))).start();
-      assertThat(whole.errorReader().readLine()).isEqualTo("waiting for an open transaction in orders:0");
+      assertThat(whole.errorReader().readLine()).isEqualTo("waiting for an open transaction in ledger:0");
       two.commitTransaction();
       assertThat(whole.waitFor()).isZero();
     }
-    ottla(first, "groups delete billing --yes");
-    ottla(first, "topics delete orders --yes");
-    ottla(first, "restore " + directory.resolve("whole"));
-    assertThat(values(first, "consume orders --from-beginning")).containsExactly("a", "b", "c", "d");
-    assertThat(values(first, "consume orders --group billing --from-beginning")).containsExactly("c", "d");
+    ottla(first, "groups delete audit --yes");
+    ottla(first, "topics delete ledger --yes");
+    ottla(first, "restore --topic ledger " + directory.resolve("whole"));
+    assertThat(values(first, "consume ledger --from-beginning")).containsExactly("a", "b", "c", "d");
+    assertThat(values(first, "consume ledger --group audit --from-beginning")).containsExactly("c", "d");
   }
 }

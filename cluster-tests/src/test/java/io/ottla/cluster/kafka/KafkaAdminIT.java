@@ -7,12 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Ottla;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.StringSerializer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -44,7 +40,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
@@ -61,13 +59,15 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Administers a cluster with Kafka's Java admin client. */
+@Tag(Fixture.TAG)
 class KafkaAdminIT {
   @RegisterExtension
-  static final KafkaTarget TARGET = new KafkaTarget(ClusterHarness.combined(1));
+  static final KafkaTarget TARGET = new KafkaTarget(Fixture.SINGLE);
 
   private final Admin admin = TARGET.admin();
 
@@ -346,6 +346,7 @@ class KafkaAdminIT {
     String topic = topic(Map.of());
     Map<String, Object> settings = TARGET.settings();
     settings.put("transactional.id", id);
+    double abortedBefore = abortedTransactions();
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       producer.initTransactions();
@@ -360,8 +361,11 @@ class KafkaAdminIT {
       Ottla.run(List.of("transactions", "abort", id, "--yes", server));
       assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
     }
-    await().atMost(Duration.ofSeconds(60))
-        .until(() -> TARGET.metric("ottla_transactions_ended_total", "result=\"aborted\"") == 1);
+    await().atMost(Duration.ofSeconds(60)).until(() -> abortedTransactions() == abortedBefore + 1);
     assertThat(TARGET.metric("ottla_transaction_oldest_open_age_seconds", "")).isZero();
+  }
+
+  private static double abortedTransactions() {
+    return TARGET.metric("ottla_transactions_ended_total", "result=\"aborted\"");
   }
 }

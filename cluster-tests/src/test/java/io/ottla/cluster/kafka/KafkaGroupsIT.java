@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,10 +51,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Java consumers in groups of each protocol. One thread polls them all, so it sees any two owners of a partition. */
+@Tag(Fixture.TAG)
 class KafkaGroupsIT {
   private static final int PARTITIONS = 4;
   private static final Map<String, Object> EAGER = Map.of("group.protocol", "classic", "heartbeat.interval.ms", 200,
@@ -64,8 +66,7 @@ class KafkaGroupsIT {
   private static final Map<String, Object> KIP_848 = Map.of("group.protocol", "consumer");
 
   @RegisterExtension
-  static final KafkaTarget TARGET = new KafkaTarget(ClusterHarness.combined(1)
-      .with("group.initial.rebalance.delay.ms", "0").with("group.consumer.heartbeat.interval.ms", "200"));
+  static final KafkaTarget TARGET = new KafkaTarget(Fixture.SINGLE);
 
   private final String topic = uniqueName("orders");
   private final String group = uniqueName("readers");

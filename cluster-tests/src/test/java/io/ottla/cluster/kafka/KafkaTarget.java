@@ -2,33 +2,31 @@ package io.ottla.cluster.kafka;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ottla.cluster.kit.ClusterHarness;
-import io.ottla.cluster.kit.SharedCluster;
-import java.io.IOException;
+import io.ottla.cluster.kit.ClusterExtension;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The server that the tests of one class connect to. By default, it is a new Ottla cluster. If the system property
+ * The server that the tests of one class connect to. By default, it is an Ottla cluster. If the system property
  * {@code ottla.kafka.bootstrap} is set, the tests use that running server instead, which can be Apache Kafka. A running
  * Ottla cluster also needs {@code ottla.kafka.rest}, the URL of its REST API. Use it in a static field.
  */
-public final class KafkaTarget implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
+public final class KafkaTarget implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   private static final @Nullable String BOOTSTRAP = System.getProperty("ottla.kafka.bootstrap");
   private static final @Nullable String REST = System.getProperty("ottla.kafka.rest");
 
-  private final SharedCluster shared;
+  private final ClusterExtension shared;
 
-  /** @param cluster the cluster to start if no running server is specified */
-  public KafkaTarget(ClusterHarness cluster) {
-    shared = new SharedCluster(cluster.withKafka());
+  /** @param shared the cluster to use if no running server is specified; it must have Kafka listeners */
+  public KafkaTarget(ClusterExtension shared) {
+    this.shared = shared;
   }
 
   public String bootstrapServers() {
@@ -66,19 +64,21 @@ public final class KafkaTarget implements BeforeAllCallback, AfterTestExecutionC
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) throws IOException {
+  public void beforeAll(ExtensionContext context) throws Exception {
     if (BOOTSTRAP == null) {
       shared.beforeAll(context);
     }
   }
 
   @Override
-  public void afterTestExecution(ExtensionContext context) {
-    shared.afterTestExecution(context);
+  public void afterEach(ExtensionContext context) throws Exception {
+    if (BOOTSTRAP == null) {
+      shared.afterEach(context);
+    }
   }
 
   @Override
-  public void afterAll(ExtensionContext context) throws IOException {
+  public void afterAll(ExtensionContext context) throws Exception {
     if (BOOTSTRAP == null) {
       shared.afterAll(context);
     }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Http;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -40,6 +40,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,9 +49,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's Java producer and a consumer with assigned partitions. */
 @Timeout(180)
+@Tag(Fixture.TAG)
 class RecordsIT {
   @RegisterExtension
-  static final KafkaTarget TARGET = new KafkaTarget(ClusterHarness.combined(1));
+  static final KafkaTarget TARGET = new KafkaTarget(Fixture.SINGLE);
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** Creates a topic with one partition, and waits until it has a leader. */

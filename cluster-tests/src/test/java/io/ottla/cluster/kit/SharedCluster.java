@@ -1,20 +1,21 @@
 package io.ottla.cluster.kit;
 
 import java.io.IOException;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One cluster of real processes for all tests of a class, which each leave it whole. For a static field. */
-public final class SharedCluster implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
+/**
+ * A cluster for the tests of one class, which stop nodes or need settings that no {@link Fixture} has. Each test leaves
+ * the cluster usable for the next test. Register it in a static field.
+ */
+public final class SharedCluster implements ClusterExtension {
   private final ClusterHarness cluster;
-  private boolean failed;
+  private volatile boolean failed;
 
   public SharedCluster(ClusterHarness cluster) {
     this.cluster = cluster;
   }
 
+  @Override
   public ClusterHarness cluster() {
     return cluster;
   }
@@ -25,12 +26,14 @@ public final class SharedCluster implements BeforeAllCallback, AfterTestExecutio
   }
 
   @Override
-  public void afterTestExecution(ExtensionContext context) {
-    failed |= context.getExecutionException().isPresent();
+  public void afterEach(ExtensionContext context) {
+    if (ClusterExtension.hasFailed(context)) {
+      failed = true;
+    }
   }
 
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
-    cluster.stop(failed || context.getExecutionException().isPresent());
+    cluster.stop(failed || ClusterExtension.hasFailed(context));
   }
 }

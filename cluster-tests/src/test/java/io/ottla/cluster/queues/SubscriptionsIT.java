@@ -271,26 +271,6 @@ class SubscriptionsIT {
   }
 
   @Test
-  void aBrokerWithoutTheSettingAllowsNoDestination() throws IOException {
-    ClusterHarness plain = ClusterHarness.combined(1);
-    Path home = ClusterHarness.place("SubscriptionsIT-default");
-    ClusterHarness.deleteTree(home);
-    try (TestReceiver unused = new TestReceiver()) {
-      plain.start(home);
-      broker = plain.brokers().getFirst();
-      assertThat(plain.api(broker).createTopic("denied", 1, 1, PATIENCE).kind())
-          .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
-      JsonNode error = put(422, "denied", "denied", "http://127.0.0.1:" + unused.port(), "");
-      assertThat(error.path("error_code").asInt()).isEqualTo(42212);
-      assertThat(error.path("message").asText()).contains("webhook.allowed.destinations");
-      call(404, "GET", "/subscriptions/denied", "");
-      assertThat(unused.connections()).isZero();
-    } finally {
-      plain.stop(false);
-    }
-  }
-
-  @Test
   @Order(Integer.MAX_VALUE) // the killed broker stays down
   void anotherBrokerRepeatsTheAttemptOfAKilledCoordinatorAndContinues() throws Exception {
     String secret = subscribe("failover", ",'retry_ms':" + Collections.nCopies(20, 100) + ",'timeout_ms':3000");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cli.local.NodeProcess;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.InProcessCli;
 import io.ottla.cluster.kit.Ottla;
 import io.ottla.cluster.kit.Waiting;
@@ -18,16 +19,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ottla work} as a process against one node. */
+@Tag(Fixture.TAG)
 class WorkCommandIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension
-  final ClusterHarness cluster = ClusterHarness.combined(1);
+  static final Fixture FIXTURE = Fixture.SINGLE;
+
+  private final ClusterHarness cluster = FIXTURE.cluster();
   @TempDir
   Path directory;
   private final List<Process> commands = new ArrayList<>();
@@ -40,25 +45,25 @@ class WorkCommandIT {
 
   @Test
   void aWorkerFinishesItsCommandAfterASignalAndAnotherEmptiesTheQueue() throws Exception {
-    run("topics create t --partitions 1 --replication-factor 1");
-    run("topics create dead --partitions 1 --replication-factor 1");
-    run("queues create q --topic t --max-deliveries 2 --dead-letter-topic dead");
-    Process produce = start("produce", "t", "--delay", "100ms");
+    run("topics create work --partitions 1 --replication-factor 1");
+    run("topics create work-dead --partitions 1 --replication-factor 1");
+    run("queues create jobs --topic work --max-deliveries 2 --dead-letter-topic work-dead");
+    Process produce = start("produce", "work", "--delay", "100ms");
     try (Writer input = produce.outputWriter(StandardCharsets.UTF_8)) {
       input.write("0\n65\n1\n0\n");
     }
     assertExit(produce, 0, "4 records acknowledged");
 
-    Process first = start("work", "q", "--", "sh", "-c", "touch started; until [ -e finish ]; do sleep 0.05; done");
+    Process first = start("work", "jobs", "--", "sh", "-c", "touch started; until [ -e finish ]; do sleep 0.05; done");
     Waiting.until("the command starts", LIMIT, () -> Files.exists(directory.resolve("started")));
     NodeProcess.signal(first.toHandle(), "TERM");
     Waiting.until("the worker handles the signal", LIMIT, () -> output().contains("waiting for the running commands"));
     Files.createFile(directory.resolve("finish"));
     assertExit(first, 143, "1 acknowledged, 0 released, 0 rejected");
 
-    assertExit(start("work", "q", "--until-empty", "--concurrency", "2", "--", "sh", "-c", "exit $(cat)"), 0,
+    assertExit(start("work", "jobs", "--until-empty", "--concurrency", "2", "--", "sh", "-c", "exit $(cat)"), 0,
         "1 acknowledged, 2 released, 1 rejected");
-    assertThat(run("queues describe q")).startsWith("q: 0 available, 0 leased, 0 delayed, 2 dead");
+    assertThat(run("queues describe jobs")).startsWith("jobs: 0 available, 0 leased, 0 delayed, 2 dead");
   }
 
   private Map<String, String> server() {

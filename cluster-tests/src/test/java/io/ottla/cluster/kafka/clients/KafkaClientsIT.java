@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ottla.cluster.kafka.KafkaTarget;
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Fixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,27 +20,20 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Unmodified third-party clients, frameworks and tools work on the Kafka listener. The tests also pass against Apache
  * Kafka; see CONTRIBUTING.md.
  */
+@Tag(Fixture.TAG)
 class KafkaClientsIT {
   /** ACLs are enabled for kafka-acls, and the clients connect as an anonymous super user. */
   @RegisterExtension
-  static final KafkaTarget TARGET = new KafkaTarget(ClusterHarness.combined(1).with("authorizer", "acl")
-      .with("authentication.mechanisms", "basic").with("allow.anonymous", "true")
-      .with("listener.security.protocol.map", "CLIENT:PLAINTEXT").with("super.users", "User:ANONYMOUS")
-      .with("offsets.topic.num.partitions", "4"));
+  static final KafkaTarget TARGET = new KafkaTarget(Fixture.SECURED);
 
   @AutoClose
   private final Observer cluster = new Observer(TARGET.bootstrapServers());
 
+  /** The clients mostly wait, so they run concurrently with each other and with the other tests of this class. */
   @ParameterizedTest
-  @EnumSource(names = {"JAVA_2_1", "JAVA_4_KIP_848", "KCAT", "KAFKAJS"})
+  @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void aClientProducesConsumesResumesAndAdministers(TestClient client) throws Exception {
-    ClientScenario.run(client, cluster);
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @EnumSource(names = {"JAVA_2_1", "JAVA_4_KIP_848", "KCAT", "KAFKAJS"}, mode = EnumSource.Mode.EXCLUDE)
-  void everyOtherClientProducesConsumesResumesAndAdministers(TestClient client) throws Exception {
     ClientScenario.run(client, cluster);
   }
 
@@ -57,13 +52,11 @@ class KafkaClientsIT {
     ApplicationScenarios.connect(cluster, directory);
   }
 
-  @Tag("slow")
   @Test
   void aSpringApplicationSendsAndListens() throws Exception {
     ApplicationScenarios.spring(cluster);
   }
 
-  @Tag("slow")
   @Test
   void aSpringListenerCopiesEachRecordOnceAfterARollback() throws Exception {
     ApplicationScenarios.springTransactions(cluster);

@@ -2,6 +2,8 @@ package io.ottla.cluster.kafka.clients;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The client libraries under test. Their programs accept the commands in cluster-tests/kafka-clients/README.md. */
 enum TestClient {
@@ -15,6 +17,9 @@ enum TestClient {
   KAFKAJS,
   KAFKA_PYTHON,
   SARAMA;
+
+  /** Each program is compiled once, because a concurrent test may be loading its class files. */
+  private static final Map<ClientPackage, ClientPackage> COMPILED = new ConcurrentHashMap<>();
 
   ClientProcess start(String servers) throws IOException {
     return new ClientProcess(name(), switch (this) {
@@ -64,7 +69,7 @@ enum TestClient {
   }
 
   private static ProcessBuilder java(ClientPackage library, String... arguments) {
-    return library.compile("JavaClient").java("JavaClient", arguments);
+    return COMPILED.computeIfAbsent(library, _ -> library.compile("JavaClient")).java("JavaClient", arguments);
   }
 
   private static String python() {

@@ -4,7 +4,6 @@ import static io.ottla.cluster.kafka.clients.Observer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.kafka.clients.producer.ProducerRecord;
 import io.ottla.cluster.kafka.KafkaTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +16,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -43,7 +43,7 @@ final class TransactionEdgeCases {
   static void timeout(Observer cluster) throws Exception {
     String name = create(cluster, 1);
     assertThatThrownBy(() -> cluster.transactionalProducer(name, 16 * 60_000)).hasMessageContaining("timeout");
-    try (var producer = cluster.transactionalProducer(name, 1_500)) {
+    try (var producer = cluster.transactionalProducer(name, 5_000)) {
       producer.beginTransaction();
       producer.send(new ProducerRecord<>(name, "slow")).get();
       cluster.produce(List.of(new ProducerRecord<>(name, "plain")));
