@@ -37,7 +37,7 @@ class CommandLineFailoverIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension
-  final ClusterHarness cluster = ClusterHarness.of(1, 3);
+  final ClusterHarness cluster = ClusterHarness.combined(3);
   @TempDir
   Path directory;
   private final List<Process> commands = new ArrayList<>();

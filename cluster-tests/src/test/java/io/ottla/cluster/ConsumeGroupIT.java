@@ -38,7 +38,7 @@ class ConsumeGroupIT {
   private static final int TERMINATED = 143;
 
   @RegisterExtension
-  final ClusterHarness cluster = ClusterHarness.of(3, 3);
+  final ClusterHarness cluster = ClusterHarness.combined(3);
 
   @TempDir
   Path directory;
