@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.SharedCluster;
-import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,16 +57,17 @@ class MinorityIT {
     List<Node> others = cluster.controllers().stream().filter(one -> one != follower).toList();
     long termBefore = cluster.internal().quorum(follower).term();
 
-    mustNotCreateWhileStopped(follower, others);
+    long termAlone = mustNotCreateWhileStopped(follower, others);
 
-    assertThat(cluster.internal().quorum(follower).term())
+    assertThat(termAlone)
         .as("term of the follower that is alone, which pre-vote keeps")
         .isEqualTo(termBefore);
     mustCreate();
     everyUnacknowledgedTopicIsWholeOrAbsent();
   }
 
-  private void mustNotCreateWhileStopped(Node alone, List<Node> others) {
+  /** Returns the term of the remaining controller before the others resume and can start an election. */
+  private long mustNotCreateWhileStopped(Node alone, List<Node> others) {
     others.forEach(Node::pause);
     try {
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -76,6 +77,7 @@ class MinorityIT {
         note(forwarded, cluster.api(broker()).createTopic(forwarded, PARTITIONS, 1, CALL));
       }
       assertThat(cluster.internal().quorum(alone).leads()).as("leadership claimed without a majority").isFalse();
+      return cluster.internal().quorum(alone).term();
     } finally {
       others.forEach(Node::resume);
     }
