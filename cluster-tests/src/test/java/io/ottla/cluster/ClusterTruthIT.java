@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
-import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.BrokerApi;
+import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.FreePorts;
+import io.ottla.cluster.kit.Latency;
 import io.ottla.cluster.kit.LinkMatrix;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.SharedCluster;
-import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome.Acknowledged;
 import java.time.Duration;
@@ -103,10 +104,9 @@ class ClusterTruthIT {
         leader.kill();
         long since = System.nanoTime();
         for (Node broker : CLUSTER.brokers().stream().filter(Node::isRunning).toList()) {
-          Waiting.until("writes go on at " + broker, Duration.ofSeconds(10),
+          Waiting.until("writes go on at " + broker, RECOVERY,
               () -> produce(CLUSTER.api(broker), "seen", 1) instanceof Acknowledged);
-          System.out.printf("[Truth] %s acknowledges %d ms after the cut%n", broker,
-              (System.nanoTime() - since) / 1_000_000);
+          Latency.reportSince("failover-with-isolated-controller", since);
         }
         links.heal();
         leader.start();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Latency;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.SharedCluster;
 import io.ottla.cluster.kit.TopicOutcome;
@@ -44,6 +45,8 @@ class GreedyClientsIT {
   private static final int MAX_BODY = 32 * 1024 * 1024;
   private static final int RECORD = 1_000_000;
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  /** Less than the timeouts of the waiting requests, which must not delay a produce request. */
+  private static final Duration PRODUCE_LIMIT = Duration.ofSeconds(15);
   private static final long SECONDS = Long.getLong("ottla.greedy.seconds", 5);
 
   @RegisterExtension
@@ -168,7 +171,7 @@ class GreedyClientsIT {
     try {
       for (int i = 0; i < 512; i++) {
         sockets.add(send(broker, "GET /topics/" + TOPIC + "/partitions/" + i % PARTITIONS
-            + "/records?offset=latest&timeout=20000&min_bytes=1000000 HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+            + "/records?offset=latest&timeout=60000&min_bytes=1000000 HTTP/1.1\r\nHost: localhost\r\n\r\n"));
       }
       assertSmallProducesGoOn(broker);
       for (Socket waiting : sockets) {
@@ -196,8 +199,10 @@ class GreedyClientsIT {
   /** To partitions of both brokers. */
   private static void assertSmallProducesGoOn(Node broker) {
     for (int i = 0; i < 20; i++) {
-      assertThat(CLUSTER.api(broker).produce(TOPIC, List.of(new KeyedValue("key-" + i, "1")), Duration.ofSeconds(5)))
+      long start = System.nanoTime();
+      assertThat(CLUSTER.api(broker).produce(TOPIC, List.of(new KeyedValue("key-" + i, "1")), PRODUCE_LIMIT))
           .hasOnlyElementsOfType(WriteOutcome.Acknowledged.class);
+      Latency.reportSince("produce-among-waiting-requests", start);
     }
   }
 

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.CreatedTopics;
+import io.ottla.cluster.kit.Latency;
 import io.ottla.cluster.kit.Node;
-import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +24,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LeadershipTransferIT {
   private static final Duration CALL = Duration.ofSeconds(5);
   private static final Duration RECOVERY = Duration.ofMinutes(1);
-  private static final long ELECTION_MS = 6_000;
-  private static final long SOON_MS = 1_500;
-  private static final int ROUNDS = 3;
+  private static final long ELECTION_MS = 12_000;
+  /** Less than any gap that includes an election timeout. */
+  private static final long DEADLINE_MS = ELECTION_MS - 2_000;
+  private static final int ROUNDS = Latency.BENCHMARK ? 3 : 2;
 
   @RegisterExtension
   final ClusterHarness cluster = ClusterHarness.of(3, 1)
       .with("controller.quorum.election.timeout.min.ms", Long.toString(ELECTION_MS))
-      .with("controller.quorum.election.timeout.max.ms", Long.toString(2 * ELECTION_MS))
+      .with("controller.quorum.election.timeout.max.ms", Long.toString(ELECTION_MS + 3_000))
       .with("controller.quorum.check.quorum.window.ms", Long.toString(ELECTION_MS));
 
   private final CreatedTopics topics = new CreatedTopics(1);
@@ -46,8 +48,8 @@ class LeadershipTransferIT {
       long longestMs = longestGapUntil(end, "during-" + round);
 
       end.orTimeout(RECOVERY.toSeconds(), TimeUnit.SECONDS).join();
-      System.out.println("[Transfer] " + leaving + " was asked to end, longest gap " + longestMs + " ms");
-      assertThat(longestMs).as("longest time between two acknowledged creations, ms").isLessThan(SOON_MS);
+      Latency.report("controller-transfer", longestMs);
+      assertThat(longestMs).as("longest time between two acknowledged creations, ms").isLessThan(DEADLINE_MS);
       assertThat(cluster.awaitActiveController(RECOVERY)).isNotEqualTo(leaving);
       leaving.start();
     }

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.CreatedTopics;
 import io.ottla.cluster.kit.FreePorts;
+import io.ottla.cluster.kit.Latency;
 import io.ottla.cluster.kit.LinkMatrix;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.QuorumView;
 import io.ottla.cluster.kit.SharedCluster;
-import io.ottla.cluster.kit.TcpLink.Direction;
 import io.ottla.cluster.kit.TcpLink;
-import io.ottla.cluster.kit.TopicOutcome.Kind;
+import io.ottla.cluster.kit.TcpLink.Direction;
 import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,23 +40,24 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class PartitionIT {
   private static final int PARTITIONS = 4;
-  private static final Duration CALL = Duration.ofMillis(1_500);
+  /** Multiplies the timeouts and the faults' durations, so that a busy machine does not look like a broken network. */
+  private static final int SCALE = Latency.BENCHMARK ? 1 : 2;
+  private static final Duration CALL = Duration.ofMillis(1_500L * SCALE);
   private static final Duration RECOVERY = Duration.ofMinutes(1);
-  private static final Duration NEW_LEADER = Duration.ofSeconds(3);
   /**
    * Longer than the longest election timeout and another attempt: time enough for a quorum that is not stable to show
    * it.
    */
-  private static final Duration QUIET = Duration.ofMillis(1_500);
+  private static final Duration QUIET = Duration.ofMillis(1_500L * SCALE);
   private static final int WARM_UP = 30;
-  private static final Duration CHANGING = Duration.ofSeconds(6);
+  private static final Duration CHANGING = Duration.ofSeconds(6L * SCALE);
 
   @RegisterExtension
   static final SharedCluster SHARED = new SharedCluster(ClusterHarness.of(3, 1)
-      // Longer than usual, so that a busy machine is not taken for a broken network.
-      .with("controller.quorum.election.timeout.min.ms", "500")
-      .with("controller.quorum.election.timeout.max.ms", "1000")
-      .with("controller.quorum.check.quorum.window.ms", "800").with("controller.quorum.request.timeout.ms", "300"));
+      .with("controller.quorum.election.timeout.min.ms", Integer.toString(500 * SCALE))
+      .with("controller.quorum.election.timeout.max.ms", Integer.toString(1_000 * SCALE))
+      .with("controller.quorum.check.quorum.window.ms", Integer.toString(800 * SCALE))
+      .with("controller.quorum.request.timeout.ms", Integer.toString(300 * SCALE)));
 
   private static final ClusterHarness CLUSTER = SHARED.cluster();
   private static final long SEED = Long.getLong("ottla.partition.seed", 20_261);
@@ -101,7 +103,7 @@ class PartitionIT {
   @AfterEach
   void everybodyIsBackAndEveryTopicIsAsClientsWereTold() {
     links().heal();
-    mustCreate(CLUSTER.awaitActiveController(RECOVERY));
+    awaitLeaderWithMajority();
     CLUSTER.awaitEqualMetadata(RECOVERY);
     topics.mustBeTrueAt(CLUSTER.api(CLUSTER.brokers().getFirst()));
     System.out.println("[Partition] " + topics);
@@ -215,19 +217,19 @@ class PartitionIT {
 
     while (System.nanoTime() < end) {
       harm();
-      Waiting.pause(200 + RANDOM.nextInt(600));
+      Waiting.pause((200L + RANDOM.nextInt(600)) * SCALE);
       if (RANDOM.nextBoolean()) {
         links().heal();
-        Waiting.pause(RANDOM.nextInt(800));
+        Waiting.pause(RANDOM.nextInt(800 * SCALE));
       }
     }
-    client.orTimeout(20, TimeUnit.SECONDS).join();
+    client.orTimeout(RECOVERY.toSeconds(), TimeUnit.SECONDS).join();
     links().heal();
 
     long healedAt = System.nanoTime();
-    Node leader = CLUSTER.awaitActiveController(NEW_LEADER);
-    say("one leader after all links came back", healedAt);
-    mustCreate(leader);
+    CLUSTER.awaitActiveController(RECOVERY);
+    Latency.reportSince("election-after-healing", healedAt);
+    Node leader = awaitLeaderWithMajority();
     long term = highestTerm();
     staysAs(leader, term);
     assertThat(topics.count(Kind.ACKNOWLEDGED)).as("topics acknowledged in between").isPositive();
@@ -245,8 +247,8 @@ class PartitionIT {
       case 4 -> links().cutBoth(one, other);
       case 5 -> links().link(one, other).refuse();
       case 6 -> {
-        links().link(one, other).delay(Direction.FORTH, RANDOM.nextInt(250));
-        links().link(one, other).delay(Direction.BACK, RANDOM.nextInt(250));
+        links().link(one, other).delay(Direction.FORTH, RANDOM.nextInt(250 * SCALE));
+        links().link(one, other).delay(Direction.BACK, RANDOM.nextInt(250 * SCALE));
       }
       default -> throw new AssertionError();
     }
@@ -263,8 +265,7 @@ class PartitionIT {
   /** A whole network in which one leads, all others follow, and a topic can be created. */
   private Quorum settled() {
     links().heal();
-    Node leader = CLUSTER.awaitActiveController(RECOVERY);
-    mustCreate(leader);
+    Node leader = awaitLeaderWithMajority();
     CLUSTER.awaitEqualMetadata(RECOVERY);
     long term = highestTerm();
     return new Quorum(leader, CLUSTER.controllers().stream().filter(node -> node != leader).toList(), term);
@@ -277,16 +278,17 @@ class PartitionIT {
         mustNotCreate(before.leader());
       }
     });
-    Node next = Waiting.until("another controller leads", NEW_LEADER, () -> {
-      Node active = CLUSTER.awaitActiveController(NEW_LEADER);
+    Node next = Waiting.until("another controller leads", RECOVERY, () -> {
+      Node active = CLUSTER.awaitActiveController(RECOVERY);
       return active == before.leader() ? null : active;
     }, () -> "");
-    say("another leads", cutAt);
-    Waiting.until("the old leader has given up", NEW_LEADER,
+    Latency.reportSince("election-after-partition", cutAt);
+    long electedAt = System.nanoTime();
+    Waiting.until("the old leader has given up", RECOVERY,
         () -> !CLUSTER.internal().quorum(before.leader()).leads());
-    say("the old leader has given up", cutAt);
+    Latency.reportSince("resignation-after-election", electedAt);
     mustCreate(next);
-    client.orTimeout(20, TimeUnit.SECONDS).join();
+    client.orTimeout(RECOVERY.toSeconds(), TimeUnit.SECONDS).join();
     long term = highestTerm();
     staysAs(next, term);
     mustNotCreate(before.leader());
@@ -346,7 +348,11 @@ class PartitionIT {
     return outcome;
   }
 
-  private static void say(String what, long sinceNanos) {
-    System.out.printf("[Partition] %s after %d ms%n", what, (System.nanoTime() - sinceNanos) / 1_000_000);
+  /** After the network heals, the controller that claims to lead may still be about to resign. */
+  private Node awaitLeaderWithMajority() {
+    return Waiting.until("the active controller creates a topic", RECOVERY, () -> {
+      Node leader = CLUSTER.awaitActiveController(RECOVERY);
+      return create(leader).kind() == Kind.ACKNOWLEDGED ? leader : null;
+    }, topics::toString);
   }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Latency;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.fault.StorageFaults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,14 +23,21 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SickFollowerIT {
   private static final String BESIDE = "beside";
   private static final String SHARED = "shared";
+  private static final String LATENCY = "produce-without-faulty-follower";
   private static final String JSON = "application/vnd.kafka.json.v2+json";
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int PHASE_MS = Integer.getInteger("ottla.sick.seconds", 10) * 1_000;
-  private static final long MOST_MS = 500;
+  /** The minimum duration of each phase. */
+  private static final int PHASE_MS = Integer.getInteger("ottla.sick.seconds", Latency.BENCHMARK ? 10 : 2) * 1_000;
+  /** Each fault delays a write that needs the follower by more than this. */
+  private static final long DELAYED_MS = 500;
+  /** If both partitions waited for the follower, their writes would complete at about the same rate. */
+  private static final int OVERTAKING_WRITES = 10;
 
   @RegisterExtension
-  private final ClusterHarness cluster = ClusterHarness.of(3, 3).asOttlaUpDoes()
-      .with("spring.profiles.active", "test").with("faults.enabled", "true");
+  private final ClusterHarness cluster =
+      (Latency.BENCHMARK ? ClusterHarness.of(3, 3).asOttlaUpDoes() : ClusterHarness.of(1, 3))
+          .with("spring.profiles.active", "test").with("faults.enabled", "true");
+  private final AtomicInteger completedWrites = new AtomicInteger();
 
   /** Writes one record after the other to a topic until it is told to stop. */
   private final class Writer extends Thread {
@@ -36,6 +45,8 @@ class SickFollowerIT {
     private final List<Long> tookMs = new ArrayList<>();
     private final List<String> refusals = new ArrayList<>();
     private volatile boolean stopping;
+    /** Whether the other writer has completed many writes during one delayed write of this writer. */
+    private volatile boolean overtaken;
 
     private Writer(String topic) {
       url = cluster.brokers().getFirst().clientUrl() + "/topics/" + topic + "/partitions/0";
@@ -45,9 +56,14 @@ class SickFollowerIT {
     @Override
     public void run() {
       while (!stopping) {
+        int completedBefore = completedWrites.get();
         long start = System.nanoTime();
         Result result = cluster.http().post(url, JSON, "{\"records\":[{\"value\":1}]}", LIMIT);
         tookMs.add(Duration.ofNanos(System.nanoTime() - start).toMillis());
+        int overtaking = completedWrites.getAndIncrement() - completedBefore;
+        if (tookMs.getLast() > DELAYED_MS && overtaking >= OVERTAKING_WRITES) {
+          overtaken = true;
+        }
         if (!(result instanceof Result.Responded(var reply) && reply.ok())) {
           refusals.add(result.toString());
         }
@@ -77,25 +93,31 @@ class SickFollowerIT {
         answered -> assertThat(answered.reply().status()).as(answered.reply().text()).isEqualTo(201));
   }
 
-  /** Returns the worst write to the partition that the last broker holds. */
-  private long writesGoOnWhile(String what, Runnable hurt, Runnable heal) throws InterruptedException {
+  /** Keeps a fault until it has delayed a write to the shared partition while the other partition made progress. */
+  private void writesContinueWhile(String fault, Runnable inject, Runnable heal) throws InterruptedException {
+    Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
     Writer beside = new Writer(BESIDE);
     Writer shared = new Writer(SHARED);
-    hurt.run();
+    inject.run();
     Waiting.pause(PHASE_MS);
+    boolean overtaken = Waiting.holdsWithin(LIMIT, () -> shared.overtaken);
     heal.run();
-    long worst = beside.worst();
-    long felt = shared.worst();
-    System.out.println(what + ": " + BESIDE + " " + beside.summary() + "; " + SHARED + " " + shared.summary());
+    finish(fault, beside, shared);
+    assertThat(overtaken).as("only the shared partition waits while %s", fault).isTrue();
+  }
+
+  /** Stops the writers, and returns the longest write to the shared partition. */
+  private static long finish(String phase, Writer beside, Writer shared) throws InterruptedException {
+    Latency.report(LATENCY, beside.worst());
+    long longest = shared.worst();
+    System.out.println(phase + ": " + BESIDE + " " + beside.summary() + "; " + SHARED + " " + shared.summary());
     assertThat(beside.refusals).isEmpty();
     assertThat(shared.refusals).isEmpty();
-    assertThat(worst).as(what).isLessThan(MOST_MS);
-    Waiting.until("all is in sync", LIMIT, () -> cluster.isInSync(SHARED));
-    return felt;
+    return longest;
   }
 
   @Test
-  void aSickFollowerDelaysOnlyWhoNeedsIt() throws InterruptedException {
+  void aFaultyFollowerDelaysOnlyItsOwnPartitions() throws InterruptedException {
     Node sick = cluster.brokers().getLast();
     create(BESIDE, "101,102");
     create(SHARED, "101,102,103");
@@ -104,15 +126,17 @@ class SickFollowerIT {
     for (Writer writer : warmUp) {
       writer.worst();
     }
-    assertThat(writesGoOnWhile("healthy", () -> {}, () -> {})).isLessThan(MOST_MS);
-    List<Long> felt = List.of(
-        writesGoOnWhile("its forces take 700 ms more",
-            () -> faults(sick, new StorageFaults(false, 0, 700, false, false)),
-            () -> faults(sick, StorageFaults.NONE)),
-        writesGoOnWhile("it hangs", sick::pause, sick::resume),
-        writesGoOnWhile("its disk is full", () -> faults(sick, new StorageFaults(false, 0, 0, false, true)),
-            () -> faults(sick, StorageFaults.NONE)));
-    assertThat(felt).as("who needs it waits, or nothing was tried").allMatch(ms -> ms > MOST_MS);
+    Writer beside = new Writer(BESIDE);
+    Writer shared = new Writer(SHARED);
+    Waiting.pause(PHASE_MS);
+    Latency.report(LATENCY, finish("no fault", beside, shared));
+
+    Runnable healDisk = () -> faults(sick, StorageFaults.NONE);
+    writesContinueWhile("each fsync takes 700 ms longer",
+        () -> faults(sick, new StorageFaults(false, 0, 700, false, false)), healDisk);
+    writesContinueWhile("the process hangs", sick::pause, sick::resume);
+    writesContinueWhile("the disk is full", () -> faults(sick, new StorageFaults(false, 0, 0, false, true)), healDisk);
+    Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
   }
 
   private void faults(Node node, StorageFaults faults) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Latency;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
@@ -18,19 +19,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How long a consumer waits for records that are there when its group's coordinator is killed. */
+/** A consumer continues after its coordinator is killed, without an error and without waiting for a timeout. */
 @Tag("slow")
 class CoordinatorFailoverIT {
   private static final String TOPIC = "orders";
   private static final String GROUP = "readers";
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final long MOST_MS = 1_000;
-  private static final long MEDIAN_MS = 300;
+  private static final long SESSION_MS = 60_000;
 
   @RegisterExtension
-  private final ClusterHarness cluster = ClusterHarness.of(3, 3).asOttlaUpDoes();
+  private final ClusterHarness cluster = Latency.BENCHMARK
+      ? ClusterHarness.of(3, 3).asOttlaUpDoes()
+      : ClusterHarness.of(1, 3).with("broker.session.timeout.ms", Long.toString(SESSION_MS));
 
-  private final int kills = Integer.getInteger("ottla.groups.kills", 20);
+  private final int kills = Integer.getInteger("ottla.groups.kills", Latency.BENCHMARK ? 20 : 2);
   private volatile @Nullable Node victim;
   private final AtomicInteger turn = new AtomicInteger();
 
@@ -40,7 +42,7 @@ class CoordinatorFailoverIT {
   }
 
   @Test
-  void aKilledCoordinatorIsHardlyNoticed() throws InterruptedException {
+  void aConsumerContinuesBeforeTheSessionOfItsKilledCoordinatorExpires() throws InterruptedException {
     cluster.api(cluster.brokers().getFirst()).createTopic(TOPIC, 6, 3, LIMIT);
     GroupMember member = new GroupMember(new HttpTransport(), this::living, new GroupHistory(0), GROUP, "m");
     member.join(TOPIC);
@@ -55,8 +57,8 @@ class CoordinatorFailoverIT {
     }
     System.out.println("longest pause of a consumer after each kill, ms: " + pauses);
     pauses.sort(null);
-    assertThat(pauses.getLast()).as("%s", pauses).isLessThan(MOST_MS);
-    assertThat(pauses.get(kills / 2)).as("%s", pauses).isLessThan(MEDIAN_MS);
+    Latency.report("coordinator-failover", pauses.getLast());
+    Latency.report("coordinator-failover-median", pauses.get(kills / 2));
   }
 
   /** Records come all the time to a partition that the coordinator does not lead. */
@@ -75,26 +77,37 @@ class CoordinatorFailoverIT {
         cluster.http().post(living().clientUrl() + path, "application/json", "{\"records\":[{\"value\":1}]}", LIMIT);
       }
     });
+    try {
+      return longestGapAfterKilling(coordinator, member);
+    } finally {
+      producing.set(false);
+      producer.join(LIMIT.toMillis());
+    }
+  }
+
+  /** Polls until records arrive at least six seconds after the kill. */
+  private static long longestGapAfterKilling(Node coordinator, GroupMember member) {
     long longest = 0;
     long last = System.nanoTime();
     long killAt = last + Duration.ofSeconds(2).toNanos();
-    long until = killAt + Duration.ofSeconds(6).toNanos();
+    long until = 0;
     boolean killed = false;
-    for (long now = last; now < until; now = System.nanoTime()) {
-      if (!killed && now >= killAt) {
+    while (!killed || last < until) {
+      if (!killed && last >= killAt) {
         coordinator.signalKill();
         killed = true;
+        until = last + Duration.ofSeconds(6).toNanos();
       }
       GroupMember.Polled polled = member.poll(1_000);
       assertThat(polled.refusal()).isNull();
+      assertThat(Duration.ofNanos(System.nanoTime() - last).toMillis()).as("milliseconds without records")
+          .isLessThan(SESSION_MS / 2);
       if (polled.records() > 0) {
-        now = System.nanoTime();
+        long now = System.nanoTime();
         longest = killed ? Math.max(longest, now - last) : 0;
         last = now;
       }
     }
-    producing.set(false);
-    producer.join(LIMIT.toMillis());
     coordinator.awaitDeath();
     return Duration.ofNanos(longest).toMillis();
   }

@@ -13,9 +13,9 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.broker.RestartClass;
-import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
 import io.ottla.controller.control.RegisterBrokerCommand.Registered;
 import java.lang.management.ManagementFactory;
@@ -72,20 +72,30 @@ class ScaleTest {
     assertThat(cluster.replayed().digest()).isEqualTo(cluster.control.committed().digest());
   }
 
-  /** A scan over all partitions takes milliseconds; a decision with its apply must not contain one. */
+  /** A change that scanned all partitions would cost about 100 times more in a cluster that is 100 times larger. */
   @Test
   void anIsrChangeIsCheapAmongOneHundredThousandPartitions() {
-    build(3, 1_000, 100);
-    for (int warmUp = 0; warmUp < 5_000; warmUp++) {
-      toggle(warmUp);
+    double large = cpuMillisPerIsrChange(1_000);
+    checkTheLog();
+    double small = cpuMillisPerIsrChange(10);
+
+    System.out.println("[latency] isr-change-cpu " + large); // for benchmarks/latency.sh
+    assertThat(large).as("CPU milliseconds per ISR change").isLessThan(20 * small);
+  }
+
+  /** Each change is decided, applied, and replayed from bytes. Returns the average of the fastest of five rounds. */
+  private double cpuMillisPerIsrChange(int topicCount) {
+    topics.clear();
+    build(3, topicCount, 100);
+    long fastest = Long.MAX_VALUE;
+    for (int round = 0; round < 5; round++) {
+      long start = CPU.getCurrentThreadCpuTime();
+      for (int number = 0; number < 2_000; number++) {
+        toggle(number);
+      }
+      fastest = Math.min(fastest, CPU.getCurrentThreadCpuTime() - start);
     }
-    long start = CPU.getCurrentThreadCpuTime();
-    for (int number = 0; number < 5_000; number++) {
-      toggle(number);
-    }
-    double microsEach = (CPU.getCurrentThreadCpuTime() - start) / 1e3 / 5_000;
-    assertThat(microsEach).as("CPU microseconds per ISR change, decided, applied, and replayed from bytes")
-        .isLessThan(500);
+    return fastest / 1e6 / 2_000;
   }
 
   private void toggle(int number) {
