@@ -11,7 +11,7 @@ fast:     ## compile one module and run its fast tests: make fast MODULE=common
 check:    ## unit tests, short simulations and one real cluster
 	mvn verify
 
-extended: ## the remaining tests of CI
+extended: ## the extended stage of CI
 	mvn verify -Pextended
 
 lint:     ## check the format; run javac's lints, Error Prone and NullAway

@@ -88,7 +88,8 @@
 
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
-    <unit.tags>!extended &amp; !slow</unit.tags>
+    <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6</rotating.tags>
+    <unit.tags>!(extended | ${rotating.tags})</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
@@ -326,21 +327,22 @@
 
   <profiles>
     <profile>
-      <!-- `mvn verify -Pextended` runs what `mvn verify` leaves out, except the tests tagged `slow`. -->
+      <!-- `mvn verify -Pextended` runs every test that no other stage of .ci/run selects. -->
       <id>extended</id>
       <properties>
-        <unit.tags>extended | simulation</unit.tags>
-        <it.tags>!smoke &amp; !slow</it.tags>
-        <ottla.sim.seeds>100</ottla.sim.seeds>
+        <unit.tags>extended &amp; !(${rotating.tags})</unit.tags>
+        <it.tags>!(smoke | faults | containers | ${rotating.tags})</it.tags>
         <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>
     <profile>
-      <!-- `mvn verify -Pslow` runs the fault tests that need an idle machine. CI does not run them. -->
-      <id>slow</id>
+      <!-- `mvn verify -Dtag=group-3` runs the unit and integration tests with that tag. -->
+      <id>tag</id>
+      <activation><property><name>tag</name></property></activation>
       <properties>
-        <unit.tags>slow</unit.tags>
-        <it.tags>slow</it.tags>
+        <unit.tags>${tag}</unit.tags>
+        <it.tags>${tag}</it.tags>
+        <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>
     <profile>
@@ -372,7 +374,7 @@
       <id>check</id>
       <activation><property><name>check</name></property></activation>
       <properties>
-        <unit.tags>!extended &amp; !simulation &amp; !slow</unit.tags>
+        <unit.tags>!(extended | simulation | ${rotating.tags})</unit.tags>
         <!-- Despite its name, `false` compiles only the changed files instead of their whole module. -->
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
       </properties>

@@ -62,4 +62,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Many tests wait for sockets, so two JVMs run them. Surefire loads the test classes to distribute them, which
+           it cannot do if Maven runs on an older JDK. -->
+      <id>two-test-jvms</id>
+      <activation><jdk>[25,)</jdk></activation>
+      <properties><forkCount>2</forkCount></properties>
+    </profile>
+  </profiles>
 </project>

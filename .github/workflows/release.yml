@@ -16,7 +16,16 @@ defaults:
     shell: bash
 
 jobs:
+  # Nothing is published unless `.ci/run --all` passes.
+  test:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/ci.yml
+    with:
+      all: true
+
   archive:
+    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

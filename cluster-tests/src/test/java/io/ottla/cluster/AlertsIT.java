@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Alerts fire for what they are there for, on a cluster that is hurt on purpose. They do so as soon as their
  * expressions hold: how long these have to is left out.
  */
-@Tag("slow")
+@Tag("group-5")
 class AlertsIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String DATA = "data-2";

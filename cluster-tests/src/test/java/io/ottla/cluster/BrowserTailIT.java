@@ -28,6 +28,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A page in headless Chromium tails a topic at each of three brokers, with nothing but the reconnection of
  * {@code EventSource}. The page posts the text that it displays back to the test.
  */
+@Tag("group-5")
 class BrowserTailIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 3;

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A leader's wall clock jumps by more than {@code retention.ms}, back and ahead: writes go on, and nothing young is
  * deleted (P47).
  */
+@Tag("group-2")
 class ClockIT {
   private static final String TOPIC = "young-and-old";
   private static final Duration JUMP = Duration.ofDays(8);

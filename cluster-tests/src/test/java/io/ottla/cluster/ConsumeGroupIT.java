@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code ottla consume --group} while one broker after the other is killed: nothing is missing, and what was printed is
  * committed.
  */
+@Tag("group-4")
 class ConsumeGroupIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 6;

@@ -10,8 +10,8 @@ import static io.ottla.cluster.ControllerDamageIT.Target.TERM_AND_VOTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.kit.ClusterHarness;
-import io.ottla.cluster.kit.MetadataFiles.Damage;
 import io.ottla.cluster.kit.MetadataFiles;
+import io.ottla.cluster.kit.MetadataFiles.Damage;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.QuorumView;
 import io.ottla.cluster.kit.SharedCluster;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>
  * What only one controller holds is put back between two refusals; it took no part in between.
  */
-@Tag("slow")
+@Tag("group-1")
 class ControllerDamageIT {
   private static final Duration CALL = Duration.ofSeconds(5);
   private static final Duration RECOVERY = Duration.ofMinutes(1);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * one broker restarts with all that they stored. {@code -Dottla.extreme.seed} and {@code -Dottla.extreme.rounds} choose
  * other and more requests.
  */
-@Tag("slow")
+@Tag("faults")
 class ExtremeRequestsIT {
   private static final long SEED = Long.getLong("ottla.extreme.seed", 1);
   private static final int ROUNDS = Integer.getInteger("ottla.extreme.rounds", 40);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Clients ask for as much as they may, at once, of brokers with the heap that {@code ottla up} gives them: no process
  * ends, and small requests go on beside them. {@code -Dottla.greedy.seconds=600} keeps at it for longer.
  */
-@Tag("slow")
+@Tag("faults")
 class GreedyClientsIT {
   private static final String TOPIC = "large";
   private static final int PARTITIONS = 4;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes die by SIGKILL under load, at last all at once; what was acknowledged is there, in order, on every replica
  * (I13, I33, I34, I35, I37, I38, I40, I41, I42). {@code -Dottla.cluster.seed=N} chooses another course.
  */
+@Tag("group-3")
 class KillTheClusterIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 6;
@@ -45,10 +47,10 @@ class KillTheClusterIT {
     CheckedRun.log("seed " + seed);
     RunOptions options = RunOptions.parse("--workloads HTTP --readers 1 --consumers 1 --load 20");
     Verdict verdict = CheckedRun.execute(cluster, options, directory.resolve("history.jsonl"), run -> {
-          killLeaderAndController(run);
-          before.putAll(last().readAll(TOPIC, PARTITIONS, RECOVERY));
-          killEverything(run);
-        });
+      killLeaderAndController(run);
+      before.putAll(last().readAll(TOPIC, PARTITIONS, RECOVERY));
+      killEverything(run);
+    });
     System.out.print(verdict.text());
     assertThat(verdict.isClean()).as(verdict.text()).isTrue();
     Map<Integer, List<StoredRecord>> after = last().readAll(TOPIC, PARTITIONS, RECOVERY);

@@ -7,8 +7,8 @@ import io.ottla.cluster.kit.CreatedTopics;
 import io.ottla.cluster.kit.MetadataFiles;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.QuorumView;
-import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Controllers join and leave the quorum one at a time, and a new disk is a new voter (Q1, Q36 to Q38, F15, F26). */
-@Tag("slow")
+@Tag("group-1")
 class MembershipIT {
   private static final Duration CALL = Duration.ofSeconds(3);
   private static final Duration RECOVERY = Duration.ofMinutes(1);

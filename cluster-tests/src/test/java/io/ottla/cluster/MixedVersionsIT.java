@@ -13,6 +13,7 @@ import io.ottla.cluster.kit.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * that it does not know the records of SCRAM credentials: they are written only after every node has been replaced and
  * the level was raised.
  */
+@Tag("group-4")
 class MixedVersionsIT {
   private static final String OLDER = "-Dottla.metadata.level.newest=2";
   private static final Duration LIMIT = Duration.ofMinutes(2);

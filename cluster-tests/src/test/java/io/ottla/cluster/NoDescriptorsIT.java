@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * is refused or waits, no disk counts as broken, and nothing is left of it once there are descriptors again (P44).
  */
 @EnabledIf("canLimitProcesses")
-@Tag("slow")
+@Tag("faults")
 class NoDescriptorsIT {
   private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
   private static final int CONNECTIONS = 80;

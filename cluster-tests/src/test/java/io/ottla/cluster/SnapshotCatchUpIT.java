@@ -6,8 +6,8 @@ import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.CreatedTopics;
 import io.ottla.cluster.kit.MetadataFiles;
 import io.ottla.cluster.kit.Node;
-import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.cluster.kit.TopicOutcome.Kind;
 import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A controller that missed what a snapshot has replaced gets the snapshot (Q33, Q34); so does a broker (M34). */
-@Tag("slow")
+@Tag("group-1")
 class SnapshotCatchUpIT {
   private static final Duration CALL = Duration.ofSeconds(5);
   private static final Duration RECOVERY = Duration.ofMinutes(1);

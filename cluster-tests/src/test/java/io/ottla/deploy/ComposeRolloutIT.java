@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nothing is lost. {@code -Dottla.images=a,b} names tags of the image {@code ottla}: the first is started, and upgraded
  * to each of the others; the same one twice is a restart.
  */
-@Tag("slow")
+@Tag("containers")
 @EnabledIfSystemProperty(named = "ottla.images", matches = ".+")
 class ComposeRolloutIT {
   private static final Path ROOT = Path.of(System.getProperty("ottla.root", "..")).toAbsolutePath().normalize();

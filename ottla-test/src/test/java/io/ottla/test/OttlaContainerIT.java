@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-@Tag("slow")
+@Tag("containers")
 @EnabledIfSystemProperty(named = "ottla.image", matches = ".+", disabledReason = "needs Docker and -Dottla.image")
 class OttlaContainerIT {
   @Test

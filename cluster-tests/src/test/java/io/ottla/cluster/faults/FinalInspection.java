@@ -81,14 +81,16 @@ final class FinalInspection {
   /** Each replica compacts its log at a different time, so only the offsets of compacted topics are comparable. */
   private boolean isCompacted(String topic) {
     return compacted.computeIfAbsent(topic,
-        _ -> cluster.clientHttp().getJson(cluster.brokers().getFirst().clientUrl() + "/topics/" + topic, CheckedRun.DEADLINE)
+        _ -> cluster.clientHttp()
+            .getJson(cluster.brokers().getFirst().clientUrl() + "/topics/" + topic, CheckedRun.DEADLINE)
             .at("/configs/cleanup.policy").asText().contains("compact"));
   }
 
   private void readThroughEveryBroker(String topic) {
     for (Node broker : cluster.brokers()) {
-      int partitions = Waiting.until(topic + " at " + broker, CheckedRun.DEADLINE, () -> cluster.api(broker).describe(topic),
-          () -> "").partitions().size();
+      int partitions =
+          Waiting.until(topic + " at " + broker, CheckedRun.DEADLINE, () -> cluster.api(broker).describe(topic),
+              () -> "").partitions().size();
       for (int partition = 0; partition < partitions; partition++) {
         readToTheEnd(broker, topic, partition);
       }

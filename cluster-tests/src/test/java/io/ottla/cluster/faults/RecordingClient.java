@@ -62,7 +62,8 @@ public final class RecordingClient {
   public record ReadEnd(long next, Outcome outcome) {}
 
   /** Reads from an offset. */
-  public ReadEnd read(String process, Event.Reader reader, Node broker, String topic, int partition, long from, long waitMs,
+  public ReadEnd read(String process, Event.Reader reader, Node broker, String topic, int partition, long from,
+      long waitMs,
       int maxBytes) {
     long start = System.nanoTime();
     Result result = api(broker).read(topic, partition, from, waitMs, maxBytes, limit);

@@ -87,7 +87,8 @@ final class QueueWorkload implements Workload {
   @Override
   public String check() {
     JsonNode counts =
-        Waiting.until("the queue is empty", CheckedRun.DEADLINE, this::countsIfEmpty, () -> workers.received + " deliveries");
+        Waiting.until("the queue is empty", CheckedRun.DEADLINE, this::countsIfEmpty,
+            () -> workers.received + " deliveries");
     Map<Integer, Map<String, String>> dead = Waiting.until("all dead letters are written", CheckedRun.DEADLINE, () -> {
       Map<Integer, Map<String, String>> letters = deadLetters();
       return letters.size() >= counts.path("dead").asInt() ? letters : null;
@@ -154,7 +155,8 @@ final class QueueWorkload implements Workload {
     while (true) {
       String page = url() + "/topics/dead/partitions/0/records?offset=" + letters.size();
       JsonNode records =
-          Http.answered(page, context.http().get(page, "application/vnd.kafka.json.v2+json", CheckedRun.DEADLINE)).json();
+          Http.answered(page, context.http().get(page, "application/vnd.kafka.json.v2+json", CheckedRun.DEADLINE))
+              .json();
       if (records.isEmpty()) {
         return letters;
       }

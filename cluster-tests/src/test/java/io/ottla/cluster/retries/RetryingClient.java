@@ -81,7 +81,8 @@ final class RetryingClient implements AutoCloseable {
     String credentials = account.httpHeaders().entrySet().stream()
         .map(header -> "\r\n" + header.getKey() + ": " + header.getValue()).collect(Collectors.joining());
     String request = "POST " + path(number) + " HTTP/1.1\r\nHost: " + uri.getAuthority() + "\r\nIdempotency-Key: r"
-        + number + credentials + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        + number + credentials + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n"
+        + body;
     try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       abandoned.incrementAndGet();

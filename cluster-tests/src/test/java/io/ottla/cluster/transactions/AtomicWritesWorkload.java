@@ -126,7 +126,8 @@ final class AtomicWritesWorkload implements Workload {
 
   private static Map<Integer, StoredRecord> byTransfer(BrokerApi api, String topic) throws IOException {
     Map<Integer, StoredRecord> records = new HashMap<>();
-    for (StoredRecord record : api.readAll(topic, Bank.PARTITIONS, CheckedRun.DEADLINE).values().stream().flatMap(List::stream)
+    for (StoredRecord record : api.readAll(topic, Bank.PARTITIONS, CheckedRun.DEADLINE).values().stream()
+        .flatMap(List::stream)
         .toList()) {
       assertThat(records.put(value(record).path("id").asInt(), record)).as("an earlier copy of %s in %s", record, topic)
           .isNull();

@@ -51,8 +51,7 @@ class FencingSimulationTest {
   @Tag("simulation")
   @Test
   void everyLifeKeepsItsPromises() {
-    live(_ -> {
-    }, Fault.values());
+    live(_ -> {}, Fault.values());
     if (SEEDS.checksCoverage()) {
       assertThat(noticedMs).as("brokers died").hasSizeGreaterThan(SEEDS.count());
       assertThat(falseFencings).as("addresses lied").isPositive();

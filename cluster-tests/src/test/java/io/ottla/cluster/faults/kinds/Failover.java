@@ -36,8 +36,7 @@ final class Failover implements Fault {
       coordinator.resume();
       run.awaitProgress();
     });
-    return Optional.of(new Active(List.of(), "each broker", 0, () -> {
-    }));
+    return Optional.of(new Active(List.of(), "each broker", 0, () -> {}));
   }
 
   @Override

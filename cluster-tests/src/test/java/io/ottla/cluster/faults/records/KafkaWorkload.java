@@ -85,7 +85,8 @@ final class KafkaWorkload implements Workload {
       startGroup(protocol.name(), protocol, protocol);
     }
     // The classic members of a group need a common assignor, so one run cannot mix eager and cooperative members.
-    RecordedGroup mixed = startGroup("MIXED", Protocol.KIP_848, run.options().seed % 2 == 0 ? Protocol.EAGER : Protocol.COOPERATIVE);
+    RecordedGroup mixed =
+        startGroup("MIXED", Protocol.KIP_848, run.options().seed % 2 == 0 ? Protocol.EAGER : Protocol.COOPERATIVE);
     threads.start("MIXED-http", random -> runTemporary(
         () -> new HttpMember(mixed, context.http(), () -> run.broker(random)), random));
     threads.start("committed-offsets", _ -> queryOffsets());

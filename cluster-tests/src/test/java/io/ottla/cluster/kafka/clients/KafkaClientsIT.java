@@ -98,7 +98,7 @@ class KafkaClientsIT {
     TransactionEdgeCases.abortInOnePartition(cluster);
   }
 
-  @Tag("slow")
+  @Tag("group-6")
   @Test
   void mirrorMakerCopiesTopicsAndGroupOffsetsFromApacheKafka(@TempDir Path directory) throws Exception {
     MigrationScenario.run(cluster, directory);

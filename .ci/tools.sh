@@ -1,0 +1,61 @@
+# shellcheck shell=bash
+# .ci/run sources this file. Each function installs the missing tools of some stages.
+work=$PWD/.ottla/ci
+PATH=$work/node/bin:$PATH:$work/tools/bin
+
+say() { printf '%s\n' "ci: $*" >&2; }
+
+# Usage: need COMMAND [DEBIAN_PACKAGE]
+need() {
+  command -v "$1" >/dev/null || apt_install "${2:-$1}"
+}
+
+apt_install() {
+  command -v apt-get >/dev/null || { say "$1 is missing, and there is no apt-get to install it with" && return 1; }
+  say "installing $1"
+  local sudo=
+  if [ "$(id -u)" -ne 0 ]; then sudo=sudo; fi
+  $sudo apt-get update -qq
+  $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$1"
+}
+
+# Usage: conda_install DIRECTORY PACKAGE
+conda_install() {
+  command -v micromamba >/dev/null || { say "$2 is missing, and there is no micromamba to install it with" && return 1; }
+  say "installing $2"
+  micromamba create -q -y -p "$work/$1" -c conda-forge "$2"
+}
+
+find_jdk() {
+  local home
+  for home in "${JAVA_HOME:-/nonexistent}" /usr/lib/jvm/* /usr/java/* /opt/java/*; do
+    if grep -Eqs '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$home/release"; then
+      export JAVA_HOME=$home
+      return
+    fi
+  done
+  return 1
+}
+
+# Maven itself must run on JDK 25 to distribute test classes over several JVMs.
+need_maven() {
+  need mvn maven
+  find_jdk || { apt_install openjdk-25-jdk-headless && find_jdk; } ||
+    { say "no JDK 25 or newer is in JAVA_HOME or under /usr/lib/jvm; install one, such as Temurin 25" && return 1; }
+}
+
+need_node() {
+  need npm
+  printf '20.19.0\n%s\n' "$(node -p process.versions.node)" | sort -CV || conda_install node nodejs=22
+  hash -r
+  (cd cluster-tests/console && npm ci --ignore-scripts --no-audit --no-fund)
+}
+
+# Installs the programs that the integration tests run. The variables make a test fail instead of being skipped.
+need_test_programs() {
+  local program clients=(kafka java-2.1 java-2.8 mirror-maker spring kafkajs python kcat sarama)
+  need_maven
+  for program in prometheus jq python3 npm chromium; do need $program; done
+  cluster-tests/kafka-clients/install.sh "${clients[@]}"
+  export REQUIRE_CHROMIUM=1 REQUIRED_KAFKA_CLIENTS=${clients[*]}
+}
