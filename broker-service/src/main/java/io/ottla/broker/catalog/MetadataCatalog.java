@@ -44,6 +44,10 @@ public final class MetadataCatalog {
     }
   }
 
+  public boolean isClosed() {
+    return closed;
+  }
+
   void publish(MetadataImage next) {
     lock.lock();
     try {

@@ -68,7 +68,11 @@ public final class AppliedEverywhere {
         if (done.containsAll(queries.keySet())) {
           return;
         }
-        view.awaitIndex(image.index() + 1, RETRY);
+        if (view.stopped()) {
+          Thread.sleep(RETRY);
+        } else {
+          view.awaitIndex(image.index() + 1, RETRY);
+        }
       }
       LOG.warn("event=change_not_applied_everywhere index={} applied={}", index, done);
     } catch (InterruptedException e) {

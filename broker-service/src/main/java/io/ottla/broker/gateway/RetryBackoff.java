@@ -12,10 +12,13 @@ import java.time.Duration;
 public final class RetryBackoff {
   private static final long FIRST_MS = 5;
   private static final long MAX_MS = 50;
+  /** A stopped broker learns of no new leader, and each request that it still retries delays its exit. */
+  private static final long STOPPED_RETRY_MS = 1_000;
 
   private final BrokerView view;
   private long index = -1;
   private long waitMs = FIRST_MS;
+  private long stoppedMs;
 
   public RetryBackoff(BrokerView view) {
     this.view = view;
@@ -32,6 +35,12 @@ public final class RetryBackoff {
     waitMs = attemptImage.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
     index = attemptImage.index();
     try {
+      if (view.stopped()) {
+        // A wait for metadata would return immediately.
+        Thread.sleep(Math.min(leftMs, waitMs));
+        stoppedMs += waitMs;
+        return stoppedMs <= STOPPED_RETRY_MS;
+      }
       // Retry even if the metadata has not changed, because the leader may still respond differently.
       view.awaitIndex(index + 1, Duration.ofMillis(Math.min(leftMs, waitMs)));
       return true;

@@ -25,6 +25,11 @@ public interface BrokerView {
     return false;
   }
 
+  /** Returns whether this broker has stopped, so that {@link #image()} no longer changes. */
+  default boolean stopped() {
+    return false;
+  }
+
   /** Returns the time for stored data, in milliseconds since the epoch. A running broker ignores a wrong clock. */
   default long recordTimeMs() {
     return System.currentTimeMillis();

@@ -70,6 +70,11 @@ public final class LiveBrokerView implements BrokerView {
   }
 
   @Override
+  public boolean stopped() {
+    return catalog.isClosed();
+  }
+
+  @Override
   public boolean awaitIndex(long index, Duration timeout) throws InterruptedException {
     return catalog.await(index, timeout);
   }

@@ -36,6 +36,21 @@ final class RetryBackoffTest {
   }
 
   @Test
+  void aStoppedBrokerRetriesForOneSecondOfBackOff() {
+    RetryBackoff stopped = new RetryBackoff(new FixedView(1, 1, MetadataImage.EMPTY) {
+      @Override
+      public boolean stopped() {
+        return true;
+      }
+    });
+    int retries = 0;
+    while (retries < 100 && stopped.await(MetadataImage.EMPTY, 1)) {
+      retries++;
+    }
+    assertThat(retries).as("waits of 5, 10, 20, 40 and then 50 ms").isEqualTo(22);
+  }
+
+  @Test
   void noWaitOutlastsTheCall() {
     assertThat(backoff.await(MetadataImage.EMPTY, 3)).isTrue();
     assertThat(backoff.await(MetadataImage.EMPTY, 0)).isFalse();
