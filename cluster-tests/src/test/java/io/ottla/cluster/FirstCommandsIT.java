@@ -59,13 +59,13 @@ class FirstCommandsIT {
   }
 
   @Test
-  @Tag("group-6")
+  @Tag("group-5")
   void theSecurityWalkThroughTurnsAnOpenClusterIntoASecuredOne() throws Exception {
     follow(List.of("docs/guides/securing-a-cluster.md"), " --controllers 1 --brokers 2");
   }
 
   @Test
-  @Tag("group-6")
+  @Tag("group-5")
   void theTutorialLosesNoRecordWhenALeaderIsKilled() throws Exception {
     follow(List.of("docs/getting-started/tutorial.md"), "");
   }

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A node that cannot start says why in one line, also when it is Spring Boot that cannot go on, and ends with status 1.
  */
+@Tag("group-1")
 class RefusedStartIT {
   private static final int LIMIT_SECONDS = 60;
 

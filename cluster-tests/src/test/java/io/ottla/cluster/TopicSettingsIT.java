@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Settings of topics are in force. One that an earlier version committed and no log can apply stops no node: nodes
  * start and serve with it, say so, and the command line replaces it (M7).
  */
+@Tag("group-1")
 class TopicSettingsIT {
   private static final String TOPIC = "orders";
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -45,6 +45,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * and a request target of the same name.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("group-2")
 class SubscriptionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String PASSWORD = "changeit";

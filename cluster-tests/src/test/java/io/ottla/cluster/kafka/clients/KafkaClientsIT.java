@@ -98,7 +98,7 @@ class KafkaClientsIT {
     TransactionEdgeCases.abortInOnePartition(cluster);
   }
 
-  @Tag("group-6")
+  @Tag("group-5")
   @Test
   void mirrorMakerCopiesTopicsAndGroupOffsetsFromApacheKafka(@TempDir Path directory) throws Exception {
     MigrationScenario.run(cluster, directory);
