@@ -59,13 +59,13 @@ start_cluster() {
 # Stops the cluster. After a failure, its directory and logs are kept.
 stop_cluster() {
   local status=$?
-  if [ $status -eq 0 ]; then
+  if [ "$status" -eq 0 ]; then
     "$root/ottla" down --wipe --data-dir "$data" >&2 && rm -rf "$data"
   else
     "$root/ottla" down --data-dir "$data" >&2
     echo "failed; logs and data are in $data" >&2
   fi || echo "the cluster in $data may still be running" >&2
-  exit $status
+  exit "$status"
 }
 
 # Some benchmarks start and stop their own processes. This function kills the processes that remain if such a benchmark
