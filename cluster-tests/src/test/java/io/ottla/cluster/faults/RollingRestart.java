@@ -1,10 +1,14 @@
 package io.ottla.cluster.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ottla.cluster.history.Event;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Restarts one node at a time with this checkout's build, brokers first, as the manual describes (F13). Clients stop
@@ -23,6 +27,7 @@ final class RollingRestart {
 
   void run() {
     run.awaitHealthy();
+    assertThatNodesRun(Objects.requireNonNullElse(run.options().upgradeFrom, ClusterHarness.projectRoot()));
     run.cluster().useBuildOf(ClusterHarness.projectRoot());
     run.whileAvailable(() -> {
       for (int round = 0; round < run.options().rounds; round++) {
@@ -32,6 +37,14 @@ final class RollingRestart {
         CheckedRun.log("metadata level " + run.administrator().post("/features:upgrade", Map.of()).path("level"));
       }
     });
+    assertThatNodesRun(ClusterHarness.projectRoot());
+  }
+
+  private void assertThatNodesRun(Path checkout) {
+    for (Node node : run.cluster().nodes()) {
+      assertThat(ProcessHandle.of(node.pid()).flatMap(process -> process.info().commandLine()).orElse(""))
+          .contains("-jar " + checkout.resolve(".ottla/dist"));
+    }
   }
 
   private void restart(Node node) {

@@ -196,9 +196,8 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
 
   /** Starts all nodes in that directory and waits until they are ready. */
   public void start(Path home) throws IOException {
-    boolean isNew = !Files.exists(home);
     directory = Files.createDirectories(home);
-    if (isNew && !open) {
+    if (!open && new DataDirectory(home).secretFiles().isEmpty()) {
       new DataDirectory(home).createSecrets();
     }
     guard = new OrphanGuard();

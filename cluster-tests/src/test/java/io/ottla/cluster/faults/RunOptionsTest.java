@@ -1,0 +1,29 @@
+package io.ottla.cluster.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+class RunOptionsTest {
+  @Test
+  void theDefaultRunFindsWorkloadsAndFaultsInAllPackages() {
+    RunOptions options = RunOptions.parse("");
+    assertThat(options.workloads().stream().map(Implementations::name)).contains("HTTP", "KAFKA", "HTTP_GROUP",
+        "SAFE_RETRIES", "ATOMIC_WRITES", "STREAMS", "QUEUE", "UNAUTHORIZED");
+    assertThat(options.faults().stream().map(Implementations::name)).contains("KILL", "KILL_LEADER", "KILL_ACTIVE",
+        "KILL_MANY", "KILL_ALL", "STOP", "TERM", "RESTART_ALL", "CUT", "LATE", "SLOW_DISK", "DISK_FULL", "FORCE_FAILS",
+        "POWER_CUT", "WIPE", "FAILOVER", "KILL_STREAMS", "WIPE_STREAMS");
+  }
+
+  @Test
+  void aSelectionOfWorkloadsIncludesTheHttpClients() {
+    assertThat(RunOptions.parse("--workloads QUEUE --kafka").workloads().stream().map(Implementations::name))
+        .containsExactly("HTTP", "KAFKA", "QUEUE");
+  }
+
+  @Test
+  void anUnknownFaultIsRejectedWithTheValidNames() {
+    assertThatThrownBy(() -> RunOptions.parse("--faults KILL,FLOOD").faults()).hasMessageContainingAll("FLOOD", "WIPE");
+  }
+}
