@@ -2,6 +2,7 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -119,7 +120,10 @@ class ForwardedRightsTest {
               alice(AclOperation.READ, ResourceType.GROUP, "ga")), List.of()));
 
       assertThat(produce(front, 0, ALICE)).isInstanceOf(RecordResult.Written.class);
-      assertThat(produce(front, 0, BOB)).isInstanceOfSatisfying(RecordResult.Failed.class,
+      // The leader returns BUSY instead of a denial if the controller is slow to confirm that its ACLs are current.
+      RecordResult denied = await().atMost(Duration.ofMinutes(1)).until(() -> produce(front, 0, BOB),
+          result -> !(result instanceof RecordResult.Failed failed && failed.code() == ErrorCode.BUSY));
+      assertThat(denied).isInstanceOfSatisfying(RecordResult.Failed.class,
           failed -> assertThat(failed.code()).isEqualTo(ErrorCode.NOT_AUTHORIZED));
       noted("User:bob", "WRITE", "TOPIC:orders");
       assertThat(front.as(ALICE).records().offsets("orders", 0).end()).as("she may see it, and nothing of his is "
