@@ -43,6 +43,8 @@ class ClockIT {
     int young = ledBy(leader, view).getFirst();
     int old = ledBy(leader, view).getLast();
 
+    // A new broker trusts no time until heartbeats have compared the clocks, which takes at most two broker sessions.
+    Waiting.pause(6_000);
     cluster.internal().clockAhead(leader, JUMP.negated());
     write(other, young, null);
     write(other, young, System.currentTimeMillis());
