@@ -98,7 +98,7 @@ class KafkaClientsIT {
     TransactionEdgeCases.abortInOnePartition(cluster);
   }
 
-  @Tag("group-5")
+  @Tag("group-6")
   @Test
   void mirrorMakerCopiesTopicsAndGroupOffsetsFromApacheKafka(@TempDir Path directory) throws Exception {
     MigrationScenario.run(cluster, directory);

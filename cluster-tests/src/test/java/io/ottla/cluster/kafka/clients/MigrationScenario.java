@@ -62,6 +62,7 @@ final class MigrationScenario {
   private static void migrate(Observer source, Observer target, Path directory) throws Exception {
     String topic = KafkaTarget.uniqueName("orders");
     String group = KafkaTarget.uniqueName("billing");
+    String lagging = KafkaTarget.uniqueName("audit");
     var partition = new TopicPartition(topic, 1);
     // Ottla has no setting for the compression level, but must not reject the topic because of it.
     var settings = Map.of("retention.ms", "-1", "compression.gzip.level", "5");
@@ -70,7 +71,8 @@ final class MigrationScenario {
     source.produce(records(topic, 0, 100));
     // The copy starts at offset 0, so deleting 10 records makes the offsets of the two clusters differ.
     source.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(10))).all().get();
-    commit(source, group, partition, 30);
+    commit(source, group, partition, 50);
+    commit(source, lagging, partition, 10);
 
     Path file = Files.writeString(directory.resolve("mm2.properties"),
         settingsOfTheGuide() + OVERRIDES + "kafka.bootstrap.servers=" + source.servers() + "\nottla.bootstrap.servers="
@@ -79,13 +81,16 @@ final class MigrationScenario {
         .java("org.apache.kafka.connect.mirror.MirrorMaker", file.toString(), "--clusters", "ottla"))) {
       target.awaitTopic(topic);
       mirror.await("copy the existing records", () -> target.read(topic).size() >= 90);
+      // MirrorMaker may skip the mappings of all offsets but the last, and cannot translate an offset before them.
+      eventually().untilAsserted(() -> assertThat(target.committed(group)).isEqualTo(40));
       source.produce(records(topic, 100, 120));
       mirror.await("copy the new records", () -> target.read(topic).size() >= 110);
       assertThat(contents(target, topic)).containsExactlyElementsOf(contents(source, topic));
       assertThat(target.setting(topic, "retention.ms")).isEqualTo("-1");
 
       // A group with lag may be translated to an earlier offset, but never to a later one.
-      eventually().untilAsserted(() -> assertThat(target.committed(group)).isBetween(1L, 20L));
+      commit(source, lagging, partition, 55);
+      eventually().untilAsserted(() -> assertThat(target.committed(lagging)).isBetween(1L, 45L));
       commit(source, group, partition, 60);
       eventually().untilAsserted(() -> assertThat(target.committed(group)).isEqualTo(50));
     }
