@@ -1,6 +1,8 @@
 package io.ottla.cluster;
 
 import io.ottla.broker.boot.BrokerNode;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.http.outbound.DefaultResilience;
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.partition.PartitionObserver;
@@ -135,8 +137,8 @@ final class InProcessCluster implements AutoCloseable {
     servers.put(id, server);
     BrokerNode node = new BrokerNode(config, server, MonotonicClock.system(),
         System::currentTimeMillis, new SecureRandomSource(), cause -> failures.add("broker " + id + ": " + cause),
-        NodeFaults.OFF, MemoryBudget.unlimited(), streams, PartitionObserver.NONE,
-        DefaultResilience.create(MonotonicClock.system()));
+        NodeFaults.OFF, new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory())), MemoryBudget.unlimited(),
+        streams, PartitionObserver.NONE, DefaultResilience.create(MonotonicClock.system()));
     brokers.put(id, node);
     node.start();
   }

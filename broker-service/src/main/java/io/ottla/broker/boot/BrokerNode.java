@@ -6,6 +6,7 @@ import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.group.GroupMemory;
+import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
 import io.ottla.broker.http.internal.UsageEndpoint;
@@ -94,6 +95,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private final RandomSource random;
   private final Consumer<Throwable> onFatal;
   private final NodeFaults faults;
+  private final HeapLedger heap;
   private final MemoryBudget memory;
   private final AclEnforcer aclEnforcer;
   private final BrokerSession session;
@@ -128,13 +130,14 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
    * @param wallClock epoch milliseconds, for record timestamps and to detect that the machine was suspended
    * @param onFatal called once with an unrecoverable failure; it should stop the process
    * @param faults the faults that tests inject into this node
+   * @param heap the accounts of all shares of the heap
    * @param memory the memory budget for requests from clients and other nodes
    * @param peers the connections to other brokers
    * @param observer receives partition events for metrics
    * @param resilience the circuit breakers and the retry policy for requests to the controllers
    */
   public BrokerNode(NodeConfig config, InternalServer server, MonotonicClock clock, LongSupplier wallClock,
-      RandomSource random, Consumer<Throwable> onFatal, NodeFaults faults, MemoryBudget memory,
+      RandomSource random, Consumer<Throwable> onFatal, NodeFaults faults, HeapLedger heap, MemoryBudget memory,
       StreamLoop peers, PartitionObserver observer, ControllerResilience resilience) {
     this.config = config;
     this.server = server;
@@ -143,6 +146,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     this.random = random;
     this.onFatal = onFatal;
     this.faults = faults;
+    this.heap = heap;
     this.memory = memory;
     this.aclEnforcer = new AclEnforcer(config.security(), _ -> {});
     this.session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, wallClock, catalog);
@@ -282,6 +286,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       HeartbeatLoop beat = heartbeats;
       return beat == null ? HeartbeatLoop.NO_RESPONSE : beat.fetchCommitIndex(maxWaitMs);
     });
+  }
+
+  public HeapLedger heap() {
+    return heap;
   }
 
   /** Returns the clock readings for an operation of a coordinator. */

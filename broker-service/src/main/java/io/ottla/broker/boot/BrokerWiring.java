@@ -10,6 +10,8 @@ import io.ottla.broker.gateway.GatewayLimits;
 import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
@@ -80,11 +82,16 @@ public class BrokerWiring {
   }
 
   @Bean
+  HeapLedger heapLedger() {
+    return new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory()));
+  }
+
+  @Bean
   BrokerNode brokerNode(NodeConfig config, InternalServer server, MonotonicClock clock, RandomSource random,
-      FatalExit fatalExit, NodeFaults faults, MemoryBudget memory, StreamLoop peers, PartitionMetrics metrics,
-      ControllerResilience resilience) {
+      FatalExit fatalExit, NodeFaults faults, HeapLedger heap, MemoryBudget memory, StreamLoop peers,
+      PartitionMetrics metrics, ControllerResilience resilience) {
     return new BrokerNode(config, server, clock, faults::wallMs, random, fatalExit, faults,
-        memory, peers, metrics, resilience);
+        heap, memory, peers, metrics, resilience);
   }
 
   @Bean

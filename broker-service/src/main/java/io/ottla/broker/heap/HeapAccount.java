@@ -1,0 +1,51 @@
+package io.ottla.broker.heap;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The usage and the limit of one {@link HeapShare}. A charge never fails, because stored and replicated state must
+ * always load. The owner checks {@link #fits} before it lets a client add state. Thread-safe.
+ */
+public final class HeapAccount {
+  private final long maximum;
+  private final LongSupplier limit;
+  private final AtomicLong used = new AtomicLong();
+
+  HeapAccount(long maximum, LongSupplier limit) {
+    this.maximum = maximum;
+    this.limit = limit;
+  }
+
+  /** Returns an account that belongs to no total. */
+  public static HeapAccount fixed(long limitBytes) {
+    return new HeapAccount(limitBytes, () -> limitBytes);
+  }
+
+  public static HeapAccount unlimited() {
+    return fixed(Long.MAX_VALUE / 4);
+  }
+
+  /** Charges bytes, or releases them if negative. */
+  public void add(long bytes) {
+    used.addAndGet(bytes);
+  }
+
+  public long used() {
+    return used.get();
+  }
+
+  /** Returns the limit while the total has room. */
+  public long maximum() {
+    return maximum;
+  }
+
+  /** Returns the current limit, which is below the maximum while other shares fill the total. */
+  public long limit() {
+    return limit.getAsLong();
+  }
+
+  public boolean fits(long moreBytes) {
+    return used() + moreBytes <= limit();
+  }
+}
