@@ -7,6 +7,7 @@ import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
 import io.ottla.broker.http.internal.UsageEndpoint;
@@ -31,6 +32,7 @@ import io.ottla.broker.lifecycle.Registrar;
 import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LogDir;
@@ -181,8 +183,9 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     String clusterId = known == null ? awaitClusterId() : known;
     requireConfiguredCluster(clusterId);
     server.credentials().belongTo(clusterId);
+    GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS));
     LogConfig logConfig = new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(),
-        AppendLimits.DEFAULT).within(LogBudget.of(Runtime.getRuntime().maxMemory(), clock::millis));
+        AppendLimits.DEFAULT).within(LogBudget.of(Runtime.getRuntime().maxMemory(), clock::millis).withGuards(guards));
     LogDirectories directories = new LogDirectories(clusterId, config.nodeId(), random, logConfig,
         config.broker().durability(), faults);
     directories.open(config.logDirs());

@@ -31,24 +31,28 @@ public final class LogBudget {
   private final AtomicLong segments = new AtomicLong();
 
   LogBudget(long maxSegments, long maxProducers, @Nullable LongSupplier clockMs) {
-    this(maxSegments, maxProducers, Long.MAX_VALUE, clockMs);
+    this(maxSegments, maxProducers, GuardBudget.unlimited(), clockMs);
   }
 
-  private LogBudget(long maxSegments, long maxProducers, long maxGuardBytes, @Nullable LongSupplier clockMs) {
-    this.guards = new GuardBudget(maxGuardBytes);
+  private LogBudget(long maxSegments, long maxProducers, GuardBudget guards, @Nullable LongSupplier clockMs) {
+    this.guards = guards;
     this.maxSegments = maxSegments;
     this.maxProducers = maxProducers;
     this.clockMs = clockMs;
   }
 
   /**
-   * Gives segments and producer state a sixteenth of the heap each, and idempotency keys and sessions an eighth.
+   * Gives segments and producer state a sixteenth of the heap each. Idempotency keys have no limit.
    *
    * @param clockMs the broker's monotonic clock
    */
   public static LogBudget of(long heapBytes, LongSupplier clockMs) {
-    return new LogBudget(heapBytes / 16 / SEGMENT_HEAP_BYTES, heapBytes / 16 / PRODUCER_HEAP_BYTES, heapBytes / 8,
-        clockMs);
+    return new LogBudget(heapBytes / 16 / SEGMENT_HEAP_BYTES, heapBytes / 16 / PRODUCER_HEAP_BYTES, clockMs);
+  }
+
+  /** Returns a budget with the same limits, and with this budget for idempotency keys and producer sessions. */
+  public LogBudget withGuards(GuardBudget newGuards) {
+    return new LogBudget(maxSegments, maxProducers, newGuards, clockMs);
   }
 
   /** Returns the budget for idempotency keys and producer sessions, which is not divided into equal shares. */

@@ -3,6 +3,8 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.heap.HeapAccount;
+import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardEntry;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.guard.GuardMatch;
@@ -197,7 +199,7 @@ class GuardRecoveryTest {
     append(log, new WriteGuard.Session(id, Batches.NOW, 0, 0));
     log.close();
 
-    log = open(LogConfig.DEFAULT.within(LogBudget.of(1 << 20, () -> 0)));
+    log = open(LogConfig.DEFAULT.within(LogBudget.UNLIMITED.withGuards(new GuardBudget(HeapAccount.fixed(1 << 17)))));
     WriteGuard last = new WriteGuard.Session(id, Batches.NOW, 0, 1);
     append(log, last);
     for (int other = 0; other < 1_000; other++) {
@@ -239,7 +241,7 @@ class GuardRecoveryTest {
     List<BiConsumer<LogStore, PartitionLog>> removals = List.of((store, log) -> store.delete(List.of(log.id())),
         (store, log) -> store.setAside(log.id()), (store, log) -> store.markCorrupt(log, "bit rot"));
     for (BiConsumer<LogStore, PartitionLog> removal : removals) {
-      LogBudget budget = LogBudget.of(64 << 20, () -> 0);
+      LogBudget budget = LogBudget.UNLIMITED.withGuards(GuardBudget.unlimited());
       LogStore store = new LogStore(new MemoryDisk(), SMALL.within(budget));
       store.start();
       PartitionLog log = store.create(Batches.METADATA);

@@ -1,8 +1,8 @@
 package io.ottla.broker.log.guard;
 
+import io.ottla.broker.heap.HeapAccount;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -11,21 +11,23 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class GuardBudget {
 
-  private final long maxBytes;
+  private static final long UNLIMITED_BYTES = HeapAccount.unlimited().maximum();
+
+  private final HeapAccount account;
   private final Set<GuardState> holders = ConcurrentHashMap.newKeySet();
-  private final AtomicLong bytes = new AtomicLong();
   private final LongAdder evictions = new LongAdder();
 
-  /**
-   * @param maxBytes the limit, or {@link Long#MAX_VALUE} for none
-   */
-  public GuardBudget(long maxBytes) {
-    this.maxBytes = maxBytes;
+  public GuardBudget(HeapAccount account) {
+    this.account = account;
+  }
+
+  public static GuardBudget unlimited() {
+    return new GuardBudget(HeapAccount.unlimited());
   }
 
   /** Returns the estimated heap usage of all logs. */
   public long bytes() {
-    return bytes.get();
+    return account.used();
   }
 
   /** Returns the number of keys and sessions that a size limit has removed before they expired. */
@@ -38,17 +40,17 @@ public final class GuardBudget {
   }
 
   void resized(GuardState state, long before, long after) {
-    bytes.addAndGet(after - before);
+    account.add(after - before);
     if (after == 0) {
       holders.remove(state);
-    } else if (before == 0 && maxBytes != Long.MAX_VALUE) {
+    } else if (before == 0 && account.maximum() < UNLIMITED_BYTES) {
       holders.add(state);
     }
   }
 
   /** Evicts entries until the total is within the limit. The caller must not hold the monitor of a state. */
   void enforce() {
-    while (bytes.get() > maxBytes) {
+    while (!account.fits(0)) {
       GuardState largest = null;
       for (GuardState state : holders) {
         largest = largest == null || state.bytes() > largest.bytes() ? state : largest;

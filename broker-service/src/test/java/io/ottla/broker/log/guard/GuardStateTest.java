@@ -2,7 +2,8 @@ package io.ottla.broker.log.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.log.LogBudget;
+import io.ottla.broker.heap.HeapAccount;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.common.record.WriteGuard;
 import java.util.List;
 import java.util.UUID;
@@ -13,7 +14,7 @@ class GuardStateTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long DAY = 86_400_000L;
 
-  private final GuardBudget unlimited = new GuardBudget(Long.MAX_VALUE);
+  private final GuardBudget unlimited = GuardBudget.unlimited();
   private final GuardState state = new GuardState(unlimited, 1);
   private long end;
 
@@ -148,7 +149,7 @@ class GuardStateTest {
 
   @Test
   void theBudgetEvictsFromTheLogThatHoldsTheMost() {
-    GuardBudget budget = new GuardBudget(200_000);
+    GuardBudget budget = new GuardBudget(HeapAccount.fixed(200_000));
     GuardState small = new GuardState(budget, 1);
     GuardState large = new GuardState(budget, 2);
     IntStream.range(0, 5_000).forEach(id -> add(large, key(1, id)));
@@ -163,7 +164,7 @@ class GuardStateTest {
 
   @Test
   void oneTimeKeysThatFillTheBudgetDoNotEvictTheFewKeysAndSessionsOfClients() {
-    GuardState full = new GuardState(new GuardBudget(50_000), 1);
+    GuardState full = new GuardState(new GuardBudget(HeapAccount.fixed(50_000)), 1);
     add(full, session(1, 0, 0));
     IntStream.range(0, 10).forEach(id -> add(full, key(1, id)));
     IntStream.range(0, 900).forEach(id -> add(full, new WriteGuard.Key(new UUID(3, id), NOW, 3, 0, 0, 0, true)));
@@ -174,7 +175,7 @@ class GuardStateTest {
 
   @Test
   void threePartitionsWithTheDefaultNumberOfKeysFitTheBudgetOfASmallHeap() {
-    GuardBudget budget = LogBudget.of(320L << 20, () -> 0).guards();
+    GuardBudget budget = new GuardBudget(HeapAccount.fixed(HeapShare.IDEMPOTENCY_KEYS.of(320L << 20)));
     for (int partition = 0; partition < 3; partition++) {
       GuardState one = new GuardState(budget, partition);
       IntStream.range(0, 100_000).forEach(id -> add(one, key(1, id)));
