@@ -178,10 +178,8 @@ public final class LogSegments {
   void flushForJournal() throws IOException {
     try {
       flush();
-    } catch (IllegalStateException e) {
-      if (!closed) {
-        throw e;
-      }
+    } catch (LogClosedException e) {
+      // No entry of this log will be replayed.
     } catch (LogFailedException e) {
       if (e.scope() == LogFailedException.Scope.DIRECTORY) {
         throw e;
@@ -400,7 +398,7 @@ public final class LogSegments {
       throw new LogFailedException(id() + " is offline because its storage failed", cause);
     }
     if (closed) {
-      throw new IllegalStateException(id() + " is closed");
+      throw new LogClosedException(id(), null);
     }
   }
 
@@ -412,7 +410,7 @@ public final class LogSegments {
   /** Marks the log as failed after a storage error, and returns the exception to throw. */
   public LogFailedException failed(String what, Exception cause) {
     if (closed) {
-      throw new IllegalStateException(id() + " is closed", cause);
+      throw new LogClosedException(id(), cause);
     }
     failure = cause;
     return new LogFailedException(id() + ": " + what, cause);

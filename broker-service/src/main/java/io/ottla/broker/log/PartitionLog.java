@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invalid batches from a producer or leader cause an {@link io.ottla.common.error.OttlaException} with
  * its code, and the log is unchanged. {@code STORAGE_FULL} also leaves it unchanged. A failed write that cannot be
- * undone or a failed flush is a {@link LogFailedException}, and then so is every later call.
+ * undone or a failed flush is a {@link LogFailedException}, and then so is every later call. A call that meets a
+ * closed log throws {@link LogClosedException}.
  */
 public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLog.class);

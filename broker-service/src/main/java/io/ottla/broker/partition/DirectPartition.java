@@ -2,6 +2,7 @@ package io.ottla.broker.partition;
 
 import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.OffsetAtTimestamp;
@@ -258,7 +259,7 @@ public final class DirectPartition {
       return read.get();
     } catch (SliceGoneException e) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "the leadership ended");
-    } catch (LogFailedException | IllegalStateException e) {
+    } catch (LogFailedException | LogClosedException e) {
       ReadOutcome.Failed failed = partition.readFailure(e);
       throw new OttlaException(failed.code(), failed.message());
     }

@@ -1,5 +1,6 @@
 package io.ottla.broker.partition;
 
+import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
@@ -66,7 +67,7 @@ final class LocalLeadership implements Leadership {
     } catch (LogFailedException e) {
       replica.failed(e);
       throw leadershipEnded();
-    } catch (SliceGoneException e) {
+    } catch (SliceGoneException | LogClosedException e) {
       throw leadershipEnded();
     }
   }

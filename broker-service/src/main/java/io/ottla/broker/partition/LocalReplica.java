@@ -1,5 +1,6 @@
 package io.ottla.broker.partition;
 
+import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.replica.LeaderResponse;
@@ -102,6 +103,8 @@ public final class LocalReplica {
       leads = core.leader() != null;
     } catch (LogFailedException e) {
       failed(e);
+      return Transition.IGNORED;
+    } catch (LogClosedException e) {
       return Transition.IGNORED;
     } catch (RuntimeException e) {
       roleUnknown = true;
@@ -244,9 +247,8 @@ public final class LocalReplica {
       failed(e);
     } catch (ReplicaInvariantException e) {
       context.fatal().accept(e);
-    } catch (IllegalStateException e) {
-      // The log was closed during a flush that no request waits for any more.
-      requireGone(e);
+    } catch (LogClosedException e) {
+      // No request waits for this flush any more.
     }
   }
 
@@ -273,9 +275,8 @@ public final class LocalReplica {
           e.getMessage());
     } catch (LogFailedException e) {
       failed(e);
-    } catch (IllegalStateException e) {
-      // The log was closed concurrently because the topic was deleted or the broker is stopping.
-      requireGone(e);
+    } catch (LogClosedException e) {
+      // The replica was removed or the broker is stopping, so the work is no longer needed.
     }
   }
 
@@ -303,16 +304,6 @@ public final class LocalReplica {
       offline = true;
     }
     context.logFailures().accept(this, e);
-  }
-
-  /**
-   * Rethrows the exception if this replica is still in service. The exception is expected only if the log was closed or
-   * failed while a thread was using it; otherwise it indicates a bug.
-   */
-  void requireGone(RuntimeException e) {
-    if (serves()) {
-      throw e;
-    }
   }
 
   /**
@@ -487,7 +478,7 @@ public final class LocalReplica {
 
   /**
    * Runs an action under the lock, like {@link ReplicaLock#call}. A log failure takes this replica offline, and a
-   * violated invariant stops the process. In both cases the method returns {@code otherwise}.
+   * violated invariant stops the process. In both cases, and if the log is closed, it returns {@code otherwise}.
    */
   <T extends @Nullable Object> T guarded(T otherwise, Supplier<T> action) {
     return lock.call(() -> {
@@ -497,6 +488,8 @@ public final class LocalReplica {
         failed(e);
       } catch (ReplicaInvariantException e) {
         context.fatal().accept(e);
+      } catch (LogClosedException e) {
+        // The replica went offline during the action.
       }
       return otherwise;
     });

@@ -1,6 +1,7 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogSlice;
 import io.ottla.broker.log.PartitionLog;
@@ -166,6 +167,9 @@ public final class Partition {
         replica.failed(e);
         throw new OttlaException(ErrorCode.INDETERMINATE,
             "the storage failed during the append; the records may commit later");
+      } catch (LogClosedException e) {
+        throw new OttlaException(ErrorCode.INDETERMINATE,
+            "the partition was closed during the append; the records may commit later");
       } catch (ReplicaInvariantException e) {
         context.fatal().accept(e);
         throw new OttlaException(ErrorCode.INDETERMINATE, "the replica failed during the append");
@@ -187,7 +191,7 @@ public final class Partition {
         return slice.isEmpty() ? null
             : AssignedTimestamp.ofOriginal(sent, slice.readHeader(), () -> log.verified(slice));
       });
-    } catch (OttlaException | SliceGoneException e) {
+    } catch (OttlaException | SliceGoneException | LogClosedException e) {
       return null;
     }
   }
@@ -242,7 +246,7 @@ public final class Partition {
         resume(read, retry, false);
       }
       return read.result();
-    } catch (OttlaException | LogFailedException | IllegalStateException e) {
+    } catch (OttlaException | LogFailedException | LogClosedException e) {
       return CompletableFuture.completedFuture(readFailure(e));
     }
   }
@@ -324,7 +328,7 @@ public final class Partition {
           return;
         }
       }
-    } catch (OttlaException | LogFailedException | IllegalStateException e) {
+    } catch (OttlaException | LogFailedException | LogClosedException e) {
       read.complete(readFailure(e));
     }
   }
@@ -337,10 +341,8 @@ public final class Partition {
         replica.failed(failure);
         yield new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leader's log failed; another replica must take over");
       }
-      default -> {
-        replica.requireGone(e);
-        yield new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the partition was closed");
-      }
+      case LogClosedException _ -> new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the partition was closed");
+      default -> throw e;
     };
   }
 
@@ -369,6 +371,8 @@ public final class Partition {
       } catch (LogFailedException e) {
         replica.failed(e);
         throw new OttlaException(ErrorCode.STORAGE_ERROR, "the log failed");
+      } catch (LogClosedException e) {
+        throw new OttlaException(ErrorCode.INDETERMINATE, "the partition was closed during the deletion");
       }
     });
   }
@@ -462,15 +466,12 @@ public final class Partition {
         return null;
       }
       return slice.isEmpty() ? part : part.with(log.verified(slice));
-    } catch (SliceGoneException | OttlaException e) {
-      // The log was truncated concurrently, which means that the leadership has ended.
+    } catch (SliceGoneException | LogClosedException | OttlaException e) {
+      // The log was truncated or closed concurrently, which means that the leadership has ended.
       return part.failed(ErrorCode.NOT_LEADER);
     } catch (LogFailedException e) {
       replica.failed(e);
       return part.failed(ErrorCode.STORAGE_ERROR);
-    } catch (IllegalStateException e) {
-      replica.requireGone(e);
-      return part.failed(ErrorCode.NOT_LEADER);
     }
   }
 

@@ -7,6 +7,7 @@ import io.ottla.broker.lifecycle.DirectoryUse;
 import io.ottla.broker.lifecycle.LogDirReport;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.StorageReport;
+import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
@@ -329,14 +330,11 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         replicas);
   }
 
-  /** Returns the digest of a replica's committed records, or an empty string if the replica is closed meanwhile. */
+  /** Returns the digest of a replica's committed records, or an empty string if they are removed meanwhile. */
   private static String digest(LocalReplica hosted, LocalReplica.Snapshot at) {
     try {
       return Long.toHexString(hosted.log().digest(at.logStartOffset(), at.highWatermark()));
-    } catch (IllegalStateException | SliceGoneException e) {
-      if (hosted.serves()) {
-        throw e;
-      }
+    } catch (LogClosedException | SliceGoneException e) {
       return "";
     }
   }

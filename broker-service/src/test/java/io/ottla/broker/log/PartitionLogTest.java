@@ -478,8 +478,8 @@ class PartitionLogTest {
     log.close();
     log.close();
 
-    assertThatThrownBy(() -> append(Batches.of("b"))).isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> log.read(0, 10, 1)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> append(Batches.of("b"))).isInstanceOf(LogClosedException.class);
+    assertThatThrownBy(() -> log.read(0, 10, 1)).isInstanceOf(LogClosedException.class);
     assertThat(log.flush()).isEqualTo(1);
   }
 
