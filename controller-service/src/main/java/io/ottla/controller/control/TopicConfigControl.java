@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -84,9 +83,8 @@ final class TopicConfigControl {
 
   /** Rejects a setting that a node of an older version, which the metadata level still admits, would ignore. */
   static void requireSupported(MetadataImage image, String name) {
-    if (!TopicConfigs.isSupported(name, image.level())) {
-      FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Values for the topic setting " + name);
-    }
+    TopicConfigs.key(name)
+        .ifPresent(key -> FeatureControl.requireLevel(image, key.level(), "Values for the topic setting " + name));
   }
 
   private static void apply(SortedMap<String, String> configs, Change change) {

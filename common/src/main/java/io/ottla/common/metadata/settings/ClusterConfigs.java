@@ -55,8 +55,7 @@ public final class ClusterConfigs {
 
   /** Returns whether a cluster with this metadata level may store the setting. */
   public static boolean isSupported(String name, int level) {
-    return level >= MetadataLevel.KAFKA_PROTOCOL
-        || (!name.equals(AUTO_CREATE_TOPICS) && TopicConfigs.isSupported(name, level));
+    return key(name).map(key -> key.level() <= level).orElse(true);
   }
 
   /** Returns a valid value of a dynamic setting in the canonical form in which it is stored. */
@@ -66,7 +65,8 @@ public final class ClusterConfigs {
 
   private static Optional<ConfigKey> key(String name) {
     return name.equals(AUTO_CREATE_TOPICS)
-        ? Optional.of(ConfigKey.flag(name, name, "Whether a topic is created on first use."))
+        ? Optional.of(ConfigKey.flag(name, name, "Whether a topic is created on first use.")
+            .since(MetadataLevel.KAFKA_PROTOCOL))
         : TopicConfigs.keyOfDefault(name);
   }
 

@@ -91,13 +91,7 @@ public final class TopicConfigs {
 
   /** Returns the definitions of the settings that a cluster with this metadata level supports, sorted by name. */
   public static List<ConfigKey> supported(int level) {
-    return KEYS.values().stream().filter(key -> isSupported(key.name(), level)).toList();
-  }
-
-  /** Returns whether all nodes of a cluster with this metadata level know the setting. */
-  public static boolean isSupported(String name, int level) {
-    return level >= MetadataLevel.KAFKA_PROTOCOL
-        || !(name.equals(IDEMPOTENCY_MAX_KEYS) || name.equals(IDEMPOTENCY_WINDOW_MS));
+    return KEYS.values().stream().filter(key -> key.level() <= level).toList();
   }
 
   /** Finds a topic setting by the name of its cluster-wide default, such as {@code log.retention.ms}. */
@@ -202,9 +196,11 @@ public final class TopicConfigs {
                 + "per second. With `sync`, records are always flushed before they are acknowledged."),
         ConfigKey.number(IDEMPOTENCY_MAX_KEYS, IDEMPOTENCY_MAX_KEYS, 100_000, 1, MAX_INT, "keys",
             "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the "
-                + "oldest key of the user with the most keys. Requires metadata level 3."),
+                + "oldest key of the user with the most keys. Requires metadata level 3.")
+            .since(MetadataLevel.KAFKA_PROTOCOL),
         ConfigKey.number(IDEMPOTENCY_WINDOW_MS, IDEMPOTENCY_WINDOW_MS, DAY_MS, 1, MAX, MILLIS,
-            "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3."),
+            "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3.")
+            .since(MetadataLevel.KAFKA_PROTOCOL),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "The number of log bytes between two entries of the offset index."),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,

@@ -2,6 +2,7 @@ package io.ottla.common.metadata.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,9 @@ class TopicConfigsTest {
   void theIdempotencySettingsExistOnlyFromMetadataLevelThree() {
     assertThat(TopicConfigs.supported(2)).noneMatch(key -> key.name().startsWith("idempotency."));
     assertThat(ClusterConfigs.dynamicNames(2)).noneMatch(name -> name.startsWith("idempotency."));
-    assertThat(TopicConfigs.supported(3)).containsExactlyElementsOf(TopicConfigs.all().values());
+    assertThat(TopicConfigs.supported(3)).extracting(ConfigKey::name).contains("idempotency.max.keys",
+        "idempotency.window.ms");
+    assertThat(TopicConfigs.supported(MetadataLevel.SUPPORTED.max()))
+        .containsExactlyElementsOf(TopicConfigs.all().values());
   }
 }
