@@ -10,6 +10,7 @@ import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome;
+import io.ottla.common.metadata.MetadataLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Nodes of two versions work in one cluster. The older one is this build without the newest level of the metadata, so
+ * Nodes of two versions work in one cluster. The older one is this build limited to metadata level 2, so
  * that it does not know the records of SCRAM credentials: they are written only after every node has been replaced and
  * the level was raised.
  */
 @Tag("group-4")
 class MixedVersionsIT {
   private static final String OLDER = "-Dottla.metadata.level.newest=2";
+  private static final int NEWEST = MetadataLevel.SUPPORTED.max();
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration CALL = Duration.ofSeconds(20);
   private static final String USER = "{\"user_name\":\"alice\",\"password\":\"a phrase of words\"}";
@@ -86,14 +88,15 @@ class MixedVersionsIT {
     cluster.awaitEqualMetadata(LIMIT);
     Reply raised = post(second, "/features:upgrade", "{}");
     assertThat(raised.status()).as(raised.text()).isEqualTo(200);
-    assertThat(raised.json().path("level").asInt()).isEqualTo(3);
+    assertThat(raised.json().path("level").asInt()).isEqualTo(NEWEST);
     assertThat(post(first, "/users", SCRAM_USER).status()).isEqualTo(201);
     writes("new");
     cluster.awaitEqualMetadata(LIMIT);
 
-    endsAsOlder(second, "Broker " + second.id() + " supports metadata.level 1 to 2, and the cluster has 3: start");
+    endsAsOlder(second,
+        "Broker " + second.id() + " supports metadata.level 1 to 2, and the cluster has " + NEWEST + ": start");
     endsAsOlder(cluster.controllers().getFirst(),
-        "The cluster has metadata.level 3, and this version supports 1 to 2: start a newer version.");
+        "The cluster has metadata.level " + NEWEST + ", and this version supports 1 to 2: start a newer version.");
     writes("without them", first);
   }
 
