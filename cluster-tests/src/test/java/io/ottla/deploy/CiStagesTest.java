@@ -29,7 +29,7 @@ class CiStagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"cluster/faults/FaultInjectionIT", "cluster/GreedyClientsIT", "cluster/ExtremeRequestsIT",
-      "sim/quorum/InjectedBugTest", "sim/cluster/InjectedClusterBugTest"})
+      "cluster/NoDescriptorsIT", "sim/quorum/InjectedBugTest", "sim/cluster/InjectedClusterBugTest"})
   void aSafetyTestNeverRotates(String test) {
     assertThat(Script.ROOT.resolve("cluster-tests/src/test/java/io/ottla/" + test + ".java")).content()
         .doesNotContain("@Tag(\"group-", "@Tag(\"containers");

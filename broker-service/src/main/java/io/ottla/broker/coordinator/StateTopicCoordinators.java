@@ -80,11 +80,7 @@ public final class StateTopicCoordinators<S extends StateTopicCoordinators.Shard
       try {
         while (!closed) {
           MetadataImage image = view.image();
-          long waitMs = reconcile(image) ? TICK_MS : IDLE_MS;
-          long untilMs = clock.millis() + waitMs;
-          if (!view.awaitIndex(image.index() + 1, Duration.ofMillis(waitMs))) {
-            Thread.sleep(Math.max(0, untilMs - clock.millis())); // the wait ends early while the broker stops
-          }
+          view.pauseUntilChanged(image, Duration.ofMillis(reconcile(image) ? TICK_MS : IDLE_MS));
         }
       } catch (InterruptedException e) {
         LOG.debug("event=coordinators_stopped topic={}", topic);

@@ -68,11 +68,7 @@ public final class AppliedEverywhere {
         if (done.containsAll(queries.keySet())) {
           return;
         }
-        if (view.stopped()) {
-          Thread.sleep(RETRY);
-        } else {
-          view.awaitIndex(image.index() + 1, RETRY);
-        }
+        view.pauseUntilChanged(image, RETRY);
       }
       LOG.warn("event=change_not_applied_everywhere index={} applied={}", index, done);
     } catch (InterruptedException e) {

@@ -35,15 +35,12 @@ public final class RetryBackoff {
     waitMs = attemptImage.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
     index = attemptImage.index();
     try {
-      if (view.stopped()) {
-        // A wait for metadata would return immediately.
-        Thread.sleep(Math.min(leftMs, waitMs));
-        stoppedMs += waitMs;
-        return stoppedMs <= STOPPED_RETRY_MS;
-      }
       // Retry even if the metadata has not changed, because the leader may still respond differently.
-      view.awaitIndex(index + 1, Duration.ofMillis(Math.min(leftMs, waitMs)));
-      return true;
+      view.pauseUntilChanged(attemptImage, Duration.ofMillis(Math.min(leftMs, waitMs)));
+      if (view.stopped()) {
+        stoppedMs += waitMs;
+      }
+      return stoppedMs <= STOPPED_RETRY_MS;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

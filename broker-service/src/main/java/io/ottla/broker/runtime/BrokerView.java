@@ -56,4 +56,14 @@ public interface BrokerView {
    * @return false if the wait timed out or the broker is stopping
    */
   boolean awaitIndex(long index, Duration timeout) throws InterruptedException;
+
+  /**
+   * Pauses a loop until the metadata is newer than {@code seen}, or until the pause has elapsed. Unlike {@link
+   * #awaitIndex}, this method also pauses on a stopped broker, where the loop would otherwise spin.
+   */
+  default void pauseUntilChanged(MetadataImage seen, Duration pause) throws InterruptedException {
+    if (!awaitIndex(seen.index() + 1, pause) && stopped()) {
+      Thread.sleep(pause);
+    }
+  }
 }

@@ -7,6 +7,7 @@ import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ class AppliedEverywhereTest {
   private final MetadataLog log = MetadataLog.withBrokers(3);
   private final Set<Integer> behind = new HashSet<>();
   private final List<Integer> asked = new ArrayList<>();
+  private final List<Long> pausedAtMs = new ArrayList<>();
   private long nowMs;
   private final AppliedEverywhere applied = new AppliedEverywhere(new View(), this::ask, () -> nowMs);
 
@@ -54,6 +56,14 @@ class AppliedEverywhereTest {
     assertThat(nowMs).isBetween(5_000L, 6_000L);
   }
 
+  @Test
+  void aPauseFollowsEachUnsuccessfulRetry() {
+    behind.add(3);
+    fenceAfter(2_000);
+    applied.await(log.end());
+    assertThat(pausedAtMs).containsExactly(1_000L, 1_500L, 2_000L);
+  }
+
   private long fencedAtMs = Long.MAX_VALUE;
 
   private void fenceAfter(long ms) {
@@ -63,6 +73,11 @@ class AppliedEverywhereTest {
   private final class View extends MetadataLogView {
     View() {
       super(1, log);
+    }
+
+    @Override
+    public void pauseUntilChanged(MetadataImage seen, Duration pause) {
+      pausedAtMs.add(nowMs);
     }
 
     @Override

@@ -15,11 +15,16 @@ final class RetryBackoffTest {
   private static final long PLENTY_MS = 30_000;
 
   private final List<Long> waits = new ArrayList<>();
+  private boolean stopped;
   private final RetryBackoff backoff = new RetryBackoff(new FixedView(1, 1, MetadataImage.EMPTY) {
     @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      waits.add(timeout.toMillis());
-      return false;
+    public void pauseUntilChanged(MetadataImage seen, Duration pause) {
+      waits.add(pause.toMillis());
+    }
+
+    @Override
+    public boolean stopped() {
+      return stopped;
     }
   });
 
@@ -37,17 +42,13 @@ final class RetryBackoffTest {
 
   @Test
   void aStoppedBrokerRetriesForOneSecondOfBackOff() {
-    RetryBackoff stopped = new RetryBackoff(new FixedView(1, 1, MetadataImage.EMPTY) {
-      @Override
-      public boolean stopped() {
-        return true;
-      }
-    });
+    stopped = true;
     int retries = 0;
-    while (retries < 100 && stopped.await(MetadataImage.EMPTY, 1)) {
+    while (retries < 100 && backoff.await(MetadataImage.EMPTY, PLENTY_MS)) {
       retries++;
     }
     assertThat(retries).as("waits of 5, 10, 20, 40 and then 50 ms").isEqualTo(22);
+    assertThat(waits.stream().mapToLong(Long::longValue).sum()).isEqualTo(1_025);
   }
 
   @Test
