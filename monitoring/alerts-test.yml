@@ -335,6 +335,18 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="QueueRecordsLost",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: HeapStateFull
+    interval: 1m
+    input_series:
+      - {series: 'ottla_heap_share_used_bytes{cluster="ill",instance="1",share="queues"}', values: '40x60'}
+      - {series: 'ottla_heap_share_used_bytes{cluster="ill",instance="1",share="producers"}', values: '40x60'}
+      - {series: 'ottla_heap_state_limit_bytes{cluster="ill",instance="1"}', values: '100x60'}
+      - {series: 'ottla_heap_share_used_bytes{cluster="well",instance="1",share="queues"}', values: '40x60'}
+      - {series: 'ottla_heap_state_limit_bytes{cluster="well",instance="1"}', values: '100x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="HeapStateFull",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: QueueMemoryFull
     interval: 1m
     input_series:

@@ -249,6 +249,13 @@ groups:
         annotations:
           summary: Records were deleted from their topic before a queue or subscription settled them.
           remedy: Find the queue with the oldest records in the panel "Age of the oldest record". Raise its topic's `retention.ms` or `retention.bytes`, and add workers.
+      - alert: HeapStateFull
+        expr: sum by (cluster, instance) (ottla_heap_share_used_bytes) / on (cluster, instance) ottla_heap_state_limit_bytes > 0.75
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: A broker's state uses more than 75% of the total in the [heap plan](operations.md#heap-plan). The rest may be reserved for other kinds of state, so the broker may reject growth.
+          remedy: Find the largest shares in `ottla_heap_share_used_bytes`. Delete state that is not needed, or give all brokers a larger heap.
       - alert: QueueMemoryFull
         expr: ottla_queue_memory_used_bytes / ottla_queue_memory_limit_bytes > 0.9
         for: 10m

@@ -1,5 +1,6 @@
 package io.ottla.broker.admission;
 
+import io.ottla.broker.heap.HeapPlan;
 import io.ottla.common.memory.MemoryBudget;
 
 /**
@@ -24,27 +25,32 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boole
     this(heapBytes, maxFiles, listeners, false);
   }
 
-  /** Returns the memory budget for requests. With a larger share of a small heap, GC takes most of the CPU. */
+  /** Returns the memory budget for requests. */
   public long memoryBytes() {
-    return heapBytes / 5 * 2;
+    return plan().requests();
+  }
+
+  private HeapPlan plan() {
+    return new HeapPlan(heapBytes);
   }
 
   /**
-   * Returns the limit on HTTP connections, which get a sixth of the heap. The connections of all clients get half of
-   * the file descriptors, because logs and connections to other nodes need the rest.
+   * Returns the limit on HTTP connections. The connections of all clients get half of the file descriptors,
+   * because logs and connections to other nodes need the rest.
    */
   public int connections() {
     long files = maxFiles / (hasKafka ? 4 : 2);
-    return Math.clamp(Math.min(heapBytes / 6 / BYTES_PER_CONNECTION, files), MIN_CONNECTIONS, MAX_CONNECTIONS);
+    return Math.clamp(Math.min(plan().httpConnections() / BYTES_PER_CONNECTION, files), MIN_CONNECTIONS,
+        MAX_CONNECTIONS);
   }
 
   /**
-   * Returns the limit on the connections of all Kafka listeners together. They get an eighth of the heap, and the
-   * descriptors for clients that HTTP connections cannot take.
+   * Returns the limit on the connections of all Kafka listeners together. They get the descriptors for clients
+   * that HTTP connections cannot take.
    */
   public int kafkaConnections(boolean encrypted) {
-    return Math.clamp(Math.min(heapBytes / 8 / bytesPerKafkaConnection(encrypted), maxFiles / 2 - connections()),
-        MIN_CONNECTIONS, MAX_KAFKA_CONNECTIONS);
+    long fit = plan().kafkaConnections() / bytesPerKafkaConnection(encrypted);
+    return Math.clamp(Math.min(fit, maxFiles / 2 - connections()), MIN_CONNECTIONS, MAX_KAFKA_CONNECTIONS);
   }
 
   /** Returns the memory that the threads, buffers and objects of an idle Kafka connection take. */
@@ -63,10 +69,10 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boole
 
   /**
    * Returns how many requests one listener may process concurrently. The memory budget does not count a request that
-   * has just started, so the permits of all listeners together must fit into a fifth of the heap.
+   * has just started, so the permits of all listeners together must fit into half of that budget.
    */
   public int permitsPerListener() {
-    int fit = Math.clamp(heapBytes / 5 / MemoryBudget.REQUEST_BYTES, MIN_CONNECTIONS, MAX_CONNECTIONS) / listeners;
+    int fit = Math.clamp(memoryBytes() / 2 / MemoryBudget.REQUEST_BYTES, MIN_CONNECTIONS, MAX_CONNECTIONS) / listeners;
     return Math.min(fit, Math.max(MIN_PERMITS, fit / 3));
   }
 

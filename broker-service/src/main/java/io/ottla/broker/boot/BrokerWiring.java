@@ -12,12 +12,14 @@ import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapPlan;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
+import io.ottla.broker.metrics.HeapMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.metrics.SchemaMetrics;
@@ -38,6 +40,7 @@ import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -83,7 +86,14 @@ public class BrokerWiring {
 
   @Bean
   HeapLedger heapLedger() {
-    return new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory()));
+    HeapPlan plan = new HeapPlan(Runtime.getRuntime().maxMemory());
+    LoggerFactory.getLogger(HeapPlan.class).info("event=heap_plan {}", plan.describe());
+    return new HeapLedger(plan);
+  }
+
+  @Bean
+  HeapMetrics heapMetrics(HeapLedger heap) {
+    return new HeapMetrics(heap);
   }
 
   @Bean
@@ -125,8 +135,8 @@ public class BrokerWiring {
   }
 
   @Bean
-  SchemaValidator schemaValidator(MeterRegistry registry) {
-    return new SchemaValidator(new SchemaMetrics(registry));
+  SchemaValidator schemaValidator(MeterRegistry registry, HeapLedger heap) {
+    return new SchemaValidator(new SchemaMetrics(registry), heap.account(HeapShare.SCHEMAS));
   }
 
   @Bean

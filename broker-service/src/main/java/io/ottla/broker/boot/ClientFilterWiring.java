@@ -2,6 +2,7 @@ package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admission.ClientCapacity;
+import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.http.api.AllowedHostsFilter;
 import io.ottla.broker.http.api.ClientAddressFilter;
 import io.ottla.broker.http.api.RejectionMetricsFilter;
@@ -27,8 +28,8 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 class ClientFilterWiring {
   @Bean
-  ClientCapacity clientCapacity(NodeConfig config) {
-    return new ClientCapacity(Runtime.getRuntime().maxMemory(), ClientServer.maxFiles(),
+  ClientCapacity clientCapacity(NodeConfig config, HeapLedger heap) {
+    return new ClientCapacity(heap.plan().heapBytes(), ClientServer.maxFiles(),
         config.clientListeners().size(), !config.kafkaListeners().isEmpty());
   }
 

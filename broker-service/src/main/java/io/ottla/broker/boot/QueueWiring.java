@@ -9,6 +9,7 @@ import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.CoordinatorRouter;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.QueueGatewayFactory;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.QueueEndpoint;
 import io.ottla.broker.http.outbound.PeerQueueCalls;
 import io.ottla.broker.http.webhook.WebhookClient;
@@ -41,7 +42,7 @@ class QueueWiring {
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
       GatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
-        webhooks, QueueMemory.forHeap(Runtime.getRuntime().maxMemory()), budget, node::now, random,
+        webhooks, new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
         task -> NodeThreads.startVirtual("ottla-queue", task), new LongAdder(), new AtomicInteger()), node::leadership);
     node.addRoutes(
         new QueueEndpoint(coordinators, view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)::addTo);

@@ -1,6 +1,5 @@
 package io.ottla.broker.heap;
 
-import java.util.Arrays;
 import java.util.List;
 
 /** The accounts of one broker, which are all charged to the total of a {@link HeapPlan}. Thread-safe. */
@@ -25,12 +24,8 @@ public final class HeapLedger {
     return accounts[share.ordinal()];
   }
 
-  public long used() {
-    return Arrays.stream(accounts).mapToLong(HeapAccount::used).sum();
-  }
-
   private long limit(HeapShare share) {
-    long left = plan.total();
+    long left = plan.state();
     for (HeapShare other : SHARES) {
       if (other != share) {
         left -= Math.max(account(other).used(), plan.reserved(other));

@@ -1,10 +1,9 @@
 package io.ottla.broker.heap;
 
-/** A use of the heap that clients can grow, with the largest fraction of the heap that it may take. */
+import java.util.Locale;
+
+/** A kind of state that clients can grow, with the largest fraction of the heap that it may take. */
 public enum HeapShare {
-  REQUESTS(2, 5, "Requests and responses in flight"),
-  HTTP_CONNECTIONS(1, 6, "HTTP connections"),
-  KAFKA_CONNECTIONS(1, 8, "Kafka connections"),
   SEGMENTS(1, 16, "Log segments"),
   PRODUCERS(1, 16, "The state of idempotent and transactional producers"),
   IDEMPOTENCY_KEYS(1, 8, "Idempotency keys and producer sessions"),
@@ -12,7 +11,7 @@ public enum HeapShare {
   GROUP_CONSUMERS(1, 12, "The members of consumer groups"),
   OPEN_TRANSACTIONS(1, 20, "Open transactions"),
   IDLE_TRANSACTIONS(1, 12, "Idle transactional ids, and the idempotency keys of atomic writes"),
-  QUEUES(1, 12, "The unsettled records of queues"),
+  QUEUES(1, 8, "The unsettled records of queues"),
   SCHEMAS(1, 16, "Compiled schemas"),
   COMPACTION(1, 16, "The key maps of the log cleaner");
 
@@ -31,9 +30,14 @@ public enum HeapShare {
     return heapBytes / denominator * numerator;
   }
 
-  /** Returns the share as the manual writes it, such as {@code 2/5}. */
+  /** Returns the share as the manual writes it, such as {@code 1/8}. */
   public String fraction() {
     return numerator + "/" + denominator;
+  }
+
+  /** Returns the name of the share in metrics and logs. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
   }
 
   public String description() {

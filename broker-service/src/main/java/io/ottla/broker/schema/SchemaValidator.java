@@ -1,5 +1,6 @@
 package io.ottla.broker.schema;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.Header;
@@ -15,22 +16,23 @@ import org.jspecify.annotations.Nullable;
  * when its first value arrives, so a broker without schemas never loads the library. Thread-safe.
  */
 public final class SchemaValidator {
-  private static final int HEAP_SHARE = 16;
-
   private final ObjIntConsumer<String> rejected;
-  private final long maxCachedBytes;
+  private final HeapAccount account;
   /** The compiled schemas by document, least recently used first. Guarded by this object's monitor. */
   private final LinkedHashMap<String, CompiledSchema> cache = new LinkedHashMap<>(16, 0.75f, true);
-  private long cachedBytes;
 
-  /** @param rejected receives a topic's name and a number of records that were rejected because of its schema */
+  /** Creates a validator whose cache has no limit, for tests. */
   public SchemaValidator(ObjIntConsumer<String> rejected) {
-    this(rejected, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    this(rejected, HeapAccount.unlimited());
   }
 
-  SchemaValidator(ObjIntConsumer<String> rejected, long maxCachedBytes) {
+  /**
+   * @param rejected receives a topic's name and a number of records that were rejected because of its schema
+   * @param account limits the cache of compiled schemas
+   */
+  public SchemaValidator(ObjIntConsumer<String> rejected, HeapAccount account) {
     this.rejected = rejected;
-    this.maxCachedBytes = maxCachedBytes;
+    this.account = account;
   }
 
   /** Returns a validator that does not report rejections. */
@@ -61,15 +63,11 @@ public final class SchemaValidator {
 
   private synchronized CompiledSchema store(String document, CompiledSchema schema) {
     cache.put(document, schema);
-    cachedBytes += schema.sizeInBytes();
-    while (cachedBytes > maxCachedBytes && cache.size() > 1) {
-      cachedBytes -= cache.pollFirstEntry().getValue().sizeInBytes();
+    account.add(schema.sizeInBytes());
+    while (!account.fits(0) && cache.size() > 1) {
+      account.add(-cache.pollFirstEntry().getValue().sizeInBytes());
     }
     return schema;
-  }
-
-  synchronized long cachedBytes() {
-    return cachedBytes;
   }
 
   /** The validation of one request. Not thread-safe. */

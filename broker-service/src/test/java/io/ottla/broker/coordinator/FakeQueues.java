@@ -50,7 +50,7 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
     this.metadata = metadata;
     coordinators = new QueueCoordinators(new QueueServices(view, records, admin,
         (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
-        QueueMemory.forHeap(1L << 30), budget, this::now, random, Thread::startVirtualThread,
+        new QueueMemory(64 << 20), budget, this::now, random, Thread::startVirtualThread,
         new LongAdder(), new AtomicInteger()), _ -> leadership);
   }
 

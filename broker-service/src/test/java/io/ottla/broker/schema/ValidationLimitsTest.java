@@ -6,6 +6,7 @@ import static io.ottla.broker.schema.TestSchemas.violations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
 import java.util.List;
@@ -95,11 +96,12 @@ class ValidationLimitsTest {
 
   @Test
   void theCacheEvictsSchemasBeyondItsSize() {
-    SchemaValidator validator = new SchemaValidator((_, _) -> {}, 5_000);
+    HeapAccount account = HeapAccount.fixed(5_000);
+    SchemaValidator validator = new SchemaValidator((_, _) -> {}, account);
     for (int i = 0; i < 30; i++) {
       assertThat(validator.open(HeldMemory.unlimited()).violations(topic("{'const':" + i % 20 + "}"),
           UTF_8.encode("" + i % 20), List.of())).isEmpty();
     }
-    assertThat(validator.cachedBytes()).isBetween(1L, 5_000L);
+    assertThat(account.used()).isBetween(1L, 5_000L);
   }
 }
