@@ -372,10 +372,15 @@ tests:
     input_series:
       - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="ill",instance="1"}', values: '0+60x60'}
       - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="well",instance="1"}', values: '1x6 61 121 181 1x50'}
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="raised",instance="1"}', values: '2100+60x60'}
+      - {series: 'ottla_transaction_max_timeout_seconds{cluster="raised",instance="1"}', values: '3600x60'}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="TransactionOpenLong",alertstate="firing"})
         eval_time: 9m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+      - expr: count by (cluster) (ALERTS{alertname="TransactionOpenLong",alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}, {labels: '{cluster="raised"}', value: 1}]
   - name: TransactionHanging
     interval: 1m
     input_series:
@@ -383,7 +388,12 @@ tests:
       - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="ill",instance="1"}', values: '0+60x19 0x40'}
       - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="ill",instance="2"}', values: '0x19 1200+60x40'}
       - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="well",instance="1"}', values: '900x60'}
+      - {series: 'ottla_transaction_oldest_open_age_seconds{cluster="raised",instance="1"}', values: '2280+60x60'}
+      - {series: 'ottla_transaction_max_timeout_seconds{cluster="raised",instance="1"}', values: '3600x60'}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="TransactionHanging",alertstate="firing"})
         eval_time: 22m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+      - expr: count by (cluster) (ALERTS{alertname="TransactionHanging",alertstate="firing"})
+        eval_time: 29m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}, {labels: '{cluster="raised"}', value: 1}]

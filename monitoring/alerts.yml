@@ -273,18 +273,19 @@ groups:
   - name: transactions
     rules:
       - alert: TransactionOpenLong
-        # Kafka's Java client has a default timeout of one minute.
-        expr: max by (cluster) (ottla_transaction_oldest_open_age_seconds) > 120
+        # Kafka's Java client has a default timeout of one minute. The threshold rises by as much as
+        # transaction.max.timeout.ms exceeds its default of 15 minutes.
+        expr: max by (cluster) (ottla_transaction_oldest_open_age_seconds) > 120 unless max by (cluster) (ottla_transaction_oldest_open_age_seconds) <= max by (cluster) (ottla_transaction_max_timeout_seconds) - 900 + 120
         for: 3m
         labels: {severity: warn}
         annotations:
-          summary: A transaction has been open for more than two minutes. Consumers of its partitions receive no later records until it ends.
+          summary: A transaction has been open for more than two minutes, plus the time by which `transaction.max.timeout.ms` exceeds its default. Consumers of its partitions receive no later records until it ends.
           remedy: Run `ottla transactions list`. Restart the producer, or [abort the transaction](../reference/transactions.md#aborting-a-transaction).
       - alert: TransactionHanging
-        # The maximum timeout is 15 minutes.
-        expr: max by (cluster) (ottla_transaction_oldest_open_age_seconds) > 1020
+        # Two minutes above transaction.max.timeout.ms, and never below the threshold for its default of 15 minutes.
+        expr: max by (cluster) (ottla_transaction_oldest_open_age_seconds) > 1020 unless max by (cluster) (ottla_transaction_oldest_open_age_seconds) <= max by (cluster) (ottla_transaction_max_timeout_seconds) + 120
         for: 3m
         labels: {severity: page}
         annotations:
-          summary: A partition has a transaction that is older than the maximum timeout, so its coordinator cannot end it.
+          summary: A partition has a transaction that is older than `transaction.max.timeout.ms`, so its coordinator cannot end it.
           remedy: Restore the offline partitions, if there are any. Otherwise, see [Hanging transactions](../reference/transactions.md#hanging-transactions).

@@ -15,6 +15,7 @@ import io.ottla.broker.txn.LocalMarkers;
 import io.ottla.broker.txn.MarkerWriter;
 import io.ottla.broker.txn.TransactionCoordinators;
 import io.ottla.broker.txn.TransactionServices;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
@@ -30,7 +31,7 @@ class TransactionWiring {
   private static final Executor THREADS = task -> NodeThreads.startVirtual("ottla-transaction", task);
 
   @Bean(initMethod = "start")
-  TransactionCoordinators transactionCoordinators(BrokerNode node, BrokerView view, StreamLoop peers,
+  TransactionCoordinators transactionCoordinators(NodeConfig config, BrokerNode node, BrokerView view, StreamLoop peers,
       GatewayFactory gateways,
       ProducerIdManager producerIds, MemoryBudget budget, MonotonicClock clock) {
     MarkerCalls local = new LocalMarkers(node::partition);
@@ -39,7 +40,7 @@ class TransactionWiring {
             gateways.groups(List.of(), () -> true), clock);
     TransactionCoordinators coordinators = new TransactionCoordinators(
         new TransactionServices(view, markers, producerIds, TransactionMemory.forHeap(Runtime.getRuntime().maxMemory()),
-            node::now, THREADS),
+            config.transactionMaxTimeoutMs(), node::now, THREADS),
         node::leadership);
     node.addRoutes(new TransactionEndpoints(coordinators, local, view)::addTo);
     return coordinators;
@@ -57,7 +58,7 @@ class TransactionWiring {
   }
 
   @Bean
-  TransactionMetrics transactionMetrics(MeterRegistry meters, TransactionCoordinators coordinators) {
-    return new TransactionMetrics(meters, coordinators::stats);
+  TransactionMetrics transactionMetrics(MeterRegistry meters, TransactionCoordinators coordinators, NodeConfig config) {
+    return new TransactionMetrics(meters, coordinators::stats, config.transactionMaxTimeoutMs());
   }
 }

@@ -13,7 +13,7 @@ public final class TransactionMetrics {
   private final Supplier<Stats> stats;
 
   /** Meters hold only a weak reference to this object, so the caller must keep it. */
-  public TransactionMetrics(MeterRegistry registry, Supplier<Stats> stats) {
+  public TransactionMetrics(MeterRegistry registry, Supplier<Stats> stats, int maxTimeoutMs) {
     this.registry = registry;
     this.stats = stats;
     gauge("ottla.transactions.open", "Open transactions that this broker coordinates", Stats::open);
@@ -21,6 +21,8 @@ public final class TransactionMetrics {
         "Transactional ids that this broker coordinates, including the idempotency keys of atomic writes", Stats::ids);
     gauge("ottla.transaction.memory.used.bytes", "Estimated heap size of the transactional ids on this broker",
         Stats::memoryBytes);
+    gauge("ottla.transaction.max.timeout.seconds", "This broker's transaction.max.timeout.ms, for alert thresholds",
+        _ -> maxTimeoutMs / 1_000.0);
     String ended = "Transactions that this broker has ended as their coordinator";
     counter("ottla.transactions.ended", ended, Stats::committed, "result", "committed");
     counter("ottla.transactions.ended", ended, Stats::aborted, "result", "aborted");

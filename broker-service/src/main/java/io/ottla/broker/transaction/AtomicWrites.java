@@ -27,15 +27,16 @@ public final class AtomicWrites {
     this.store = context.store();
   }
 
-  /** Starts the transaction of a write, unless the id has committed. */
-  public CoordinatorResult<WriteStart> begin(String id, String user, AtomicWrite write, int timeoutMs,
+  /** Starts the transaction of a write, unless the id has committed. A timeout above the maximum is reduced. */
+  public CoordinatorResult<WriteStart> begin(String id, String user, AtomicWrite write, int requestTimeoutMs,
       Participants participants, Now now) {
     return context.execute(id, () -> {
       if (!id.startsWith(AtomicWrite.ID_PREFIX)) {
         throw ErrorCode.INVALID_REQUEST
             .exception("The id of an atomic write must start with " + AtomicWrite.ID_PREFIX + ".");
       }
-      TransactionContext.checkTimeout(timeoutMs);
+      int timeoutMs = Math.min(requestTimeoutMs, context.maxTimeoutMs());
+      context.checkTimeout(timeoutMs);
       TransactionContext.checkSize(participants);
       Transaction value = store.get(id);
       WriteStart known = value == null ? null : known(value, write);

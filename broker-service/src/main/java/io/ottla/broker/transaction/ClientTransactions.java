@@ -28,7 +28,7 @@ public final class ClientTransactions {
   public CoordinatorResult<Producer> init(String id, String user, int timeoutMs, @Nullable Producer expected, Now now) {
     return context.execute(id, () -> {
       checkId(id);
-      TransactionContext.checkTimeout(timeoutMs);
+      context.checkTimeout(timeoutMs);
       Transaction value = store.get(id);
       if (value == null) {
         return start(Transaction.empty(id, user, context.newProducer(false), expected, timeoutMs, 0, now.epochMs()),

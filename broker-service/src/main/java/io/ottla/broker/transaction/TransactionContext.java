@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 
 /** The state and the steps that the operations of a {@link TransactionCoordinator} share. Not thread-safe. */
 final class TransactionContext {
-  static final int MAX_TIMEOUT_MS = 900_000;
   static final int MAX_PARTITIONS = 10_000;
   static final int MAX_GROUPS = 100;
   static final int MAX_NAME_LENGTH = 1_000;
@@ -22,12 +21,14 @@ final class TransactionContext {
   private final TransactionStore store;
   private final ProducerIds producerIds;
   private final int coordinatorEpoch;
+  private final int maxTimeoutMs;
   private final List<Decision> decisions = new ArrayList<>();
 
-  TransactionContext(TransactionStore store, ProducerIds producerIds, int coordinatorEpoch) {
+  TransactionContext(TransactionStore store, ProducerIds producerIds, int coordinatorEpoch, int maxTimeoutMs) {
     this.store = store;
     this.producerIds = producerIds;
     this.coordinatorEpoch = coordinatorEpoch;
+    this.maxTimeoutMs = maxTimeoutMs;
   }
 
   TransactionStore store() {
@@ -99,10 +100,14 @@ final class TransactionContext {
     return value;
   }
 
-  static void checkTimeout(int timeoutMs) {
-    if (timeoutMs <= 0 || timeoutMs > MAX_TIMEOUT_MS) {
-      throw ErrorCode.INVALID_TRANSACTION_TIMEOUT.exception(
-          "The transaction timeout is " + timeoutMs + " ms, but must be between 1 and " + MAX_TIMEOUT_MS + " ms.");
+  int maxTimeoutMs() {
+    return maxTimeoutMs;
+  }
+
+  void checkTimeout(int timeoutMs) {
+    if (timeoutMs <= 0 || timeoutMs > maxTimeoutMs) {
+      throw ErrorCode.INVALID_TRANSACTION_TIMEOUT.exception("The transaction timeout is " + timeoutMs
+          + " ms, but must be between 1 and " + maxTimeoutMs + " ms (transaction.max.timeout.ms).");
     }
   }
 

@@ -38,12 +38,13 @@ public final class TransactionCoordinator {
    * Loads a coordinator.
    *
    * @param records the latest record of each id below the end offset, including uncommitted records
+   * @param maxTimeoutMs the highest timeout that a producer may request
    * @throws io.ottla.broker.state.RecordReader.MalformedStateException if a record cannot be parsed
    */
   public TransactionCoordinator(Log log, Collection<StateRecord> records, ProducerIds producerIds,
-      TransactionMemory memory, Now now) {
+      TransactionMemory memory, int maxTimeoutMs, Now now) {
     store = new TransactionStore(log.appender(), log.endOffset(), memory, log.partitions());
-    context = new TransactionContext(store, producerIds, log.epoch());
+    context = new TransactionContext(store, producerIds, log.epoch(), maxTimeoutMs);
     clients = new ClientTransactions(context);
     writes = new AtomicWrites(context);
     store.restore(records, now);

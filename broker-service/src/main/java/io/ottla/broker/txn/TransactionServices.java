@@ -13,10 +13,11 @@ import java.util.function.Supplier;
 /**
  * What the transaction coordinators of a broker share.
  *
+ * @param maxTimeoutMs the setting {@code transaction.max.timeout.ms}
  * @param executor runs tasks that block, each on its own thread
  */
 public record TransactionServices(BrokerView view, MarkerWriter markers, ProducerIdSource producerIds,
-    TransactionMemory memory, Supplier<Now> time, Executor executor) {
+    TransactionMemory memory, int maxTimeoutMs, Supplier<Now> time, Executor executor) {
   long newProducerId(boolean forBroker) {
     return (forBroker ? ProducerKind.BROKER : ProducerKind.CLIENT).idsFrom(producerIds).next()
         .orElseThrow(

@@ -51,7 +51,8 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
     this.core = new TransactionCoordinator(
         new TransactionCoordinator.Log(new LeaderStateLog(leadership, () -> services.time().get().epochMs()),
             leadership.start(), leadership.epoch(), partition.partitions()),
-        partition.latestRecords(), services::newProducerId, services.memory(), services.time().get());
+        partition.latestRecords(), services::newProducerId, services.memory(), services.maxTimeoutMs(),
+        services.time().get());
   }
 
   int number() {

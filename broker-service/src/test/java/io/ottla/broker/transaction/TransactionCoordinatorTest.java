@@ -47,6 +47,7 @@ class TransactionCoordinatorTest {
   private ErrorCode appendFailure;
   private long nextProducerId;
   private long nowMs = 1_000_000;
+  private int maxTimeoutMs = 900_000;
   private TransactionMemory memory = TransactionMemory.forHeap(1L << 30);
   private TransactionCoordinator core = load();
 
@@ -78,7 +79,7 @@ class TransactionCoordinatorTest {
       }
     };
     return new TransactionCoordinator(new TransactionCoordinator.Log(appender, log.size(), 3, 1), latest.values(),
-        _ -> nextProducerId++, memory, now());
+        _ -> nextProducerId++, memory, maxTimeoutMs, now());
   }
 
   private void failOver() {
@@ -288,6 +289,31 @@ class TransactionCoordinatorTest {
     failOver();
     rejected(INVALID_PRODUCER_ID_MAPPING, add(producer, FIRST));
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aRaisedMaximumLetsATransactionStayOpenForAnHourAlsoAtACoordinatorWithALowerOne() {
+    maxTimeoutMs = 3_600_000;
+    failOver();
+    rejected(INVALID_TRANSACTION_TIMEOUT, core.clients().init(ID, "", 3_600_001, null, now()));
+    ok(add(ok(core.clients().init(ID, "", 3_600_000, null, now())), FIRST));
+    maxTimeoutMs = 900_000;
+    failOver();
+
+    nowMs += 3_599_999;
+    core.tick(now(), _ -> true);
+    assertThat(core.takeDecisions()).isEmpty();
+    nowMs++;
+    core.tick(now(), _ -> true);
+    assertThat(core.takeDecisions()).hasSize(1);
+  }
+
+  @Test
+  void aLoweredMaximumShortensAnAtomicWriteInsteadOfRejectingIt() {
+    maxTimeoutMs = 1_000;
+    failOver();
+    ok(begin(KEY, "", 1, 1));
+    assertThat(ok(core.describe(KEY)).timeoutMs()).isEqualTo(1_000);
   }
 
   @Test

@@ -87,6 +87,10 @@ public record NodeConfig(
     @Valid @Name("") @DefaultValue ClientSecurity security,
     @Valid @Name("") @DefaultValue ProxySettings proxies,
     @Valid @Name("") @DefaultValue KafkaSettings kafka,
+    @Name("transaction.max.timeout.ms") @DefaultValue("900000") @Positive(message = COUNT)
+    @Doc("The highest `transaction.timeout.ms` that a Kafka client may request. It also caps the timeout of an atomic "
+        + "write. The transaction's coordinator enforces it, so it should be the same on all brokers.")
+    int transactionMaxTimeoutMs,
     @Valid @Name("") @DefaultValue WebhookSettings webhooks,
     @Name("console.enabled") @DefaultValue("true")
     @Doc("Whether a broker serves the web console at `/console` and accepts its session cookies.") boolean console,
