@@ -104,7 +104,7 @@ final class OwnMetrics {
     new MemoryMetrics(registry, MemoryBudget.unlimited());
     new HeapMetrics(new HeapLedger(new HeapPlan(1L << 30))).bindTo(registry);
     new ErrorCounters(registry);
-    new SchemaMetrics(registry);
+    new SchemaMetrics(registry, _ -> true);
     new TailMetrics(registry, new TailLimits(1));
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();

@@ -135,8 +135,9 @@ public class BrokerWiring {
   }
 
   @Bean
-  SchemaValidator schemaValidator(MeterRegistry registry, HeapLedger heap) {
-    return new SchemaValidator(new SchemaMetrics(registry), heap.account(HeapShare.SCHEMAS));
+  SchemaValidator schemaValidator(MeterRegistry registry, BrokerView view, HeapLedger heap) {
+    return new SchemaValidator(new SchemaMetrics(registry, topic -> view.image().topic(topic).isPresent()),
+        heap.account(HeapShare.SCHEMAS));
   }
 
   @Bean

@@ -54,7 +54,7 @@ public final class TrafficHistory {
     }
   }
 
-  /** @param exists whether a topic still exists; a deleted topic gives up its series when the limit is reached */
+  /** @param exists whether a topic still exists; a deleted topic gives up its series when another topic gets one */
   public TrafficHistory(long startMs, Predicate<UUID> exists) {
     this.exists = exists;
     this.completeSinceMs = startOfStep(startMs);
@@ -99,9 +99,9 @@ public final class TrafficHistory {
   }
 
   private synchronized @Nullable Series admit(long nowMs, UUID topic) {
+    topics.keySet().removeIf(exists.negate());
     if (topics.size() >= MAX_TOPICS) {
-      topics.entrySet()
-          .removeIf(entry -> nowMs - entry.getValue().usedMs > SLOTS * STEP_MS || !exists.test(entry.getKey()));
+      topics.values().removeIf(series -> nowMs - series.usedMs > SLOTS * STEP_MS);
     }
     if (topics.size() >= MAX_TOPICS && !topics.containsKey(topic)) {
       completeSinceMs = startOfStep(nowMs) + STEP_MS;

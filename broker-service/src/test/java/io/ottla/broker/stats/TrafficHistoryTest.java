@@ -95,6 +95,15 @@ class TrafficHistoryTest {
   }
 
   @Test
+  void aNewTopicReleasesTheSeriesOfDeletedTopics() throws IOException {
+    history.produced(START + 5_000, TOPIC, false, 10, 10);
+    deleted.add(TOPIC);
+    history.produced(START + 5_000, new UUID(2, 2), false, 10, 10);
+    assertThat(sum(START + 10_000, TOPIC, history).series().recordsIn()).endsWith(0.0);
+    assertThat(sum(START + 10_000, null, history).series().recordsIn()).endsWith(2.0);
+  }
+
+  @Test
   void aTopicBeyondTheLimitIsUnknownUntilADeletedOrIdleTopicMakesRoom() throws IOException {
     for (int topic = 0; topic < TrafficHistory.MAX_TOPICS; topic++) {
       history.produced(START + 5_000, new UUID(0, topic), false, 1, 1);
