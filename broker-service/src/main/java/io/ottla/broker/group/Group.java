@@ -184,7 +184,9 @@ final class Group {
         round = isClassic() ? round : null;
       }
       case GroupEntry.OfMember(String _, String member, @Nullable MemberState state) -> apply(member, state);
-      case GroupEntry.OfPending staged -> offsetBytes += pending.apply(staged);
+      // The stored entry shares this group's id instead of keeping the copy that was decoded with it.
+      case GroupEntry.OfPending(String _, long producerId, TopicIdPartition partition, @Nullable PendingOffset next) ->
+          offsetBytes += pending.apply(new GroupEntry.OfPending(id, producerId, partition, next));
       case GroupEntry.OfOffset(String _, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
         CommittedOffset before = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);
         offsetBytes += HeapCost.ofOffset(offset) - HeapCost.ofOffset(before);

@@ -84,7 +84,7 @@ final class GroupLimits {
         }
         members.put(entry.member(), entry);
       } else if (entries.get(i) instanceof GroupEntry.OfPending entry) {
-        pendingGrowth += group.pending().growth(entry);
+        pendingGrowth += pendingGrowth(group, entry);
       } else if (entries.get(i) instanceof GroupEntry.OfKafkaGroup entry) {
         kafkaGrowth = HeapCost.ofKafkaGroup(entry.state()) - HeapCost.ofKafkaGroup(group.kafka());
       }
@@ -105,6 +105,20 @@ final class GroupLimits {
     }
     reservation.addsOffsets = offsetGrowth > 0;
     return reservation;
+  }
+
+  /**
+   * Returns the growth that counts against the limits. Each stored offset entitles its group to one pending offset of
+   * the same size, so a transaction can commit wherever a plain commit can. That memory is borrowed until the
+   * transaction ends, and releasing it must not make room for other growth.
+   */
+  private static long pendingGrowth(Group group, GroupEntry.OfPending entry) {
+    long growth = group.pending().growth(entry);
+    CommittedOffset stored = group.offsets().get(entry.partition());
+    if (stored == null) {
+      return growth;
+    }
+    return Math.max(0, group.pending().has(entry.partition()) ? growth : growth - HeapCost.ofPending(stored));
   }
 
   /** Returns the bytes that each user's members gain. An assignment can change the members of several users. */

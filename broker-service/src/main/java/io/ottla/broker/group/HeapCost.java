@@ -32,7 +32,11 @@ final class HeapCost {
 
   static long ofPending(GroupEntry.@Nullable OfPending entry) {
     PendingOffset pending = entry == null ? null : entry.pending();
-    return entry == null || pending == null ? 0 : PENDING + ofText(entry.group()) + ofOffset(pending.offset());
+    return pending == null ? 0 : ofPending(pending.offset());
+  }
+
+  static long ofPending(CommittedOffset offset) {
+    return PENDING + ofOffset(offset);
   }
 
   /** Returns the cost of a member. It includes the cost of the group, which may exist only for this member. */

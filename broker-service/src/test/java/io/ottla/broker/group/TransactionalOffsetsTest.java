@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -343,6 +344,40 @@ class TransactionalOffsetsTest extends KafkaFixture {
     assertSettledAt(10L);
     accepted(coordinator.deleteGroup(GROUP));
     assertThat(memory.used(GroupMemory.Kind.OFFSETS)).isZero();
+  }
+
+  @Test
+  void pendingOffsetsThatReplaceStoredOnesFitWhenTheMemoryIsFull() {
+    List<OffsetCommit> all = IntStream.range(0, 3).mapToObj(one -> new OffsetCommit(orders(one), at(5), "")).toList();
+    accepted(coordinator.offsets().commitForGroup(GROUP, all, "alice", now()));
+    long stored = memory.used(GroupMemory.Kind.OFFSETS);
+    memory.lead(0, 1);
+
+    for (int serial = 1; serial <= 3; serial++) {
+      accepted(coordinator.kafkaOffsets().stage(sender("", -1), verified(1, serial), all, "alice", now()));
+      accepted(stage(null, verified(1, serial), offset(10 + serial, null)));
+      accepted(stage(null, verified(1, serial), offset(20 + serial, null)));
+      accepted(coordinator.transactions().end(GROUP, 1, serial, false, now()));
+    }
+    accepted(coordinator.offsets().stage(GROUP, null, verified(1, 4), all, "alice", now()));
+    end(1, 4, true);
+    assertThat(memory.used(GroupMemory.Kind.OFFSETS)).isEqualTo(stored);
+  }
+
+  @Test
+  void theMemoryOfAReplacingPendingOffsetAllowsNoGrowth() {
+    accepted(commitForGroup(orders(0), 3));
+    memory.lead(0, 1);
+    List<OffsetCommit> longer = List.of(new OffsetCommit(orders(0), at(1), "x"));
+    assertThat(refused(stage(null, verified(1, 1), longer))).isEqualTo(ErrorCode.BUSY);
+    assertThat(refused(stage(null, verified(1, 1), List.of(new OffsetCommit(orders(1), at(1), "")))))
+        .isEqualTo(ErrorCode.BUSY);
+
+    accepted(stage(null, 1, 10));
+    assertThat(refused(stageAs("", -1, 2, 20))).as("a second transaction waits").isEqualTo(ErrorCode.BUSY);
+    assertThat(refused(coordinator.offsets().commitForGroup(GROUP, longer, null, now()))).isEqualTo(ErrorCode.BUSY);
+    end(1, 1, true);
+    accepted(stageAs("", -1, 2, 20));
   }
 
   @Test
