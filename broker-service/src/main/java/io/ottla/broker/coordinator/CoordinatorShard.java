@@ -233,6 +233,7 @@ final class CoordinatorShard {
   }
 
   private void applyMetadata(KnownTopics known) {
+    groups.updateLevel(known.image().level());
     groups.updateTopics(known.topics(), known.image().index());
     groups.updateBrokers(known::isInService);
   }

@@ -170,7 +170,8 @@ public final class ConsumerHeartbeats {
     return (topics == null ? state : state.subscribed(new Subscription.Names(topics))).with(new KafkaMember(
         kafka.client(), beat.rebalanceTimeoutMs() < 0 ? kafka.rebalanceTimeoutMs() : beat.rebalanceTimeoutMs(),
         kafka.previousEpoch(), Objects.requireNonNullElse(beat.regex(), kafka.regex()),
-        Objects.requireNonNullElse(beat.assignor(), kafka.assignor()), kafka.revoking(), null));
+        Objects.requireNonNullElse(beat.assignor(), kafka.assignor()), kafka.revoking(), null,
+        kafka.assignmentEpochs()));
   }
 
   private MemberState reconciled(Group group, Heartbeat beat, MemberState state) {

@@ -10,6 +10,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,6 +36,7 @@ class CoordinatorContext {
   private final Set<String> settledGroups = new TreeSet<>();
   private @Nullable Topics topics;
   private long metadataIndex = -1;
+  private int level = MetadataLevel.FIRST;
   private LongPredicate inService = _ -> true;
   private boolean replayed;
   private boolean closed;
@@ -100,6 +102,11 @@ class CoordinatorContext {
     return given >= 0 && given == current;
   }
 
+  /** Returns whether a Kafka member has owned the partition without interruption since an earlier epoch. */
+  boolean hasOwnedSince(MemberState state, TopicIdPartition partition, int epoch) {
+    return state.owned().contains(partition) && state.assignmentEpoch(partition) <= epoch;
+  }
+
   /** Returns whether every member of a classic group has joined, and has thus stopped or reported its consumption. */
   boolean haveAllJoined(Group group, Set<String> joined) {
     return joined.size() == group.members().size();
@@ -148,6 +155,15 @@ class CoordinatorContext {
       store.groups().values().stream().filter(group -> group.dependsOn(before, current))
           .forEach(group -> changedGroups.add(group.id()));
     }
+  }
+
+  void updateLevel(int current) {
+    level = Math.max(level, current);
+  }
+
+  /** Returns whether all brokers can read the records of this metadata level. */
+  boolean hasLevel(int required) {
+    return level >= required;
   }
 
   void updateBrokers(LongPredicate serving) {

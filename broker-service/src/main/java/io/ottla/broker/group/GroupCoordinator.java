@@ -161,6 +161,11 @@ public final class GroupCoordinator {
     }
   }
 
+  /** Updates the cluster's metadata level, which determines the records that the coordinator may write. */
+  public void updateLevel(int level) {
+    context.updateLevel(level);
+  }
+
   /**
    * Updates the coordinator's view of the brokers. Must be called when brokers may have joined or left.
    *

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A Kafka client's member record has version 2, in which the fields of {@link KafkaRecordFormat} follow the seeks.
+ * If the member has assignment epochs, they come last, and the record has version 3.
  */
 final class GroupRecordFormat {
   private static final int EMPTIED = 1;
@@ -46,6 +47,7 @@ final class GroupRecordFormat {
   private static final int PENDING = 5;
   private static final int VERSION = 1;
   private static final int KAFKA_MEMBER_VERSION = 2;
+  private static final int ASSIGNMENT_EPOCHS_VERSION = 3;
 
   private GroupRecordFormat() {
   }
@@ -77,7 +79,7 @@ final class GroupRecordFormat {
     RecordReader value = bytes == null ? null : new RecordReader(bytes);
     int type = key.type();
     int version = value == null ? VERSION : value.type();
-    if (version != VERSION && !(type == MEMBER && version == KAFKA_MEMBER_VERSION)) {
+    if (version < VERSION || version > (type == MEMBER ? ASSIGNMENT_EPOCHS_VERSION : VERSION)) {
       throw new MalformedStateException("unknown record version " + version);
     }
     GroupEntry entry = switch (type) {
@@ -114,8 +116,9 @@ final class GroupRecordFormat {
 
   private static byte[] member(MemberState state) {
     KafkaMember kafka = state.kafka();
-    RecordWriter out = new RecordWriter(kafka == null ? VERSION : KAFKA_MEMBER_VERSION).number(state.epoch())
-        .number(state.metadataIndex())
+    int version = kafka == null ? VERSION
+        : kafka.assignmentEpochs().isEmpty() ? KAFKA_MEMBER_VERSION : ASSIGNMENT_EPOCHS_VERSION;
+    RecordWriter out = new RecordWriter(version).number(state.epoch()).number(state.metadataIndex())
         .flag(state.fenced()).flag(state.settings().autoCommit());
     out.list(state.settings().properties().entrySet(), entry -> out.text(entry.getKey()).text(entry.getValue()));
     switch (state.subscription()) {
@@ -130,6 +133,9 @@ final class GroupRecordFormat {
             .number(seek.getValue().leaderEpoch()));
     if (kafka != null) {
       KafkaRecordFormat.write(out, kafka);
+      if (version == ASSIGNMENT_EPOCHS_VERSION) {
+        KafkaRecordFormat.writeEpochs(out, kafka.assignmentEpochs());
+      }
     }
     return out.bytes();
   }
@@ -145,8 +151,12 @@ final class GroupRecordFormat {
     SortedSet<TopicIdPartition> owned = in.partitions();
     SortedMap<TopicIdPartition, Position> seeks = new TreeMap<>();
     in.list(() -> seeks.put(new TopicIdPartition(in.id(), in.natural()), new Position(in.number(), in.integer())));
+    KafkaMember kafka = version == VERSION ? null : KafkaRecordFormat.readMember(in);
+    if (kafka != null && version == ASSIGNMENT_EPOCHS_VERSION) {
+      kafka = kafka.withAssignmentEpochs(KafkaRecordFormat.readEpochs(in));
+    }
     return new MemberState(epoch, metadataIndex, fenced, new MemberSettings(autoCommit, properties), subscription,
-        owned, seeks, version == KAFKA_MEMBER_VERSION ? KafkaRecordFormat.readMember(in) : null);
+        owned, seeks, kafka);
   }
 
   private static Subscription subscription(RecordReader in) {

@@ -10,7 +10,10 @@ final class HeapCost {
   private static final int OFFSET = 170;
   private static final int PENDING = 100;
   private static final int MEMBER = 1_000;
-  /** The heap bytes per assigned partition: its ownership, target assignment, position and last delivery entries. */
+  /**
+   * The heap bytes per assigned partition: its ownership and target assignment, and either its position and last
+   * delivery or its assignment epoch.
+   */
   private static final int OWNED_PARTITION = 500;
   private static final int SEEK = 200;
   private static final int KAFKA_GROUP = 400;

@@ -6,7 +6,9 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +21,22 @@ import org.jspecify.annotations.Nullable;
  * @param assignor the server-side assignor that the member prefers, or an empty string
  * @param revoking the owned partitions that the member was told to release
  * @param classic null if the member uses the consumer protocol (KIP-848)
+ * @param assignmentEpochs for each partition that the member already owned in its previous epoch, the epoch since which
+ *     it has owned the partition without interruption (KIP-1251). Empty for a classic member, and below metadata
+ *     level 4
  */
 record KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoch, String regex, String assignor,
-    SortedSet<TopicIdPartition> revoking, @Nullable Classic classic) {
+    SortedSet<TopicIdPartition> revoking, @Nullable Classic classic,
+    SortedMap<TopicIdPartition, Integer> assignmentEpochs) {
   KafkaMember {
     revoking = Collections.unmodifiableSortedSet(new TreeSet<>(revoking));
+    assignmentEpochs = assignmentEpochs.isEmpty() ? Collections.emptySortedMap()
+        : Collections.unmodifiableSortedMap(new TreeMap<>(assignmentEpochs));
+  }
+
+  KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoch, String regex, String assignor,
+      SortedSet<TopicIdPartition> revoking, @Nullable Classic classic) {
+    this(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, revoking, classic, Collections.emptySortedMap());
   }
 
   /**
@@ -46,11 +59,15 @@ record KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoc
   }
 
   KafkaMember withRevoking(SortedSet<TopicIdPartition> next) {
-    return new KafkaMember(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, next, classic);
+    return new KafkaMember(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, next, classic, assignmentEpochs);
   }
 
   KafkaMember withPreviousEpoch(int epoch) {
-    return new KafkaMember(client, rebalanceTimeoutMs, epoch, regex, assignor, revoking, classic);
+    return new KafkaMember(client, rebalanceTimeoutMs, epoch, regex, assignor, revoking, classic, assignmentEpochs);
+  }
+
+  KafkaMember withAssignmentEpochs(SortedMap<TopicIdPartition, Integer> next) {
+    return new KafkaMember(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, revoking, classic, next);
   }
 
   KafkaMember withAssignment(Opaque assignment, boolean mustRejoin) {

@@ -7,11 +7,14 @@ import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -96,11 +99,11 @@ final class KafkaMembers {
 
   /**
    * Stores a member of a consumer group, and returns the stored member. The member gets a new epoch if it is new or its
-   * owned partitions change, which fences its earlier commits.
+   * owned partitions change, which fences its earlier commits in all partitions but those that it keeps.
    *
    * @param group the group as it is after {@code first}
    * @param first entries that precede the member in the same write, so that the limits accept or reject all of them
-   * @param renewsEpoch whether the member gets a new epoch in any case
+   * @param renewsEpoch whether the member gets a new epoch in any case, and all its earlier commits are fenced
    */
   Member store(Group group, List<GroupEntry> first, String memberId, MemberState next, boolean renewsEpoch) {
     MemberState before = group.memberState(memberId);
@@ -109,7 +112,8 @@ final class KafkaMembers {
     if (moves || renewsEpoch) {
       int epoch = KafkaGroupState.after(group.kafkaEpoch());
       MemberState renewed = next.owning(next.owned(), epoch, context.metadataIndex())
-          .with(next.requireKafka().withPreviousEpoch(before == null ? 0 : (int) before.epoch()));
+          .with(next.requireKafka().withPreviousEpoch(before == null ? 0 : (int) before.epoch())
+              .withAssignmentEpochs(assignmentEpochs(renewsEpoch ? null : before, next)));
       entries.add(new OfKafkaGroup(group.id(), KafkaGroupState.consumer(epoch)));
       entries.add(new OfMember(group.id(), memberId, renewed));
     } else if (!next.equals(before)) {
@@ -121,6 +125,16 @@ final class KafkaMembers {
       context.changedGroups().add(group.id());
     }
     return Ownership.member(context.group(group.id()), memberId);
+  }
+
+  /** Returns the assignment epochs of the partitions that a member keeps in its next epoch. */
+  private SortedMap<TopicIdPartition, Integer> assignmentEpochs(@Nullable MemberState before, MemberState next) {
+    SortedMap<TopicIdPartition, Integer> epochs = new TreeMap<>();
+    if (before != null && !next.isClassic() && context.hasLevel(MetadataLevel.RELEASE_0_3)) {
+      next.owned().stream().filter(partition -> before.owned().contains(partition))
+          .forEach(partition -> epochs.put(partition, before.assignmentEpoch(partition)));
+    }
+    return epochs;
   }
 
   /**

@@ -49,12 +49,13 @@ public final class KafkaOffsets {
     return context.execute(() -> {
       CoordinatorContext.requireName(sender.group());
       Group group = members.groupOrEmpty(sender.group());
-      if (sender.generation() >= 0 || group.isActive()) {
-        requireCurrent(group, sender, now);
-      }
       Map<TopicPartition, ErrorCode> errors = new HashMap<>();
+      Collection<OfOffset> valid = valid(group, offsets, errors, now);
+      if (sender.generation() >= 0 || group.isActive()) {
+        requireCurrent(group, sender, valid, now);
+      }
       List<OfOffset> commits = new ArrayList<>();
-      for (OfOffset commit : valid(group, offsets, errors, now)) {
+      for (OfOffset commit : valid) {
         if (Objects.requireNonNull(commit.offset()).position().offset() >= 0) {
           commits.add(commit);
         } else if (hasOffset(group, commit.partition())) {
@@ -78,11 +79,12 @@ public final class KafkaOffsets {
       transactions.requireOngoing(transaction);
       Group group = members.groupOrEmpty(sender.group());
       boolean namesMember = !sender.memberId().isEmpty() || sender.instanceId() != null;
-      if (sender.generation() >= 0 || (namesMember && group.isActive())) {
-        requireMember(group, sender);
-      }
       Map<TopicPartition, ErrorCode> errors = new HashMap<>();
-      transactions.stage(transaction, valid(group, offsets, errors, now), user);
+      Collection<OfOffset> valid = valid(group, offsets, errors, now);
+      if (sender.generation() >= 0 || (namesMember && group.isActive())) {
+        requireMember(group, sender, valid);
+      }
+      transactions.stage(transaction, valid, user);
       return errors;
     });
   }
@@ -109,17 +111,17 @@ public final class KafkaOffsets {
     return group.offsets().containsKey(partition) || group.pending().has(partition);
   }
 
-  private Member requireMember(Group group, Sender sender) {
+  private Member requireMember(Group group, Sender sender, Collection<OfOffset> commits) {
     if (group.hasNothing()) {
       throw ErrorCode.GROUP_ID_NOT_FOUND.exception("Consumer group not found.");
     }
     Member member = KafkaMembers.require(group, sender.memberId(), sender.instanceId());
-    requireEpoch(group, member, sender.generation());
+    requireEpoch(group, member, sender.generation(), commits);
     return member;
   }
 
-  private void requireCurrent(Group group, Sender sender, Now now) {
-    Member member = requireMember(group, sender);
+  private void requireCurrent(Group group, Sender sender, Collection<OfOffset> commits, Now now) {
+    Member member = requireMember(group, sender, commits);
     if (group.isClassic()) {
       if (group.requireKafka().phase() == GroupDescription.Phase.COMPLETING) {
         throw ClassicRebalance.inProgress();
@@ -128,10 +130,14 @@ public final class KafkaOffsets {
     }
   }
 
-  private void requireEpoch(Group group, Member member, int given) {
+  /** An earlier epoch of a KIP-848 member is valid for the partitions that it has owned ever since (KIP-1251). */
+  private void requireEpoch(Group group, Member member, int given, Collection<OfOffset> commits) {
     int current = group.epochOf(member);
-    if (!context.isCurrentEpoch(given, current)) {
-      throw member.state().isClassic()
+    MemberState state = member.state();
+    boolean isValid = context.isCurrentEpoch(given, current) || (!state.isClassic() && given > 0 && given < current
+        && commits.stream().allMatch(commit -> context.hasOwnedSince(state, commit.partition(), given)));
+    if (!isValid) {
+      throw state.isClassic()
           ? ClassicGroups.illegalGeneration(given, current)
           : ErrorCode.STALE_MEMBER_EPOCH.exception("The request has epoch " + given + ", but the member has " + current
               + ". Retry after the next heartbeat.");

@@ -4,7 +4,13 @@ import io.ottla.broker.group.ClassicMessages.Protocol;
 import io.ottla.broker.group.GroupDescription.Phase;
 import io.ottla.broker.state.RecordReader;
 import io.ottla.broker.state.RecordWriter;
+import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The fields that {@link GroupRecordFormat} stores for Kafka clients. They require metadata level 3.
@@ -15,6 +21,7 @@ import java.util.List;
  *  member   client id, host, optional instance id, optional rack, rebalance timeout, previous epoch, regex, assignor,
  *           partitions being revoked, optional classic
  *  classic  session timeout, list of: assignor name and metadata, assignment, must rejoin
+ *  epochs   list of: assignment epoch, partitions (from metadata level 4)
  * </pre>
  */
 final class KafkaRecordFormat {
@@ -62,5 +69,18 @@ final class KafkaRecordFormat {
   private static KafkaMember.Classic readClassic(RecordReader in) {
     return new KafkaMember.Classic(in.integer(), in.list(() -> new Protocol(in.text(), in.opaque())), in.opaque(),
         in.flag());
+  }
+
+  static void writeEpochs(RecordWriter out, SortedMap<TopicIdPartition, Integer> epochs) {
+    SortedMap<Integer, SortedSet<TopicIdPartition>> byEpoch = new TreeMap<>();
+    epochs.forEach((partition, epoch) -> byEpoch.computeIfAbsent(epoch, _ -> new TreeSet<>()).add(partition));
+    out.list(byEpoch.entrySet(), one -> out.number(one.getKey()).partitions(one.getValue()));
+  }
+
+  static SortedMap<TopicIdPartition, Integer> readEpochs(RecordReader in) {
+    SortedMap<TopicIdPartition, Integer> epochs = new TreeMap<>();
+    in.list(() -> Map.entry(in.integer(), in.partitions()))
+        .forEach(one -> one.getValue().forEach(partition -> epochs.put(partition, one.getKey())));
+    return epochs;
   }
 }

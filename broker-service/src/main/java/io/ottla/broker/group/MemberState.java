@@ -83,6 +83,11 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
     return Objects.requireNonNull(kafka, "the member is an HTTP consumer");
   }
 
+  /** Returns the epoch since which a Kafka member is known to have owned one of its partitions. */
+  int assignmentEpoch(TopicIdPartition partition) {
+    return requireKafka().assignmentEpochs().getOrDefault(partition, (int) epoch);
+  }
+
   boolean isClassic() {
     return kafka != null && kafka.classic() != null;
   }

@@ -9,6 +9,7 @@ import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ class GroupFixture {
   final FakeGroupLog log = new FakeGroupLog();
   FakeTopics topics = FakeTopics.NONE.with("orders", 1, 4);
   long metadataIndex = 10;
+  int level = MetadataLevel.RELEASE_0_3;
   long nowMs = 1_000;
   private long polls;
   GroupMemory memory = GroupMemory.unlimited();
@@ -49,7 +51,9 @@ class GroupFixture {
   private GroupCoordinator start() {
     account.close();
     account = memory.open();
-    return new GroupCoordinator(log.records.size(), log, SETTINGS, account);
+    GroupCoordinator started = new GroupCoordinator(log.records.size(), log, SETTINGS, account);
+    started.updateLevel(level);
+    return started;
   }
 
   /** Another broker becomes the coordinator. */

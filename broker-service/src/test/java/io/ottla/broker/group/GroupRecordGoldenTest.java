@@ -54,6 +54,9 @@ class GroupRecordGoldenTest {
         new KafkaMember.Classic(45_000, List.of(new ClassicMessages.Protocol("range", new Opaque(new byte[] {1, 2}))),
             new Opaque(new byte[] {3, -4}), true)));
     samples.put("member consumer", kafkaMember(new MemberClient("client-1", "/192.0.2.1", null, null), null));
+    samples.put("member with assignment epochs", member(false, SUBSCRIPTIONS.get(1),
+        new KafkaMember(new MemberClient("client-1", "/192.0.2.1", null, null), 300_000, 6, "", "", new TreeSet<>(),
+            null, new TreeMap<>(Map.of(PARTITION, 5)))));
     samples.put("member tombstone", new GroupEntry.OfMember(GROUP, MEMBER, null));
     return samples;
   }

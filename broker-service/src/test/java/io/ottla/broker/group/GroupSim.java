@@ -4,6 +4,7 @@ import io.ottla.broker.state.Now;
 import io.ottla.broker.state.StateLog;
 import io.ottla.broker.state.StateRecord;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -288,6 +289,7 @@ final class GroupSim {
 
     void begin() {
       int known = Math.max(0, topics.size() - 1 - random.nextInt(2));
+      coordinator.updateLevel(MetadataLevel.RELEASE_0_3);
       coordinator.updateTopics(topics.get(known), known);
       int end = log.size();
       after(random.nextInt(100), () -> load(0, end));

@@ -186,6 +186,18 @@ class GroupSimulationTest {
         });
   }
 
+  /** G13. */
+  @Test
+  void findsACommitFromBeforeThePartitionWasAssigned() {
+    assertFound("ASSIGNMENT_EPOCH_IGNORED", "I4", Members.KIP_848,
+        (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+          @Override
+          boolean hasOwnedSince(MemberState state, TopicIdPartition partition, int epoch) {
+            return true;
+          }
+        });
+  }
+
   private static void assertFound(String bug, String invariant, GroupSim.Contexts injected) {
     assertFound(bug, invariant, Members.HTTP, injected);
   }
