@@ -97,6 +97,7 @@ final class CoordinatorShard {
   private List<Runnable> completions = new ArrayList<>();
   private boolean loaded;
   private long nextFailureLogMs = Long.MIN_VALUE;
+  private volatile long nextExpiryMs = Long.MAX_VALUE;
 
   private record MemberName(String group, String member) {}
 
@@ -215,14 +216,20 @@ final class CoordinatorShard {
     }
   }
 
-  /** Applies the latest metadata, runs the coordinator's timer if {@code tick} is set, and resumes waiting requests. */
+  /** Returns when {@link #update} must run so that the next session expires on time. Never blocks. */
+  long nextExpiryMs() {
+    return nextExpiryMs;
+  }
+
+  /** Applies the latest metadata, runs the timer if {@code tick} is set or a session is due, and resumes requests. */
   void update(KnownTopics known, boolean tick) {
     lock.lock();
     try {
       if (loaded) {
         applyMetadata(known);
-        if (tick) {
+        if (tick || time.get().monotonicMs() >= nextExpiryMs) {
           tick();
+          nextExpiryMs = groups.nextExpiryMs();
         }
         completeOverdue();
         resumeChanged();

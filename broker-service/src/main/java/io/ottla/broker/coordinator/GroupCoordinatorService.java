@@ -41,6 +41,8 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private static final long TICK_MS = 1_000;
   /** How often the background thread runs, and thus the precision of the timeouts of waiting requests. */
   private static final long CHECK_INTERVAL_MS = 250;
+  /** The shortest wait for a session to expire, so that sessions which end at almost the same time share one tick. */
+  private static final long EXPIRY_PRECISION_MS = 25;
   private static final long MINUTE_MS = 60_000;
   /** Limits memory use, because each load holds one page of the log in memory. */
   private static final int CONCURRENT_LOADS = 8;
@@ -67,6 +69,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private volatile KnownTopics known;
   private volatile boolean closed;
   private long tickedMs;
+  private long reconciledMs;
 
   /**
    * Creates the service without starting its thread.
@@ -91,6 +94,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     this.leaderships = leaderships;
     this.time = time;
     this.tickedMs = time.get().monotonicMs();
+    this.reconciledMs = tickedMs;
   }
 
   public void start() {
@@ -107,7 +111,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private void run() {
     while (!closed) {
       try {
-        if (wakeups.tryAcquire(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+        if (wakeups.tryAcquire(waitMs(), TimeUnit.MILLISECONDS)) {
           wakeups.drainPermits();
         }
         reconcile();
@@ -115,6 +119,22 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
         return;
       }
     }
+  }
+
+  /**
+   * Returns how long the background thread may wait. It wakes up early only for a member that is about to time out. An
+   * expiry that was already due at the last run belongs to a blocked partition, and is ignored.
+   */
+  long waitMs() {
+    long nowMs = time.get().monotonicMs();
+    long nextMs = nowMs + CHECK_INTERVAL_MS;
+    for (OffsetsPartition partition : partitions.values()) {
+      long expiryMs = partition.nextExpiryMs();
+      if (expiryMs > reconciledMs) {
+        nextMs = Math.min(nextMs, expiryMs);
+      }
+    }
+    return Math.max(EXPIRY_PRECISION_MS, nextMs - nowMs);
   }
 
   /** Starts and stops coordinators to match this broker's leaderships, and passes the latest metadata to each one. */
@@ -125,6 +145,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
       return;
     }
     long nowMs = time.get().monotonicMs();
+    reconciledMs = nowMs;
     boolean tick = nowMs - tickedMs >= TICK_MS;
     tickedMs = tick ? nowMs : tickedMs;
     tasks.run(IntStream.range(0, topic.partitions().size()).boxed().toList(), number -> {

@@ -91,6 +91,11 @@ final class OffsetsPartition {
     return groups != null && groups.isClosed();
   }
 
+  long nextExpiryMs() {
+    CoordinatorShard groups = shard;
+    return groups == null ? Long.MAX_VALUE : groups.nextExpiryMs();
+  }
+
   void update(KnownTopics known, boolean tick) {
     CoordinatorShard groups = shard;
     if (groups != null) {

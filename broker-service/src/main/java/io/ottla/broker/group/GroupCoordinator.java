@@ -60,6 +60,7 @@ public final class GroupCoordinator {
   private final ConsumerHeartbeats heartbeats;
   private final KafkaOffsets kafkaOffsets;
   private final TransactionalOffsets transactions;
+  private long nextExpiryMs = Long.MAX_VALUE;
 
   /**
    * Creates a coordinator in the loading state.
@@ -212,13 +213,14 @@ public final class GroupCoordinator {
   }
 
   /**
-   * Fences or removes members that have timed out, and removes expired offsets. Must be called about once a second.
-   * Throws the same exceptions as {@link StateLog#append}.
+   * Fences or removes members that have timed out, and removes expired offsets. Must be called about once a second,
+   * and at {@link #nextExpiryMs}. Throws the same exceptions as {@link StateLog#append}.
    *
    * @return the unexpected exceptions by group id; a failure in one group does not affect the others
    */
   public Map<String, RuntimeException> tick(Now now) {
     Map<String, RuntimeException> failures = new TreeMap<>();
+    nextExpiryMs = Long.MAX_VALUE;
     if (!isServing()) {
       return failures;
     }
@@ -226,6 +228,9 @@ public final class GroupCoordinator {
         .toList()) {
       try {
         expireMembers(group, now);
+        for (Member member : group.members().values()) {
+          nextExpiryMs = Math.min(nextExpiryMs, now.monotonicMs() + sessions.remainingMs(member, now) + 1);
+        }
         if (newPartitions.isDue(group)) {
           newPartitions.tryRecord(group, now);
         }
@@ -240,6 +245,14 @@ public final class GroupCoordinator {
     }
     context.writeOwn(expiration.due(() -> readableGroups().iterator(), context.topics(), now));
     return failures;
+  }
+
+  /**
+   * Returns the monotonic time at which the first member times out unless it sends a request, as of the last tick, or
+   * {@link Long#MAX_VALUE}.
+   */
+  public long nextExpiryMs() {
+    return nextExpiryMs;
   }
 
   private Stream<Group> readableGroups() {

@@ -58,6 +58,10 @@ record KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoc
     }
   }
 
+  long sessionTimeoutMs(GroupSettings settings) {
+    return classic == null ? settings.sessionTimeoutMs() : classic.sessionTimeoutMs();
+  }
+
   KafkaMember withRevoking(SortedSet<TopicIdPartition> next) {
     return new KafkaMember(client, rebalanceTimeoutMs, previousEpoch, regex, assignor, next, classic, assignmentEpochs);
   }

@@ -170,12 +170,10 @@ final class KafkaMembers {
     group.members().forEach((id, member) -> {
       KafkaMember kafka = member.state().kafka();
       if (kafka != null) {
-        KafkaMember.Classic classic = kafka.classic();
-        long sessionMs = classic == null ? context.settings().sessionTimeoutMs() : classic.sessionTimeoutMs();
         if (!kafka.revoking().isEmpty()) {
           member.startRebalanceTimer(now.monotonicMs());
         }
-        if (member.silentMs(now.monotonicMs()) > sessionMs
+        if (member.silentMs(now.monotonicMs()) > kafka.sessionTimeoutMs(context.settings())
             || member.isRebalanceOverdue(now.monotonicMs(), kafka.rebalanceTimeoutMs())) {
           expired.add(id);
         }

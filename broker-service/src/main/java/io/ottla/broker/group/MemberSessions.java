@@ -29,6 +29,15 @@ final class MemberSessions {
     this.ownership = ownership;
   }
 
+  /** Returns the time after which a member that stays silent is fenced or removed. */
+  long remainingMs(Member member, Now now) {
+    KafkaMember kafka = member.state().kafka();
+    long memberTimeoutMs = context.settings().memberTimeoutMs();
+    long limitMs = kafka != null ? kafka.sessionTimeoutMs(context.settings())
+        : member.state().isActive() ? Math.min(timeoutMs(member), memberTimeoutMs) : memberTimeoutMs;
+    return limitMs - member.silentMs(now.monotonicMs());
+  }
+
   /** Returns the longer of the cluster's and the member's session timeout. The member removal timeout still applies. */
   long timeoutMs(Member member) {
     String requested = member.state().settings().properties().get(MemberSettings.SESSION_TIMEOUT_MS);

@@ -12,6 +12,7 @@ import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
+import io.ottla.broker.group.GroupSettings;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
@@ -162,6 +163,31 @@ class GroupCoordinatorServiceTest {
       coordinators.reconcile();
       return !coordinators.call(new GroupCall.ListGroups(List.of(hung)), 0).isCompletedExceptionally();
     });
+  }
+
+  @Test
+  void theThreadWakesUpEarlyOnlyForAMemberThatIsAboutToTimeOut() {
+    AtomicLong nowMs = new AtomicLong(1);
+    GroupCoordinatorService coordinators = new GroupCoordinatorService(_ -> leadership,
+        () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited(),
+        _ -> CompletableFuture.completedFuture(1L), Runnable::run, Runnable::run);
+    coordinators.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
+    coordinators.reconcile();
+    assertThat(coordinators.call(new GroupCall.CreateMember("g", "m", new MemberSettings(false, new TreeMap<>())), 0))
+        .isCompleted();
+    nowMs.addAndGet(1_000);
+    coordinators.reconcile();
+    assertThat(coordinators.waitMs()).isEqualTo(250);
+
+    nowMs.set(1 + GroupSettings.DEFAULT.memberTimeoutMs() - 99);
+    coordinators.reconcile();
+    assertThat(coordinators.call(new GroupCall.DescribeGroup("g"), 0)).isCompleted();
+    assertThat(coordinators.waitMs()).isEqualTo(100);
+
+    nowMs.addAndGet(100);
+    coordinators.reconcile();
+    assertThat(coordinators.call(new GroupCall.DescribeGroup("g"), 0)).isCompletedExceptionally();
+    assertThat(coordinators.waitMs()).isEqualTo(250);
   }
 
   /** Time goes on whenever it is asked for. */

@@ -222,4 +222,19 @@ class ClassicGroupsTest extends KafkaFixture {
         .contains("User:alice");
     done(sync("a", 2, Map.of("a", new Opaque(new byte[45_000]), "b", new Opaque(new byte[45_000]))));
   }
+
+  @Test
+  void theNextExpiryIsTheMomentAtWhichTheFirstSessionEnds() {
+    formClassicGroup("static-a", "static-b");
+    long endMs = nowMs + SESSION_MS + 1;
+    pass(700);
+    accepted(heartbeat("b", 2));
+    assertThat(coordinator.nextExpiryMs()).isEqualTo(endMs);
+
+    pass(endMs - 1 - nowMs);
+    assertThat(memberIds()).containsExactly("a", "b");
+    pass(1);
+    assertThat(memberIds()).containsExactly("b");
+    assertThat(coordinator.nextExpiryMs()).isEqualTo(endMs + 700);
+  }
 }
