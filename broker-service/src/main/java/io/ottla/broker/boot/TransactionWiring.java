@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.coordinator.MarkerCalls;
 import io.ottla.broker.gateway.ClusterTransactionGateway;
 import io.ottla.broker.gateway.GatewayFactory;
@@ -13,6 +14,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.TransactionMemory;
 import io.ottla.broker.txn.LocalMarkers;
 import io.ottla.broker.txn.MarkerWriter;
+import io.ottla.broker.txn.PendingOffsetResolver;
 import io.ottla.broker.txn.TransactionCoordinators;
 import io.ottla.broker.txn.TransactionServices;
 import io.ottla.common.config.NodeConfig;
@@ -21,6 +23,7 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -55,6 +58,14 @@ class TransactionWiring {
         THREADS);
     node.verifyTransactionsWith(gateway);
     return gateway;
+  }
+
+  @Bean(initMethod = "start")
+  PendingOffsetResolver pendingOffsetResolver(BrokerNode node, BrokerView view, TransactionGateway transactions,
+      GatewayFactory gateways) {
+    return new PendingOffsetResolver(
+        () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::overdueTransactions).orElse(List.of()),
+        view, transactions, gateways.groups(List.of(), () -> true));
   }
 
   @Bean

@@ -37,6 +37,7 @@ import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Progress;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.group.TransactionalOffsets;
 import io.ottla.broker.group.VerifiedTransaction;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.state.Now;
@@ -98,6 +99,7 @@ final class CoordinatorShard {
   private boolean loaded;
   private long nextFailureLogMs = Long.MIN_VALUE;
   private volatile long nextExpiryMs = Long.MAX_VALUE;
+  private volatile Set<TransactionalOffsets.Staged> overdue = Set.of();
 
   private record MemberName(String group, String member) {}
 
@@ -221,6 +223,11 @@ final class CoordinatorShard {
     return nextExpiryMs;
   }
 
+  /** Returns the result of {@link TransactionalOffsets#overdue} at the last tick. Never blocks. */
+  Set<TransactionalOffsets.Staged> overdue() {
+    return overdue;
+  }
+
   /** Applies the latest metadata, runs the timer if {@code tick} is set or a session is due, and resumes requests. */
   void update(KnownTopics known, boolean tick) {
     lock.lock();
@@ -230,6 +237,7 @@ final class CoordinatorShard {
         if (tick || time.get().monotonicMs() >= nextExpiryMs) {
           tick();
           nextExpiryMs = groups.nextExpiryMs();
+          overdue = groups.transactions().overdue(time.get());
         }
         completeOverdue();
         resumeChanged();

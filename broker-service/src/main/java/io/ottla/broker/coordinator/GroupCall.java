@@ -246,7 +246,7 @@ public sealed interface GroupCall<A> {
     }
   }
 
-  /** Commits or drops a transaction's pending offsets. Only transaction coordinators send it. It can be repeated. */
+  /** Commits or drops a transaction's pending offsets. Clients cannot send it. It can be repeated. */
   record EndTransaction(String group, long producerId, long serial, boolean commit) implements GroupCall<Boolean> {}
 
   /** Deletes a group's offsets for a topic, provided that no member consumes the topic. */

@@ -5,6 +5,7 @@ import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
 import io.ottla.broker.group.MemberSettings;
+import io.ottla.broker.group.TransactionalOffsets;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
@@ -232,6 +233,11 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   /** Returns how many partitions of the offsets topic are not in memory because their groups do not fit. */
   public int unloadedPartitions() {
     return (int) partitions.values().stream().filter(OffsetsPartition::isUnloaded).count();
+  }
+
+  /** Returns the transactions whose offsets have been pending for long on this broker. Never blocks. */
+  public List<TransactionalOffsets.Staged> overdueTransactions() {
+    return partitions.values().stream().flatMap(partition -> partition.overdue().stream()).toList();
   }
 
   /** Returns a view for monitoring. Its requests neither load a partition nor keep it in memory. */

@@ -2,9 +2,11 @@ package io.ottla.broker.coordinator;
 
 import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.group.GroupMemory;
+import io.ottla.broker.group.TransactionalOffsets;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +96,11 @@ final class OffsetsPartition {
   long nextExpiryMs() {
     CoordinatorShard groups = shard;
     return groups == null ? Long.MAX_VALUE : groups.nextExpiryMs();
+  }
+
+  Set<TransactionalOffsets.Staged> overdue() {
+    CoordinatorShard groups = shard;
+    return groups == null ? Set.of() : groups.overdue();
   }
 
   void update(KnownTopics known, boolean tick) {

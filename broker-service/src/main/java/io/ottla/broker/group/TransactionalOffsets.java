@@ -7,6 +7,7 @@ import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -19,11 +20,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The caller takes a {@link #watch}, verifies the transaction at its coordinator, and then calls
  * {@link GroupOffsets#stage} or {@link KafkaOffsets#stage}. The staged offsets are pending until the transaction
  * coordinator calls {@link #end}. That call either finds the offsets, or is seen by the watch, or follows a decision
- * that fails the verification, so no offset stays pending after its transaction.
+ * that fails the verification, so no offset stays pending after its transaction. Only a replica that has missed a
+ * tombstone can bring such an offset back, so the caller checks the {@link #overdue} ones with the transaction
+ * coordinators.
  */
 public final class TransactionalOffsets {
+  /** The age from which a pending offset is reported as overdue. It affects only how soon a lost end is noticed. */
+  private static final long OVERDUE_MS = 30_000;
+
   private final CoordinatorContext context;
   private EndWatch ends = EndWatch.start();
+
+  /** A transaction that has pending offsets in a group. */
+  public record Staged(String group, long producerId, long serial) {}
 
   TransactionalOffsets(CoordinatorContext context) {
     this.context = context;
@@ -60,6 +69,21 @@ public final class TransactionalOffsets {
         .anyMatch(staged -> staged.serial() == transaction.serial()
             && staged.offset().position().equals(next.position())
             && staged.offset().metadata().equals(next.metadata()));
+  }
+
+  /** Returns the transactions whose offsets have been pending for long, or were staged by a clock far ahead. */
+  public Set<Staged> overdue(Now now) {
+    Set<Staged> overdue = new LinkedHashSet<>();
+    if (context.isServing()) {
+      for (Group group : context.store().groups().values()) {
+        for (OfPending entry : group.pending().all()) {
+          if (Math.abs(now.epochMs() - entry.value().offset().committedAtMs()) > OVERDUE_MS) {
+            overdue.add(new Staged(group.id(), entry.producerId(), entry.value().serial()));
+          }
+        }
+      }
+    }
+    return overdue;
   }
 
   /**

@@ -393,4 +393,18 @@ class TransactionalOffsetsTest extends KafkaFixture {
     end(1, 1, true);
     assertSettledAt(null);
   }
+
+  @Test
+  void aCommittedOffsetSurvivesTheResolutionOfItsMissedTombstone() {
+    accepted(stage(null, 1, 10));
+    nowMs += 30_000;
+    assertThat(coordinator.transactions().overdue(now())).isEmpty();
+    end(1, 1, true);
+    loseLastRecords(log.records.size() - 1);
+    nowMs++;
+    assertThat(coordinator.transactions().overdue(now())).containsExactly(new TransactionalOffsets.Staged(GROUP, 1, 1));
+
+    end(1, 1, false);
+    assertSettledAt(10L);
+  }
 }
