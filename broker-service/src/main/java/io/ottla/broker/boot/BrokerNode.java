@@ -118,7 +118,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private volatile int logsRecovered;
   private volatile List<LogDir> logDirs = List.of();
   private volatile @Nullable ReplicaManager replicas;
-  private final GroupMemory groupMemory = GroupMemory.forHeap(Runtime.getRuntime().maxMemory());
+  private final GroupMemory groupMemory;
   private volatile @Nullable GroupCoordinatorService groups;
   private volatile TransactionVerifier verifier =
       _ -> CompletableFuture.failedFuture(ErrorCode.NOT_COORDINATOR.exception("This broker is starting."));
@@ -149,6 +149,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     this.onFatal = onFatal;
     this.faults = faults;
     this.heap = heap;
+    this.groupMemory = new GroupMemory(heap.account(HeapShare.GROUP_OFFSETS), heap.account(HeapShare.GROUP_CONSUMERS));
     this.memory = memory;
     this.aclEnforcer = new AclEnforcer(config.security(), _ -> {});
     this.session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, wallClock, catalog);

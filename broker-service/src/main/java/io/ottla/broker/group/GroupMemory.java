@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.EnumMap;
@@ -23,44 +24,50 @@ public final class GroupMemory {
     CONSUMERS
   }
 
-  private static final int HEAP_FRACTION = 12;
   /** The user charged if authentication is disabled, and for offsets loaded from the log, which stores no users. */
   private static final String NO_USER = "";
 
-  private final long fullLimit;
+  /** The shares of the heap plan. They are charged with the state that is in memory. */
+  private final HeapAccount offsets;
+  private final HeapAccount consumers;
   private final Map<Kind, Long> used = new EnumMap<>(Kind.class);
   private final Map<Charge, Long> usedByUser = new HashMap<>();
-  private long limit;
-  private long resident;
+  private int led = 1;
+  private int partitions = 1;
 
   private record Charge(Kind kind, String user) {}
 
-  /**
-   * @param fullLimit the limit in bytes for each {@link Kind}, for a broker that leads all partitions of the offsets
-   *     topic
-   */
-  public GroupMemory(long fullLimit) {
-    this.fullLimit = fullLimit;
-    this.limit = fullLimit;
+  public GroupMemory(HeapAccount offsets, HeapAccount consumers) {
+    this.offsets = offsets;
+    this.consumers = consumers;
   }
 
-  /** Returns the budget of a broker with this maximum heap size. */
-  public static GroupMemory forHeap(long heapBytes) {
-    return new GroupMemory(heapBytes / HEAP_FRACTION);
+  /** Creates a budget outside the heap plan, with this limit in bytes for each {@link Kind}. */
+  public GroupMemory(long fullLimit) {
+    this(HeapAccount.fixed(fullLimit), HeapAccount.fixed(fullLimit));
   }
 
   public static GroupMemory unlimited() {
-    return new GroupMemory(Long.MAX_VALUE / 4);
+    return new GroupMemory(HeapAccount.unlimited(), HeapAccount.unlimited());
   }
 
-  /** Scales the limit to the share of the offsets topic that this broker leads: {@code partitions} of {@code of}. */
-  public synchronized void lead(int partitions, int of) {
-    limit = fullLimit / of * partitions;
+  /** Scales the limit to the share of the offsets topic that this broker leads: {@code count} of {@code of}. */
+  public synchronized void lead(int count, int of) {
+    led = count;
+    partitions = of;
   }
 
-  /** Returns the current limit of each kind, in bytes. */
+  /** Returns the lower of the two kinds' limits, which differ only while other shares fill the heap. */
   public synchronized long limit() {
-    return limit;
+    return Math.min(limit(Kind.OFFSETS), limit(Kind.CONSUMERS));
+  }
+
+  private long limit(Kind kind) {
+    return Math.min(heap(kind).maximum() / partitions * led, heap(kind).limit());
+  }
+
+  private HeapAccount heap(Kind kind) {
+    return kind == Kind.OFFSETS ? offsets : consumers;
   }
 
   /** Returns the estimated size of the state, including partitions that are not in memory at the moment. */
@@ -73,7 +80,7 @@ public final class GroupMemory {
    * the combined limits for offsets and consumers of a broker that leads all partitions.
    */
   public synchronized boolean canKeepLoaded(long moreBytes) {
-    return resident + moreBytes <= 3 * fullLimit;
+    return offsets.used() + consumers.used() + moreBytes <= (offsets.maximum() + consumers.maximum()) / 2 * 3;
   }
 
   /** Opens the account of one partition of the offsets topic. */
@@ -107,7 +114,7 @@ public final class GroupMemory {
           usedByUser.merge(charge, more, GroupMemory::sumOrNull);
           used.merge(kind, more, Long::sum);
           bytes += more;
-          resident += loaded ? more : 0;
+          heap(kind).add(loaded ? more : 0);
         }
       }
     }
@@ -126,6 +133,7 @@ public final class GroupMemory {
                 + "heap."
             : "Delete consumers that are not needed, subscribe to fewer topics, or give the brokers a larger heap.";
         String what = kind == Kind.OFFSETS ? "offsets" : "consumers";
+        long limit = limit(kind);
         if (used(kind) + more > limit) {
           throw new OttlaException(ErrorCode.BUSY,
               "The group's coordinator has no memory left for " + what
@@ -151,7 +159,9 @@ public final class GroupMemory {
     /** Records that the state was evicted from memory. It still counts toward the limits. */
     public void unload() {
       synchronized (GroupMemory.this) {
-        resident -= loaded ? bytes : 0;
+        if (loaded) {
+          charges.forEach((charge, charged) -> heap(charge.kind()).add(-charged));
+        }
         loaded = false;
       }
     }

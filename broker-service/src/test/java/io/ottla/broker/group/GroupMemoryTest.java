@@ -3,6 +3,9 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.common.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -175,5 +178,29 @@ class GroupMemoryTest extends GroupFixture {
     assertThat(fill(i -> coordinator.offsets().commitForGroup(GROUP,
         List.of(new OffsetCommit(orders(i), at(1), LONG)), null, now()))).contains("limit for one group");
     accepted(commitAs(null, "other", LONG));
+  }
+
+  @Test
+  void aFullHeapRejectsOnlyGrowth() {
+    HeapLedger heap = new HeapLedger(new HeapPlan(240_000));
+    memory = new GroupMemory(heap.account(HeapShare.GROUP_OFFSETS), heap.account(HeapShare.GROUP_CONSUMERS));
+    failOver();
+    List<OffsetCommit> large = List.of(new OffsetCommit(orders(0), at(1), "x".repeat(4_096)));
+    accepted(coordinator.offsets().commitForGroup(GROUP, large, null, now()));
+    create("a", false);
+    assertThat(memory.limit()).isEqualTo(20_000);
+    assertThat(heap.account(HeapShare.GROUP_OFFSETS).used()).isEqualTo(memory.used(GroupMemory.Kind.OFFSETS));
+    assertThat(heap.account(HeapShare.GROUP_CONSUMERS).used()).isPositive()
+        .isEqualTo(memory.used(GroupMemory.Kind.CONSUMERS));
+
+    heap.account(HeapShare.QUEUES).add(240_000);
+    assertThat(refused(commitForGroup(orders(1), 1))).isEqualTo(ErrorCode.BUSY);
+    accepted(coordinator.offsets().commitForGroup(GROUP, large, null, now()));
+    heap.account(HeapShare.QUEUES).add(-240_000);
+    accepted(commitForGroup(orders(1), 1));
+
+    accepted(coordinator.deleteGroup(GROUP));
+    assertThat(heap.account(HeapShare.GROUP_OFFSETS).used()).isZero();
+    assertThat(heap.account(HeapShare.GROUP_CONSUMERS).used()).isZero();
   }
 }
