@@ -22,6 +22,7 @@ enum CloseReason {
   TOO_SLOW("check the client and its network"),
   NO_MEMORY("reduce the load, or raise the broker's heap size"),
   PRODUCE_FAILED("produce with acks=1 or acks=all to receive the error"),
+  PRODUCE_ORDER("enable idempotence in the producer"),
   METADATA_FAILED("check the broker's connection to the controllers, and its heap size"),
   INTERNAL_ERROR("report this as a bug");
   // @formatter:on

@@ -1,6 +1,7 @@
 package io.ottla.broker.kafka;
 
 import io.ottla.broker.admission.UserLimits;
+import io.ottla.broker.gateway.direct.ProducerConnection;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
@@ -220,6 +221,11 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   @Override
   public CompletableFuture<Void> disconnected() {
     return disconnected;
+  }
+
+  @Override
+  public ProducerConnection producerConnection() {
+    return client.connectionState();
   }
 
   @Override

@@ -24,6 +24,7 @@ final class KafkaClient {
   private final KafkaListener listener;
   private final String host;
   private final Handle handle = new Handle();
+  private final ConnectionState connectionState = new ConnectionState();
   private final SaslSession sasl;
   private final Map<Class<?>, Object> state = new ConcurrentHashMap<>(2);
   private @Nullable X509Certificate certificate;
@@ -57,6 +58,10 @@ final class KafkaClient {
 
   UserLimits.Connection connection() {
     return handle;
+  }
+
+  ConnectionState connectionState() {
+    return connectionState;
   }
 
   SaslSession sasl() {

@@ -2,6 +2,7 @@ package io.ottla.broker.kafka;
 
 import io.ottla.broker.security.Authentication;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.CountDownLatch;
@@ -27,11 +28,14 @@ final class KafkaConnection {
   static final long READ_TIMEOUT_MS = 30_000;
   /** Longer than the read timeout, because a consumer may read a response only at its next poll. */
   static final long WRITE_TIMEOUT_MS = 120_000;
+  /** How long a client may take to read its last responses after the broker has closed its side of the connection. */
+  static final long LINGER_MS = 10_000;
 
   private final KafkaServices services;
   private final KafkaListener listener;
   private final Socket socket;
   private final KafkaClient client;
+  private final ConnectionState state;
   private final long acceptedMs;
   private final Transfer reading;
   private final Transfer writing;
@@ -40,13 +44,13 @@ final class KafkaConnection {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile @Nullable ResponseQueue responses;
   private volatile long lastActiveMs;
-  private volatile boolean stopping;
 
   KafkaConnection(KafkaServices services, KafkaListener listener, Socket socket) {
     this.services = services;
     this.listener = listener;
     this.socket = socket;
     this.client = new KafkaClient(services, listener, socket.getInetAddress().getHostAddress());
+    this.state = client.connectionState();
     this.acceptedMs = services.clock().millis();
     this.lastActiveMs = acceptedMs;
     this.reading = new Transfer(services.clock(), READ_TIMEOUT_MS);
@@ -106,7 +110,13 @@ final class KafkaConnection {
       while (closed.getCount() > 0) {
         int size = in.readSize();
         requestsInProgress.incrementAndGet();
-        if (stopping) {
+        if (state.closesAfterResponses()) {
+          completed();
+          // Closing a socket with unread data resets the connection, and the client would lose the last responses.
+          stream.getInputStream().transferTo(OutputStream.nullOutputStream());
+          break;
+        }
+        if (state.isStopping()) {
           throw CloseReason.STOPPING.because("the broker is stopping");
         }
         if (!requests.process(size)) {
@@ -116,13 +126,27 @@ final class KafkaConnection {
     } catch (IOException | RuntimeException e) {
       record(e);
     }
+    state.onClientGone();
     reading.finish();
     queue.drain();
   }
 
   private void completed() {
     lastActiveMs = services.clock().millis();
-    requestsInProgress.decrementAndGet();
+    if (requestsInProgress.decrementAndGet() == 0 && state.closesAfterResponses()) {
+      closeOutput();
+    }
+  }
+
+  /** Makes the client close the connection once it has read all responses. Does not block. */
+  private void closeOutput() {
+    record(CloseReason.PRODUCE_ORDER.because("after a temporary rejection, the broker could not tell the producer's "
+        + "retries from its later batches, which must not overtake them"));
+    try {
+      socket.shutdownOutput();
+    } catch (IOException e) {
+      // The output or the whole socket is already closed.
+    }
   }
 
   private void pause(long ms) throws IOException {
@@ -151,8 +175,11 @@ final class KafkaConnection {
       close(CloseReason.TOO_SLOW.because("the client did not send the rest of a request in time"));
     } else if (writing.isStalled(nowMs, memoryIsScarce)) {
       close(CloseReason.TOO_SLOW.because("the client did not read a response in time"));
-    } else if (requestsInProgress.get() == 0 && nowMs - lastActiveMs > services.maxIdleMs()) {
-      close(CloseReason.IDLE.because("the connection was idle"));
+    } else if (requestsInProgress.get() == 0) {
+      state.onIdleCheck();
+      if (nowMs - lastActiveMs > (state.closesAfterResponses() ? LINGER_MS : services.maxIdleMs())) {
+        close(CloseReason.IDLE.because("the connection was idle"));
+      }
     }
   }
 
@@ -163,7 +190,7 @@ final class KafkaConnection {
 
   /** Stops reading requests, and closes the connection if none is in progress. May be called repeatedly. */
   void stop() {
-    stopping = true;
+    state.stop();
     if (requestsInProgress.get() == 0) {
       close(CloseReason.STOPPING.because("the broker is stopping"));
     }
@@ -192,6 +219,7 @@ final class KafkaConnection {
   /** Closes the TCP socket. Closing the TLS socket on top of it could block behind a write. */
   private void closeSocket() {
     closed.countDown();
+    state.onClientGone();
     try {
       socket.close();
     } catch (IOException e) {

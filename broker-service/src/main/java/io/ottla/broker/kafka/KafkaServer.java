@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class KafkaServer {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaServer.class);
   private static final int BACKLOG = 4_096;
-  private static final long CHECK_INTERVAL_MS = 500;
+  static final long CHECK_INTERVAL_MS = 500;
   private static final long DRAIN_MS = 1_000;
   private static final long POLL_MS = 20;
 

@@ -82,6 +82,9 @@ public final class Partition {
     long nowMs = context.clock().forRecords();
     ByteBuffer batch = log.config().inStoredForm(sent, nowMs);
     try {
+      if (acks == 0) {
+        requireLease(); // unlike a Kafka client with acks=0, this caller gets a result and can retry at a new leader
+      }
       CompletableFuture<AppendOutcome> result = appendUnflushed(acks, timeoutMs, startNanos,
           () -> appendLocked(sent, batch, nowMs, acks,
               leader -> leader.append(batch, acks, context.clock().forRecords())));
@@ -100,9 +103,8 @@ public final class Partition {
    */
   CompletableFuture<AppendOutcome> appendUnflushed(int acks, long timeoutMs, long startNanos,
       Supplier<DelayedProduce> append) {
-    if (acks != -1 && !context.session().leaseValid()) {
-      throw new OttlaException(ErrorCode.NOT_LEADER,
-          "this broker has no valid lease from the controllers and may no longer be the leader");
+    if (acks == 1) {
+      requireLease();
     }
     if (!context.purgatory().admit()) {
       throw new OttlaException(ErrorCode.BUSY, "too many appends are waiting on this broker");
@@ -123,6 +125,13 @@ public final class Partition {
       produce.expireAfter(timeoutMs, () -> expire(waiting));
     }
     return produce.result();
+  }
+
+  private void requireLease() {
+    if (!context.session().leaseValid()) {
+      throw new OttlaException(ErrorCode.NOT_LEADER,
+          "this broker has no valid lease from the controllers and may no longer be the leader");
+    }
   }
 
   DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks,

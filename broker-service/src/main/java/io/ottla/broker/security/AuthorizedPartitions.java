@@ -14,6 +14,7 @@ import io.ottla.broker.gateway.direct.LogPosition;
 import io.ottla.broker.gateway.direct.PartitionBatch;
 import io.ottla.broker.gateway.direct.ProduceQueue;
 import io.ottla.broker.gateway.direct.ProduceTransaction;
+import io.ottla.broker.gateway.direct.ProducerConnection;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchResult;
@@ -68,7 +69,8 @@ public final class AuthorizedPartitions {
     try {
       access.require(context, operation, ResourceType.TOPIC, topic);
     } catch (OttlaException e) {
-      denial = new Denial(operation, topic, e);
+      // A held batch is authorized again, and the ACLs may no longer be out of date then.
+      denial = e.code().retriable() ? null : new Denial(operation, topic, e);
       throw e;
     }
   }
@@ -82,8 +84,8 @@ public final class AuthorizedPartitions {
     return direct.newProducerId();
   }
 
-  public ProduceQueue newProduceQueue() {
-    return direct.newProduceQueue();
+  public ProduceQueue newProduceQueue(ProducerConnection connection) {
+    return direct.newProduceQueue(connection);
   }
 
   /** See {@link DirectGateway#produce}. */

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -101,6 +102,39 @@ class KafkaServerTest {
 
       assertThat(client.isClosedByServer()).isTrue();
       assertThat(server.closed(CloseReason.REQUEST_TOO_LARGE)).isOne();
+    }
+  }
+
+  @Test
+  void aConnectionThatClosesAfterItsResponsesSendsThemAllAndExecutesNoLaterRequest() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(produce(-1, 100), 7);
+      client.send(produce(-1, 100), 7);
+      TestHandlers.Started first = handlers.next();
+      TestHandlers.Started second = handlers.next();
+      first.call().session().producerConnection().closeAfterResponses();
+      client.send(produce(-1, 100_000), 7);
+      first.response().complete(TestHandlers.produced());
+      second.response().complete(TestHandlers.produced());
+
+      assertThat(List.of(client.receive(), client.receive())).extracting(AbstractResponse::apiKey)
+          .containsExactly(ApiKeys.PRODUCE, ApiKeys.PRODUCE);
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.PRODUCE_ORDER)).isOne();
+    }
+  }
+
+  @Test
+  void aRequestInProgressAndAPauseDoNotCountAsIdleTime() throws Exception {
+    try (TestClient client = server.connect()) {
+      client.send(produce(-1, 100), 7);
+      TestHandlers.Started request = handlers.next();
+      var connection = request.call().session().producerConnection();
+      long idleMs = connection.idleMs();
+      server.advance(5_000);
+
+      assertThat(connection.idleMs()).isEqualTo(idleMs);
+      request.response().complete(TestHandlers.produced());
     }
   }
 

@@ -23,6 +23,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.NodeThreads;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.TimestampRules;
 import io.ottla.common.time.MonotonicClock;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +50,8 @@ public final class DirectGateway {
   private final Function<TopicIdPartition, @Nullable DirectPartition> hosted;
   private final ProducerIdSource producerIds;
   private final MonotonicClock clock;
-  private final EventLoop loop;
+  private final ProduceQueue.Threads threads;
   private final SchemaValidator schemas;
-  private final Executor workers = new AppendWorkers(2 * Runtime.getRuntime().availableProcessors());
   private final DecompressionLimit appends = DecompressionLimit.rejecting();
   /** A lookup holds its permit during file I/O, so it must not share the permits of the appends. */
   private final DecompressionLimit lookups = DecompressionLimit.rejecting();
@@ -60,12 +59,24 @@ public final class DirectGateway {
   /** @param hosted returns a partition of which this broker has a replica, or null */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
       ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, SchemaValidator schemas) {
+    this(view, hosted, producerIds, clock, loop, schemas,
+        (task, delayMs) -> NodeThreads.startVirtual("ottla-held", () -> {
+          Futures.sleep(delayMs);
+          task.run();
+        }));
+  }
+
+  /** @param timer repeats the appends of held requests */
+  public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
+      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, SchemaValidator schemas,
+      ProduceQueue.Timer timer) {
     this.schemas = schemas;
     this.view = view;
     this.hosted = hosted;
     this.producerIds = ProducerKind.CLIENT.idsFrom(producerIds);
     this.clock = clock;
-    this.loop = loop;
+    this.threads =
+        new ProduceQueue.Threads(loop, new AppendWorkers(2 * Runtime.getRuntime().availableProcessors()), timer);
   }
 
   /** Returns a new producer id, or empty if the controllers have not allocated any within a few seconds. */
@@ -80,8 +91,8 @@ public final class DirectGateway {
   }
 
   /** Creates the queue for the produce requests of one connection. */
-  public ProduceQueue newProduceQueue() {
-    return new ProduceQueue(loop, workers, appends, clock);
+  public ProduceQueue newProduceQueue(ProducerConnection connection) {
+    return new ProduceQueue(threads, appends, clock, new ProduceOrder(view, connection, clock));
   }
 
   /**
@@ -105,8 +116,8 @@ public final class DirectGateway {
 
   private CompletableFuture<List<AppendOutcome>> enqueue(ProduceQueue queue, List<PartitionBatch> batches,
       DirectPartition.AppendOptions options, @Nullable Verification verification, Consumer<PartitionBatch> check) {
-    MetadataImage image = view.image();
     QueuedProduce request = new QueuedProduce(batches, options, schemas, verification, batch -> {
+      MetadataImage image = view.image();
       check.accept(batch);
       TopicImage topic = writableTopic(image, batch.topic());
       requireClientProducerId(image, batch.batch());

@@ -12,30 +12,46 @@ import java.util.concurrent.Executor;
  * A serial executor for the produce requests of one connection. It appends them in the order of arrival, without
  * waiting for their acknowledgements, so requests that arrive together share a flush. Small requests run on the event
  * loop, like the batches of the REST API, and all others on a worker. While a request waits for its {@link
- * Verification}, the later requests wait too, and the queue holds no thread. Thread-safe.
+ * Verification} or is held (see {@link ProduceOrder}), the later requests wait too. Thread-safe.
  */
 public final class ProduceQueue {
-  private final EventLoop loop;
-  private final Executor workers;
+  private static final long MIN_RETRY_DELAY_MS = 10;
+  private static final long MAX_RETRY_DELAY_MS = 500;
+  /** A longer attempt probably includes a pause of the process, which must not use up the time for holding. */
+  private static final long MAX_ATTEMPT_MS = 2_000;
+
+  private final Threads threads;
   private final DecompressionLimit decompression;
   private final MonotonicClock clock;
   /** Used only by the running task. */
-  private final RetryDetector retries = new RetryDetector();
-  private final Deque<QueuedProduce> queued = new ArrayDeque<>();
+  private final ProduceOrder order;
+  private final Deque<Entry> queued = new ArrayDeque<>();
   private long queuedCost;
+  /** The total time for which requests have been held. Requests that wait together use up their time together. */
+  private long heldMs;
   /** Whether a task is scheduled, running or suspended. There is never more than one, which preserves the order. */
   private boolean active;
 
-  ProduceQueue(EventLoop loop, Executor workers, DecompressionLimit decompression, MonotonicClock clock) {
-    this.loop = loop;
-    this.workers = workers;
+  /** Runs tasks after a delay, on a thread that may block. */
+  public interface Timer {
+    void schedule(Runnable task, long delayMs);
+  }
+
+  /** The threads that all queues share. */
+  record Threads(EventLoop loop, Executor workers, Timer timer) {}
+
+  private record Entry(QueuedProduce request, long heldMsAtArrival) {}
+
+  ProduceQueue(Threads threads, DecompressionLimit decompression, MonotonicClock clock, ProduceOrder order) {
+    this.threads = threads;
     this.decompression = decompression;
     this.clock = clock;
+    this.order = order;
   }
 
   void add(QueuedProduce request) {
     synchronized (this) {
-      queued.add(request);
+      queued.add(new Entry(request, heldMs));
       queuedCost += request.cost();
       if (active) {
         return;
@@ -46,44 +62,52 @@ public final class ProduceQueue {
   }
 
   private void schedule(long cost) {
-    if (cost > EventLoop.MAX_BYTES || !loop.offer(() -> run(EventLoop.MAX_BYTES))) {
-      workers.execute(() -> run(Long.MAX_VALUE));
+    if (cost > EventLoop.MAX_BYTES || !threads.loop().offer(() -> run(EventLoop.MAX_BYTES))) {
+      threads.workers().execute(() -> run(Long.MAX_VALUE));
     }
   }
 
   private void run(long maxCost) {
     long left = maxCost;
     while (true) {
-      QueuedProduce next;
+      Entry next;
       long remainingCost;
+      long nextHeldMs;
       synchronized (this) {
         if (queued.isEmpty()) {
           active = false;
           return;
         }
         remainingCost = queuedCost;
-        next = queued.element().cost() <= left ? queued.remove() : null;
-        queuedCost -= next == null ? 0 : next.cost();
+        nextHeldMs = heldMs - queued.element().heldMsAtArrival();
+        next = queued.element().request().cost() <= left ? queued.remove() : null;
+        queuedCost -= next == null ? 0 : next.request().cost();
       }
       if (next == null) {
         schedule(remainingCost);
         return;
       }
-      CompletableFuture<?> verified = next.verify();
+      QueuedProduce request = next.request();
+      CompletableFuture<?> verified = request.verify();
       if (verified != null) {
-        verified.thenRun(() -> resume(next));
+        putBack(next, 0);
+        verified.thenRun(() -> schedule(request.cost()));
         return;
       }
-      left -= next.cost();
-      next.append(retries, decompression, clock);
+      left -= request.cost();
+      long startMs = clock.millis();
+      if (!request.append(order, decompression, nextHeldMs)) {
+        long delayMs = Math.clamp(nextHeldMs / 2, MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS);
+        putBack(next, delayMs + Math.min(clock.millis() - startMs, MAX_ATTEMPT_MS));
+        threads.timer().schedule(() -> run(Long.MAX_VALUE), delayMs);
+        return;
+      }
     }
   }
 
-  private void resume(QueuedProduce verified) {
-    synchronized (this) {
-      queued.addFirst(verified);
-      queuedCost += verified.cost();
-    }
-    schedule(verified.cost());
+  private synchronized void putBack(Entry entry, long holdMs) {
+    queued.addFirst(entry);
+    queuedCost += entry.request().cost();
+    heldMs += holdMs;
   }
 }

@@ -1,7 +1,6 @@
 package io.ottla.broker.gateway.direct;
 
 import io.ottla.broker.log.producer.ProducerHeader;
-import io.ottla.broker.log.producer.UnknownProducerException;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
@@ -13,10 +12,10 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
-import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -35,8 +34,10 @@ final class QueuedProduce {
 
   private final List<PartitionBatch> batches;
   private final DirectPartition.AppendOptions options;
-  /** The partition of each batch, or null if the batch has been rejected. */
+  private final Function<PartitionBatch, Target> resolve;
+  /** The partition of each batch, or null if {@link #errors} has the reason why the batch cannot be appended. */
   private final @Nullable Target[] targets;
+  private final @Nullable OttlaException[] errors;
   private final SchemaValidator schemas;
   private final AppendOutcome[] outcomes;
   private final AtomicInteger pending = new AtomicInteger(1);
@@ -45,6 +46,10 @@ final class QueuedProduce {
   private final @Nullable Verification verification;
   private boolean verificationStarted;
   private long cost;
+  /** The index of the first batch that is neither appended nor rejected. */
+  private int next;
+  /** The turn of that batch while the request is held. */
+  private ProduceOrder.@Nullable Turn held;
   private int recordErrors;
   /** Created for the first batch whose topic has a schema. */
   private @Nullable BatchSchemaCheck schemaCheck;
@@ -52,27 +57,39 @@ final class QueuedProduce {
   /** The destination of a batch. */
   record Target(TopicImage topic, DirectPartition partition) {}
 
-  /** @param resolve returns a batch's partition, or throws {@link OttlaException} to reject the batch */
+  /**
+   * @param resolve returns a batch's partition, or throws {@link OttlaException} to reject the batch; it is called
+   *     again after the request has been held
+   */
   QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options,
       SchemaValidator schemas, @Nullable Verification verification, Function<PartitionBatch, Target> resolve) {
     this.verification = verification;
     this.schemas = schemas;
     this.batches = batches;
     this.options = options;
+    this.resolve = resolve;
     this.targets = new Target[batches.size()];
+    this.errors = new OttlaException[batches.size()];
     this.outcomes = new AppendOutcome[batches.size()];
     for (int i = 0; i < targets.length; i++) {
       ByteBuffer batch = batches.get(i).batch();
       // A compressed batch of any size can take too long for the event loop.
       cost +=
           BATCH_COST + (BatchFormat.compression(batch) == Compression.NONE ? batch.remaining() : EventLoop.MAX_BYTES);
-      try {
-        Target target = resolve.apply(batches.get(i));
-        targets[i] = target;
-        cost += target.topic().hasSchema() ? EventLoop.MAX_BYTES : 0; // validation never runs on the event loop
-      } catch (OttlaException e) {
-        outcomes[i] = AppendOutcome.Failed.of(e);
-      }
+      resolve(i);
+      Target target = targets[i];
+      // Validation never runs on the event loop.
+      cost += target != null && target.topic().hasSchema() ? EventLoop.MAX_BYTES : 0;
+    }
+  }
+
+  private void resolve(int index) {
+    try {
+      targets[index] = resolve.apply(batches.get(index));
+      errors[index] = null;
+    } catch (OttlaException e) {
+      targets[index] = null;
+      errors[index] = e;
     }
   }
 
@@ -104,40 +121,80 @@ final class QueuedProduce {
           verification.add(i, new TopicIdPartition(target.topic().id(), batch.partition()), producer);
         }
       } catch (OttlaException e) {
-        reject(i, e);
+        targets[i] = null;
+        errors[i] = e;
       }
     }
     return verification.send();
   }
 
-  /** Appends the batches in order, and then requests one flush for all of them. Never throws. */
-  void append(RetryDetector retries, DecompressionLimit decompression, MonotonicClock clock) {
-    for (int i = 0; i < targets.length; i++) {
-      PartitionBatch batch = batches.get(i);
-      boolean oldest = retries.onArrival(batch);
-      Target target = targets[i];
-      try {
-        if (target != null) {
-          await(i, target.partition().append(batch.batch(), oldest, options, decompression,
-              valueCheck(target.topic(), decompression), verification == null ? 0 : verification.serial(i)));
-        }
-      } catch (UnknownProducerException e) {
-        retries.onUnknownProducer(batch, clock.millis());
-        reject(i, e);
-      } catch (OttlaException e) {
-        reject(i, e);
-      } catch (RuntimeException e) {
-        LOG.error("event=produce_failed topic={} partition={}", batch.topic(), batch.partition(), e);
-        outcomes[i] = new AppendOutcome.Failed(ErrorCode.INTERNAL,
-            "Internal broker error; the records may have been written.");
+  /**
+   * Appends the remaining batches in order, and then requests one flush for all of them. Never throws.
+   *
+   * @param heldMs how long the connection's requests have been held since this one arrived
+   * @return false if a batch is held, in which case the caller must call this method again after a delay
+   */
+  boolean append(ProduceOrder order, DecompressionLimit decompression, long heldMs) {
+    int first = next;
+    while (next < targets.length) {
+      ProduceOrder.Turn turn = held == null ? order.next(batches.get(next), options) : held;
+      held = append(next, turn, decompression, heldMs) ? null : turn;
+      if (held != null) {
+        break;
       }
+      next++;
     }
-    for (Target target : targets) {
+    for (int i = first; i < next; i++) {
+      Target target = targets[i];
       if (target != null) {
         target.partition().flush();
       }
     }
+    if (held != null) {
+      return false;
+    }
     countDown();
+    return true;
+  }
+
+  /** Returns false if the batch is held. */
+  private boolean append(int index, ProduceOrder.Turn turn, DecompressionLimit decompression, long heldMs) {
+    PartitionBatch batch = batches.get(index);
+    long memoryBefore = options.memory().bytes();
+    try {
+      // The metadata and the ACLs may have changed during the wait. A verification covers only the known partitions.
+      if (heldMs > 0 && verification == null) {
+        resolve(index);
+      }
+      Target target = targets[index];
+      if (target == null) {
+        throw Objects.requireNonNull(errors[index]);
+      }
+      // As a check of the values, the order is examined last, so that the client learns of any other obstacle.
+      Consumer<ByteBuffer> check = turn.isBlocked() ? QueuedProduce::rejectOvertaking
+          : valueCheck(target.topic(), decompression);
+      await(index, target.partition().append(batch.batch(), turn.isOldest(), options, decompression, check,
+          verification == null ? 0 : verification.serial(index)));
+      turn.onAppended();
+    } catch (OttlaException e) {
+      options.memory().tryHold(memoryBefore);
+      // A failed verification would not be repeated.
+      if ((verification == null || (targets[index] != null && !verification.hasFailed()))
+          && turn.shouldHold(e, heldMs)) {
+        return false;
+      }
+      turn.onRejected(e);
+      reject(index, e);
+    } catch (RuntimeException e) {
+      LOG.error("event=produce_failed topic={} partition={}", batch.topic(), batch.partition(), e);
+      outcomes[index] = new AppendOutcome.Failed(ErrorCode.INTERNAL,
+          "Internal broker error; the records may have been written.");
+    }
+    return true;
+  }
+
+  private static void rejectOvertaking(ByteBuffer batch) {
+    throw new ProduceOrder.OvertakingException();
   }
 
   private @Nullable Consumer<ByteBuffer> valueCheck(TopicImage topic, DecompressionLimit decompression) {

@@ -76,6 +76,10 @@ final class Verification {
     });
   }
 
+  boolean hasFailed() {
+    return failure != null;
+  }
+
   /**
    * Returns the serial number of the transaction, or 0 for a batch that was not included.
    *

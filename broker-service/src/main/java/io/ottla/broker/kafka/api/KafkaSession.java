@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka.api;
 
+import io.ottla.broker.gateway.direct.ProducerConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -13,4 +14,7 @@ public interface KafkaSession {
    * waiting then. Each request has its own future, so callbacks do not accumulate.
    */
   CompletableFuture<Void> disconnected();
+
+  /** Returns a handle to the connection that may be kept after the current request. */
+  ProducerConnection producerConnection();
 }

@@ -68,7 +68,8 @@ public final class ProduceApis implements KafkaApi.Family {
     short version = call.version();
     int timeoutMs = acks == -1 ? request.timeout() : Math.max(request.timeout(), MIN_FLUSH_TIMEOUT_MS);
     AuthorizedPartitions partitions = gateways.partitions(call.context());
-    ProduceQueue queue = call.session().state(ProduceQueue.class, partitions::newProduceQueue);
+    ProduceQueue queue =
+        call.session().state(ProduceQueue.class, () -> partitions.newProduceQueue(call.session().producerConnection()));
     var options = new DirectPartition.AppendOptions(acks, timeoutMs, call.memory());
     Consumer<PartitionBatch> check = batch -> checkCodec(batch, version);
     CompletableFuture<List<AppendOutcome>> appended;

@@ -8,6 +8,7 @@ import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.direct.DirectGateway;
+import io.ottla.broker.gateway.direct.ProduceQueue;
 import io.ottla.broker.group.KafkaGroupSettings;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.groups.GroupApis;
@@ -90,6 +91,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   /** The producer ids below this one are allocated. */
   static final long ALLOCATED_IDS = 1_000;
   static final Caller ALICE = Caller.user("alice", "127.0.0.1");
+  private static final int SESSION_MS = 3_000;
 
   final MemoryDisk disk = new MemoryDisk();
   final MetadataLog metadata = MetadataLog.withBrokers(2);
@@ -101,11 +103,17 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   final ScriptedTransactions transactions = new ScriptedTransactions();
   /** Whether the broker has lost contact with the controllers, so that it cannot authorize requests. */
   volatile boolean aclsOutdated;
+  /** Repeats the appends of held requests. By default, their time passes immediately. */
+  volatile ProduceQueue.Timer timer = (task, _) -> task.run();
+  /** The gateway's clock. Each reading advances it. */
+  final AtomicLong ticks = new AtomicLong();
+  final BrokerSession session;
 
   private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {});
   private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
   // The budget is so small that each log keeps only the minimum number of producers.
   private final LogStore store = new LogStore(disk, LogConfig.DEFAULT.within(LogBudget.of(1 << 18, () -> 0)));
+  private final AtomicLong pausedMs = new AtomicLong();
   private final LogDir dir;
   private final PartitionContext context;
   private volatile SecurityImage security = SecurityImage.EMPTY;
@@ -116,7 +124,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     dir = new LogDir("dir", new UUID(2, 1), store, new DirectoryState(disk), List.of());
     dir.flushLoop().start();
     BrokerClock clock = new BrokerClock(() -> 0, () -> NOW, List.of());
-    BrokerSession session = new BrokerSession(1, 600_000, clock, () -> NOW, new MetadataCatalog());
+    session = new BrokerSession(1, SESSION_MS, pausedMs::get, () -> NOW, new MetadataCatalog());
     Leases.grant(session);
     context = new PartitionContext(clock, session, this, true, purgatory,
         this::flush, (_, _) -> {}, (_, _) -> {}, _ -> {}, new LongAdder(),
@@ -146,7 +154,6 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   }
 
   ClientGateways gateways() {
-    AtomicLong ticks = new AtomicLong();
     GatewayFactory factory = mock(GatewayFactory.class);
     when(factory.direct()).thenReturn(new DirectGateway(this, id -> {
       Partition partition = hosted.get(id);
@@ -155,7 +162,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
       // Without an id, the gateway's deadline passes after two attempts.
       ticks.addAndGet(3_000);
       return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
-    }, ticks::incrementAndGet, loop, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records))));
+    }, ticks::incrementAndGet, loop, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)),
+        (task, delayMs) -> timer.schedule(task, delayMs)));
     when(factory.transactions()).thenReturn(transactions);
     Access access = new Access(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,"
@@ -247,6 +255,16 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     return RecordBatches.records(log.verified(log.read(0, Integer.MAX_VALUE, Long.MAX_VALUE)), 0, Long.MAX_VALUE)
         .stream()
         .map(one -> new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)).toList();
+  }
+
+  /** Acts as if the process had been paused. The metadata is outdated until the session gets a new lease. */
+  void pause() {
+    pausedMs.addAndGet(SESSION_MS);
+  }
+
+  @Override
+  public boolean outdated() {
+    return session.outdated();
   }
 
   /** Runs the event loop until it has no tasks. */

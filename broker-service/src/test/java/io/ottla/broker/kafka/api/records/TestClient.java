@@ -2,6 +2,7 @@ package io.ottla.broker.kafka.api.records;
 
 import static org.mockito.Mockito.mock;
 
+import io.ottla.broker.gateway.direct.ProducerConnection;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
@@ -33,10 +34,14 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to a {@link TestBroker}. Every request and response is serialized and parsed. */
-final class TestClient implements KafkaSession {
+final class TestClient implements KafkaSession, ProducerConnection {
   final CompletableFuture<Void> closed = new CompletableFuture<>();
   HeldMemory memory = HeldMemory.unlimited();
   int produceVersion = 9;
+  long idleMs;
+  boolean stopping;
+  /** Whether the broker has decided to close the connection. */
+  boolean closing;
 
   private final TestBroker broker;
   private final Map<Class<?>, Object> state = new HashMap<>();
@@ -121,5 +126,30 @@ final class TestClient implements KafkaSession {
   @Override
   public CompletableFuture<Void> disconnected() {
     return closed;
+  }
+
+  @Override
+  public ProducerConnection producerConnection() {
+    return this;
+  }
+
+  @Override
+  public long idleMs() {
+    return idleMs;
+  }
+
+  @Override
+  public boolean isClientGone() {
+    return closed.isDone();
+  }
+
+  @Override
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  @Override
+  public void closeAfterResponses() {
+    closing = true;
   }
 }

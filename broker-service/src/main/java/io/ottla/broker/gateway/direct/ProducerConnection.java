@@ -1,0 +1,19 @@
+package io.ottla.broker.gateway.direct;
+
+/** The network connection whose requests a {@link ProduceQueue} appends. Thread-safe; no method blocks. */
+public interface ProducerConnection {
+  /**
+   * Returns the total time for which the connection has waited for a request while it had none in progress. A pause of
+   * the broker's process does not count, because requests may have arrived in the meantime.
+   */
+  long idleMs();
+
+  /** Returns whether the client can no longer receive responses, so that it may retry on another connection. */
+  boolean isClientGone();
+
+  /** Returns whether the broker is waiting for the connection's requests in order to shut down. */
+  boolean isStopping();
+
+  /** Sends the responses to the requests in progress, discards all later requests, and closes the connection. */
+  void closeAfterResponses();
+}

@@ -1,0 +1,49 @@
+package io.ottla.broker.kafka;
+
+import io.ottla.broker.gateway.direct.ProducerConnection;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The state that a {@link KafkaConnection} shares with its produce requests. Thread-safe. */
+final class ConnectionState implements ProducerConnection {
+  private final AtomicLong idleChecks = new AtomicLong();
+  private volatile boolean clientGone;
+  private volatile boolean stopping;
+  private volatile boolean closesAfterResponses;
+
+  /** Records that a periodic check has found no request in progress. A paused process makes no checks. */
+  void onIdleCheck() {
+    idleChecks.incrementAndGet();
+  }
+
+  @Override
+  public long idleMs() {
+    return idleChecks.get() * KafkaServer.CHECK_INTERVAL_MS;
+  }
+
+  void onClientGone() {
+    clientGone = true;
+  }
+
+  @Override
+  public boolean isClientGone() {
+    return clientGone;
+  }
+
+  void stop() {
+    stopping = true;
+  }
+
+  @Override
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  @Override
+  public void closeAfterResponses() {
+    closesAfterResponses = true;
+  }
+
+  boolean closesAfterResponses() {
+    return closesAfterResponses;
+  }
+}

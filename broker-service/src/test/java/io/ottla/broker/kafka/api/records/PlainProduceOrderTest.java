@@ -1,0 +1,246 @@
+package io.ottla.broker.kafka.api.records;
+
+import static io.ottla.broker.kafka.api.records.TestClient.batch;
+import static io.ottla.broker.kafka.api.records.TestClient.error;
+import static org.apache.kafka.common.protocol.Errors.NONE;
+import static org.apache.kafka.common.protocol.Errors.NOT_ENOUGH_REPLICAS;
+import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.lifecycle.Leases;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.Compression;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The batches of a producer without idempotence stay in order across temporary rejections. */
+@Timeout(120)
+class PlainProduceOrderTest {
+  private final TestBroker broker = new TestBroker();
+  private final TestClient client = new TestClient(broker);
+  private final Queue<Runnable> held = new ArrayDeque<>();
+  private long heldMs;
+
+  @BeforeEach
+  void start() {
+    broker.create("t", 1);
+    broker.timer = (task, delayMs) -> {
+      heldMs += delayMs;
+      held.add(task);
+    };
+  }
+
+  @AfterEach
+  void stop() {
+    broker.close();
+  }
+
+  private CompletableFuture<Errors> begin(int acks, ByteBuffer batch) {
+    var response = client.begin(TestClient.request("t", batch).setAcks((short) acks).setTimeoutMs(30_000));
+    broker.runLoop();
+    return response.thenApply(List::getFirst).thenApply(TestClient::error);
+  }
+
+  private <T> T await(CompletableFuture<T> response) {
+    broker.runLoop();
+    while (!held.isEmpty()) {
+      held.remove().run();
+    }
+    return response.join();
+  }
+
+  /** Sends one batch for each string, with a record for each of its characters. */
+  private List<Errors> send(String... batches) {
+    return Stream.of(batches).map(one -> begin(-1, PlainProducer.batch(List.of(one.split(""))))).toList().stream()
+        .map(this::await).toList();
+  }
+
+  /** Makes the partition reject the batches for longer than the broker holds them. */
+  private void rejectDuringOutage(String... batches) {
+    Outage.TOO_FEW_REPLICAS.begin(broker, "t");
+    assertThat(send(batches)).containsOnly(NOT_ENOUGH_REPLICAS);
+    Outage.TOO_FEW_REPLICAS.end(broker, "t");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PAUSE, -1", "PAUSE, 1", "PAUSE, 0", "NO_LEASE, 1", "NO_LEADER, -1", "NO_LEADER, 0",
+      "TOO_FEW_REPLICAS, -1", "FULL_DISK, -1", "FULL_DISK, 0", "OUTDATED_ACLS, -1", "OUTDATED_ACLS, 0"})
+  void aShortOutageOnlyDelaysTheBatches(Outage outage, int acks) {
+    outage.begin(broker, "t");
+    var first = begin(acks, batch("a"));
+    var second = begin(acks, batch("b"));
+    held.remove().run();
+    outage.end(broker, "t");
+    var third = begin(acks, batch("c"));
+    assertThat(broker.values("t")).isEmpty();
+    assertThat(Stream.of(first, second, third).map(this::await)).containsOnly(NONE);
+    assertThat(broker.values("t")).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void aBatchWaitsForTheMemoryOfItsConvertedCopy() {
+    broker.configure("t", 1 << 20, AppendLimits.DEFAULT, Compression.GZIP);
+    MemoryBudget budget = new MemoryBudget(1 << 20);
+    client.memory = budget.open(MemoryUse.PRODUCE);
+    var other = budget.open(MemoryUse.PRODUCE);
+    other.holdAnyway(budget.limit());
+    String large = "a".repeat(1_000);
+    var first = begin(-1, batch(large));
+    var second = begin(-1, batch("b"));
+    other.close();
+    assertThat(Stream.of(first, second).map(this::await)).containsOnly(NONE);
+    assertThat(broker.values("t")).containsExactly(large, "b");
+  }
+
+  @Test
+  void aLeaderWithoutALeaseStoresABatchWithAcks0() {
+    Leases.revoke(broker.session);
+    assertThat(begin(0, batch("a"))).isCompletedWithValue(NONE);
+    assertThat(broker.values("t")).containsExactly("a");
+  }
+
+  @Test
+  void aHeldBatchIsRejectedAsSoonAsAnotherBrokerLeads() {
+    broker.metadata.create("two", 1, 1, 2);
+    broker.host("two");
+    broker.pause();
+    var response = client.begin("two", batch("a"));
+    broker.runLoop();
+    assertThat(response).isNotDone();
+    broker.change("two", List.of(1, 2), 2, 1);
+    Leases.grant(broker.session);
+    held.remove().run();
+    assertThat(response.thenApply(TestClient::error)).isCompletedWithValue(NOT_LEADER_OR_FOLLOWER);
+    broker.change("two", List.of(1), 1, 1);
+    assertThat(error(client.produce("two", batch("b")))).as("the client has sent a elsewhere").isEqualTo(NONE);
+  }
+
+  @Test
+  void aLongOutageDelaysTheConnectionOnlyOnce() {
+    Outage.TOO_FEW_REPLICAS.begin(broker, "t");
+    assertThat(send("a", "b", "c")).containsOnly(NOT_ENOUGH_REPLICAS);
+    assertThat(heldMs).isBetween(4_500L, 5_500L);
+    assertThat(begin(-1, batch("a"))).isCompletedWithValue(NOT_ENOUGH_REPLICAS);
+    assertThat(begin(-1, batch("d"))).isCompletedWithValue(NOT_ENOUGH_REPLICAS);
+    broker.create("other", 1);
+    assertThat(error(client.produce("other", batch("x")))).isEqualTo(NONE);
+  }
+
+  @Test
+  void aHoldEndsBeforeTheClientsTimeout() {
+    broker.pause();
+    var response = client.begin(TestClient.request("t", batch("a")).setTimeoutMs(1_000));
+    assertThat(await(response)).map(TestClient::error).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(heldMs).isBetween(400L, 999L);
+  }
+
+  @Test
+  void aClientThatHasDisconnectedLeavesNoBatchesBehindUnlessItExpectsNoResponse() {
+    broker.pause();
+    var first = begin(-1, batch("a"));
+    client.closed.complete(null);
+    held.remove().run();
+    var unacknowledged = begin(0, batch("z"));
+    var second = begin(-1, batch("b"));
+    Leases.grant(broker.session);
+    assertThat(Stream.of(first, unacknowledged, second).map(this::await))
+        .containsExactly(NOT_LEADER_OR_FOLLOWER, NONE, NOT_LEADER_OR_FOLLOWER);
+    assertThat(broker.values("t")).containsExactly("z");
+  }
+
+  @Test
+  void aStoppingBrokerHoldsNothing() {
+    client.stopping = true;
+    broker.pause();
+    assertThat(begin(0, batch("a"))).isCompletedWithValue(NOT_LEADER_OR_FOLLOWER);
+  }
+
+  @Test
+  void unchangedRetriesAreAcceptedInTheOriginalOrder() {
+    rejectDuringOutage("a", "b");
+    assertThat(send("c", "b", "a")).containsExactly(NOT_LEADER_OR_FOLLOWER, NOT_LEADER_OR_FOLLOWER, NONE);
+    assertThat(send("c", "b", "c", "d")).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE, NONE, NONE);
+    assertThat(broker.values("t")).containsExactly("a", "b", "c", "d");
+    assertThat(client.closing).isFalse();
+  }
+
+  @Test
+  void aRebuiltRetryIsAcceptedOnlyIfItCannotSkipRecords() {
+    rejectDuringOutage("a", "b");
+    assertThat(send("ac", "abc", "d")).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE, NONE);
+    assertThat(broker.values("t")).containsExactly("a", "b", "c", "d");
+    assertThat(client.closing).isFalse();
+  }
+
+  @Test
+  void aBatchDoesNotOvertakeOneThatArrivedBeforeItsTopicWasKnown() {
+    assertThat(error(client.produce("new", batch("a")))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    broker.create("new", 1);
+    assertThat(Stream.of("b", "a", "b").map(value -> error(client.produce("new", batch(value)))))
+        .containsExactly(NOT_LEADER_OR_FOLLOWER, NONE, NONE);
+  }
+
+  @Test
+  void aClientThatDoesNotRetryContinuesAfterItWasIdle() {
+    rejectDuringOutage("a");
+    client.idleMs += 2_000;
+    assertThat(send("b")).containsExactly(NONE);
+  }
+
+  @Test
+  void aBusyClientThatDoesNotRetryIsDisconnectedInsteadOfStayingBlocked() {
+    rejectDuringOutage("a");
+    assertThat(send("b")).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(client.closing).isFalse();
+    broker.ticks.addAndGet(3_000);
+    assertThat(send("c")).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(client.closing).isTrue();
+  }
+
+  @Test
+  void aPermanentRejectionDoesNotBlockLaterBatches() {
+    rejectDuringOutage("a".repeat(100));
+    broker.configure("t", 1 << 20, new AppendLimits(200, 0), null);
+    assertThat(send("a".repeat(100), "b", "b".repeat(100), "c"))
+        .containsExactly(Errors.MESSAGE_TOO_LARGE, NONE, Errors.MESSAGE_TOO_LARGE, NONE);
+  }
+
+  @Test
+  void theOrderAlsoHoldsForMorePartitionsThanAConnectionTracks() {
+    broker.timer = (task, _) -> task.run();
+    int partitions = 300;
+    client.produce(TestClient.request("new", Stream.generate(() -> batch("a")).limit(partitions)
+        .toArray(ByteBuffer[]::new)));
+    broker.create("new", partitions);
+    List<PartitionProduceResponse> later = client.produce(TestClient.request("new",
+        Stream.generate(() -> batch("b")).limit(partitions).toArray(ByteBuffer[]::new)));
+    assertThat(later).map(TestClient::error).containsOnly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(client.closing).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyRecordIsWrittenOnceAndInOrderUnderRandomOutages(PlainProducer.Style style) {
+    for (int seed = 0; seed < 15; seed++) {
+      String topic = "seed-" + seed;
+      broker.create(topic, 1);
+      List<String> sent = new PlainProducer(broker, topic, style, seed).run();
+      assertThat(broker.values(topic)).as("seed %d", seed).isEqualTo(sent);
+    }
+  }
+}
