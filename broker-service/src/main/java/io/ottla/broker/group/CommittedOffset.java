@@ -11,4 +11,10 @@ package io.ottla.broker.group;
  * @param metadataIndex the index of a metadata image that contains the topic
  */
 public record CommittedOffset(Position position, String metadata, long committedAtMs, boolean isStart,
-    long metadataIndex) {}
+    long metadataIndex) {
+
+  /** Returns whether consumers can resume here. Kafka clients commit a negative offset to mean "no offset". */
+  boolean isPosition() {
+    return position.offset() >= 0;
+  }
+}

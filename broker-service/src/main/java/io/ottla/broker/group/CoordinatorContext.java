@@ -90,11 +90,12 @@ class CoordinatorContext {
 
   /**
    * Returns the group's offset in a partition. The lookup is by topic id, so a re-created topic never inherits the
-   * offsets of an earlier topic with the same name.
+   * offsets of an earlier topic with the same name. A negative offset counts as none.
    */
   @Nullable
   CommittedOffset committed(Group group, TopicIdPartition partition) {
-    return group.offsets().get(partition);
+    CommittedOffset stored = group.offsets().get(partition);
+    return stored != null && stored.isPosition() ? stored : null;
   }
 
   /** Returns whether a Kafka member's offset request is from its current generation or epoch. */
@@ -164,6 +165,12 @@ class CoordinatorContext {
   /** Returns whether all brokers can read the records of this metadata level. */
   boolean hasLevel(int required) {
     return level >= required;
+  }
+
+  /** Returns the offset to store for a commit. Older brokers cannot handle a negative one, so it then deletes. */
+  @Nullable
+  CommittedOffset storable(CommittedOffset offset) {
+    return offset.isPosition() || hasLevel(MetadataLevel.RELEASE_0_3) ? offset : null;
   }
 
   void updateBrokers(LongPredicate serving) {

@@ -213,7 +213,7 @@ public final class GroupOffsets {
     SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
     if (group != null) {
       group.offsets().forEach((partition, offset) -> {
-        if (withStarts || !offset.isStart()) {
+        if (offset.isPosition() && (withStarts || !offset.isStart())) {
           context.topics().topic(partition.topicId())
               .ifPresent(topic -> found.put(new TopicPartition(topic.name(), partition.partition()), offset));
         }

@@ -39,8 +39,8 @@ public final class KafkaOffsets {
   }
 
   /**
-   * Commits offsets, and returns the errors of the partitions that were left out. A negative offset deletes the stored
-   * one, because it means "no offset" to Kafka clients.
+   * Commits offsets, and returns the errors of the partitions that were left out. A negative offset is stored for
+   * {@link #fetch}, because some clients tell -1 (latest) from -2 (earliest). Other readers see no offset.
    *
    * @param user the authenticated user to charge, or null
    */
@@ -56,7 +56,7 @@ public final class KafkaOffsets {
       }
       List<OfOffset> commits = new ArrayList<>();
       for (OfOffset commit : valid) {
-        if (Objects.requireNonNull(commit.offset()).position().offset() >= 0) {
+        if (context.storable(Objects.requireNonNull(commit.offset())) != null) {
           commits.add(commit);
         } else if (hasOffset(group, commit.partition())) {
           commits.add(new OfOffset(group.id(), commit.partition(), null));
@@ -164,7 +164,7 @@ public final class KafkaOffsets {
       SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
       for (TopicPartition partition : wanted == null ? context.named(group.offsets().keySet()) : wanted) {
         TopicIdPartition id = find(partition);
-        CommittedOffset offset = id == null ? null : context.committed(group, id);
+        CommittedOffset offset = id == null ? null : group.offsets().get(id);
         if (offset != null) {
           found.put(partition, offset);
         }

@@ -151,7 +151,8 @@ final class NewPartitions {
         UUID id = first.topicId();
         int count = before.topic(id).map(Topic::partitions).orElse(0);
         if (count > 0 && after.topic(id).map(Topic::partitions).orElse(0) > count
-            && group.offsets().subMap(first, new TopicIdPartition(id, count)).size() == count) {
+            && group.offsets().subMap(first, new TopicIdPartition(id, count)).values().stream()
+                .filter(CommittedOffset::isPosition).count() == count) {
           grown.put(id, count);
         }
       }

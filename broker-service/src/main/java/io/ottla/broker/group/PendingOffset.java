@@ -5,6 +5,6 @@ package io.ottla.broker.group;
  *
  * @param serial the transaction's serial number among those of its producer id
  * @param order higher than that of every offset that was staged earlier in the group
- * @param offset a negative position deletes the committed offset, as in a plain commit of a Kafka client
+ * @param offset its position may be negative, as in a plain commit of a Kafka client
  */
 record PendingOffset(long serial, long order, CommittedOffset offset) {}

@@ -129,10 +129,9 @@ public final class TransactionalOffsets {
         member -> committed.forEach(entry -> member.advanceTo(entry.partition(), entry.value().offset().position())));
   }
 
-  private static OfOffset asCommit(OfPending entry, Now now) {
+  private OfOffset asCommit(OfPending entry, Now now) {
     CommittedOffset staged = entry.value().offset();
-    return new OfOffset(entry.group(), entry.partition(), staged.position().offset() < 0
-        ? null
-        : new CommittedOffset(staged.position(), staged.metadata(), now.epochMs(), false, staged.metadataIndex()));
+    return new OfOffset(entry.group(), entry.partition(), context.storable(
+        new CommittedOffset(staged.position(), staged.metadata(), now.epochMs(), false, staged.metadataIndex())));
   }
 }
