@@ -9,9 +9,24 @@ package io.ottla.broker.group;
  *     takes over also starts here. Otherwise, if the first member started at the log end and failed before its first
  *     commit, the group would skip the records in between
  * @param metadataIndex the index of a metadata image that contains the topic
+ * @param abandonedAtMs when the coordinator found that the group has members but none of them consumes the topic, in
+ *     milliseconds since the epoch, or {@link #IN_USE}
  */
 public record CommittedOffset(Position position, String metadata, long committedAtMs, boolean isStart,
-    long metadataIndex) {
+    long metadataIndex, long abandonedAtMs) {
+  static final long IN_USE = -1;
+
+  public CommittedOffset(Position position, String metadata, long committedAtMs, boolean isStart, long metadataIndex) {
+    this(position, metadata, committedAtMs, isStart, metadataIndex, IN_USE);
+  }
+
+  boolean isAbandoned() {
+    return abandonedAtMs != IN_USE;
+  }
+
+  CommittedOffset abandonedAt(long atMs) {
+    return new CommittedOffset(position, metadata, committedAtMs, isStart, metadataIndex, atMs);
+  }
 
   /** Returns whether consumers can resume here. Kafka clients commit a negative offset to mean "no offset". */
   boolean isPosition() {

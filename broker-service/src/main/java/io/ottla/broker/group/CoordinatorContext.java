@@ -238,7 +238,11 @@ class CoordinatorContext {
           "The name " + group + " belongs to a queue or a subscription. Use another name for the consumer group.");
     }
     markSettled(entries);
-    guard(() -> store.write(entries, user));
+    Group known = group == null ? null : store.groups().get(group);
+    List<? extends GroupEntry> all =
+        known != null && known.hasAbandonedOffsets() ? AbandonedOffsets.withReclaimed(known, entries, topics())
+            : entries;
+    guard(() -> store.write(all, user));
   }
 
   /** Writes changes that no client has requested, such as fencing a member. {@link GroupLimits} does not apply. */

@@ -30,6 +30,7 @@ final class Group {
   private @Nullable RebalanceRound round;
   private @Nullable Topics regexesCheckedFor;
   private int pendingRejoins;
+  private int abandonedOffsets;
   private long offsetBytes;
   private long memberBytes;
   private @Nullable String user;
@@ -48,6 +49,10 @@ final class Group {
 
   SortedMap<TopicIdPartition, CommittedOffset> offsets() {
     return offsets;
+  }
+
+  boolean hasAbandonedOffsets() {
+    return abandonedOffsets > 0;
   }
 
   PendingOffsets pending() {
@@ -190,6 +195,8 @@ final class Group {
       case GroupEntry.OfOffset(String _, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
         CommittedOffset before = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);
         offsetBytes += HeapCost.ofOffset(offset) - HeapCost.ofOffset(before);
+        abandonedOffsets +=
+            (offset != null && offset.isAbandoned() ? 1 : 0) - (before != null && before.isAbandoned() ? 1 : 0);
       }
     }
   }

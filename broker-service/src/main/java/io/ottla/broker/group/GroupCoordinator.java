@@ -14,6 +14,7 @@ import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.record.Murmur2;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -243,7 +244,8 @@ public final class GroupCoordinator {
         }
       }
     }
-    context.writeOwn(expiration.due(() -> readableGroups().iterator(), context.topics(), now));
+    context.writeOwn(expiration.due(() -> readableGroups().iterator(), context.topics(),
+        context.hasLevel(MetadataLevel.RELEASE_0_3), now));
     return failures;
   }
 

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A Kafka client's member record has version 2, in which the fields of {@link KafkaRecordFormat} follow the seeks.
- * If the member has assignment epochs, they come last, and the record has version 3.
+ * If the member has assignment epochs, they come last, and the record has version 3. An abandoned offset has
+ * version 2, which ends with the time of the abandonment. Both versions require metadata level 4.
  */
 final class GroupRecordFormat {
   private static final int EMPTIED = 1;
@@ -48,6 +49,7 @@ final class GroupRecordFormat {
   private static final int VERSION = 1;
   private static final int KAFKA_MEMBER_VERSION = 2;
   private static final int ASSIGNMENT_EPOCHS_VERSION = 3;
+  private static final int ABANDONED_OFFSET_VERSION = 2;
 
   private GroupRecordFormat() {
   }
@@ -60,7 +62,8 @@ final class GroupRecordFormat {
           new RecordWriter(MEMBER).text(group).text(member).bytes(), state == null ? null : member(state));
       case OfOffset(String group, TopicIdPartition partition, @Nullable CommittedOffset offset) -> new StateRecord(
           new RecordWriter(OFFSET).text(group).id(partition.topicId()).number(partition.partition()).bytes(),
-          offset == null ? null : offset(new RecordWriter(VERSION), offset));
+          offset == null ? null
+              : offset(new RecordWriter(offset.isAbandoned() ? ABANDONED_OFFSET_VERSION : VERSION), offset));
       case OfPending(String group, long producerId, TopicIdPartition partition, @Nullable PendingOffset pending) ->
           new StateRecord(new RecordWriter(PENDING).text(group).number(producerId).id(partition.topicId())
               .number(partition.partition()).bytes(),
@@ -79,7 +82,7 @@ final class GroupRecordFormat {
     RecordReader value = bytes == null ? null : new RecordReader(bytes);
     int type = key.type();
     int version = value == null ? VERSION : value.type();
-    if (version < VERSION || version > (type == MEMBER ? ASSIGNMENT_EPOCHS_VERSION : VERSION)) {
+    if (version < VERSION || version > newestVersion(type)) {
       throw new MalformedStateException("unknown record version " + version);
     }
     GroupEntry entry = switch (type) {
@@ -88,9 +91,9 @@ final class GroupRecordFormat {
       case KAFKA_GROUP ->
           new GroupEntry.OfKafkaGroup(key.text(), value == null ? null : KafkaRecordFormat.readGroup(value));
       case OFFSET -> new OfOffset(key.text(), new TopicIdPartition(key.id(), key.natural()),
-          value == null ? null : offset(value));
+          value == null ? null : offset(value, version));
       case PENDING -> new OfPending(key.text(), key.number(), new TopicIdPartition(key.id(), key.natural()),
-          value == null ? null : new PendingOffset(value.number(), value.number(), offset(value)));
+          value == null ? null : new PendingOffset(value.number(), value.number(), offset(value, version)));
       default -> throw new MalformedStateException("unknown record type " + type);
     };
     key.end();
@@ -100,18 +103,27 @@ final class GroupRecordFormat {
     return entry;
   }
 
-  private static byte[] offset(RecordWriter out, CommittedOffset offset) {
-    return out.number(offset.position().offset()).number(offset.position().leaderEpoch())
-        .number(offset.committedAtMs()).flag(offset.isStart()).number(offset.metadataIndex()).text(offset.metadata())
-        .bytes();
+  private static int newestVersion(int type) {
+    return switch (type) {
+      case MEMBER -> ASSIGNMENT_EPOCHS_VERSION;
+      case OFFSET -> ABANDONED_OFFSET_VERSION;
+      default -> VERSION;
+    };
   }
 
-  private static CommittedOffset offset(RecordReader in) {
+  private static byte[] offset(RecordWriter out, CommittedOffset offset) {
+    out.number(offset.position().offset()).number(offset.position().leaderEpoch()).number(offset.committedAtMs())
+        .flag(offset.isStart()).number(offset.metadataIndex()).text(offset.metadata());
+    return (offset.isAbandoned() ? out.number(offset.abandonedAtMs()) : out).bytes();
+  }
+
+  private static CommittedOffset offset(RecordReader in, int version) {
     Position position = new Position(in.number(), in.integer());
     long committedAtMs = in.number();
     boolean isStart = in.flag();
     long metadataIndex = in.number();
-    return new CommittedOffset(position, in.text(), committedAtMs, isStart, metadataIndex);
+    return new CommittedOffset(position, in.text(), committedAtMs, isStart, metadataIndex,
+        version == ABANDONED_OFFSET_VERSION ? in.number() : CommittedOffset.IN_USE);
   }
 
   private static byte[] member(MemberState state) {

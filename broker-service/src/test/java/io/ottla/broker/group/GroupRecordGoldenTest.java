@@ -36,6 +36,7 @@ class GroupRecordGoldenTest {
     samples.put("emptied", new GroupEntry.Emptied(GROUP, TIME_MS));
     samples.put("emptied tombstone", new GroupEntry.Emptied(GROUP, null));
     samples.put("offset", new GroupEntry.OfOffset(GROUP, PARTITION, offset));
+    samples.put("offset abandoned", new GroupEntry.OfOffset(GROUP, PARTITION, offset.abandonedAt(TIME_MS + 1)));
     samples.put("offset tombstone", new GroupEntry.OfOffset(GROUP, PARTITION, null));
     samples.put("pending", new GroupEntry.OfPending(GROUP, PRODUCER.id(), PARTITION, new PendingOffset(9, 4, offset)));
     samples.put("pending tombstone", new GroupEntry.OfPending(GROUP, PRODUCER.id(), PARTITION, null));

@@ -119,7 +119,7 @@ class MixedGroupsTest extends KafkaFixture {
   }
 
   @Test
-  void eachPartitionOfACommitHasItsOwnResultAndANegativeOffsetDeletes() {
+  void eachPartitionOfACommitHasItsOwnResultAndANegativeOffsetIsNoCommit() {
     assertThat(accepted(coordinator.kafkaOffsets().commit(sender("", -1),
         List.of(new OffsetCommit(orders(0), at(3), ""),
             new OffsetCommit(orders(1), at(3), "x".repeat(4_097)), new OffsetCommit(orders(4), at(3), "")),

@@ -186,7 +186,7 @@ class TransactionalOffsetsTest extends KafkaFixture {
   }
 
   @Test
-  void aNegativeOffsetOfAKafkaClientDeletesTheCommit() {
+  void aNegativeOffsetOfAKafkaClientLeavesNoCommit() {
     accepted(commitForGroup(orders(0), 3));
     accepted(stageAs("", -1, 1, -1));
     failOver();
