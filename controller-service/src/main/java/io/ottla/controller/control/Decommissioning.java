@@ -129,9 +129,13 @@ final class Decommissioning {
     return entry.records();
   }
 
+  /** Returns how many more reassignments the controller may start on its own. */
+  static int availableSlots(MetadataImage image) {
+    return MAX_CONCURRENT_REASSIGNMENTS - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
+  }
+
   private static void startReassignment(MetadataImage image, Set<Integer> leaving, BoundedEntry entry) {
-    int availableSlots =
-        MAX_CONCURRENT_REASSIGNMENTS - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
+    int availableSlots = availableSlots(image);
     Replacements replacements = new Replacements(image);
     for (TopicImage topic : image.topics()) {
       boolean concerned = leaving.stream().anyMatch(id -> topic.shares().of(id).replicas() > 0);

@@ -55,7 +55,7 @@ final class PeriodicTasks {
     }
     return missingConfigs(image).or(() -> fencing(image, nowMs)).or(() -> elections(image))
         .or(() -> unlessEmpty(replicas.completions(image))).or(() -> unlessEmpty(replicas.drain(image)))
-        .or(() -> balance(image, nowMs));
+        .or(() -> unlessEmpty(replicas.growth(image))).or(() -> balance(image, nowMs));
   }
 
   /** Schedules an election scan, because unfencing a broker or changing a setting may make a replica electable. */

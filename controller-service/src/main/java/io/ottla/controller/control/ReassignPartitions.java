@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
@@ -37,8 +38,12 @@ final class ReassignPartitions {
         return change(image, target, counts);
       }, entry));
     }
-    long index = image.index() + (entry.records().isEmpty() ? 0 : 1);
-    return Decision.accept(entry.records(), new ReassignPartitionsResponse(List.copyOf(results), index), image.index());
+    // An operator who places a topic's replicas also decides their number.
+    List<MetadataRecord> records = new ArrayList<>(entry.records());
+    results.stream().filter(result -> result.error() == null).map(PartitionResult::topic).distinct()
+        .forEach(topic -> MissingReplicas.recordOfEnd(image, topic).ifPresent(records::add));
+    long index = image.index() + (records.isEmpty() ? 0 : 1);
+    return Decision.accept(records, new ReassignPartitionsResponse(List.copyOf(results), index), image.index());
   }
 
   private static PartitionResult evaluate(Target target, Supplier<Optional<PartitionChange>> validatedChange,

@@ -10,13 +10,15 @@ import java.util.List;
 
 /**
  * The active controller's background tasks for reassignments: completing them, and starting new ones to drain brokers
- * that are being decommissioned. Each task scans the image only after activation, or after an entry that could have
- * created work for it. This class is not thread-safe.
+ * that are being decommissioned or to add {@link MissingReplicas}. Each task scans the image only after activation, or
+ * after an entry that could have created work for it. This class is not thread-safe.
  */
 final class ReassignmentTasks {
   private final int maxEntryRecords;
   private boolean completionsMayBeDue = true;
   private boolean drainMayBeDue = true;
+  private boolean growthMayBeDue = true;
+  private boolean replicasAreMissing;
 
   ReassignmentTasks(int maxEntryRecords) {
     this.maxEntryRecords = maxEntryRecords;
@@ -28,6 +30,7 @@ final class ReassignmentTasks {
       return;
     }
     drainMayBeDue = true;
+    growthMayBeDue |= replicasAreMissing || !delta.createdTopics().isEmpty();
     completionsMayBeDue = completionsMayBeDue || !delta.changedBrokers().isEmpty()
         || delta.changedConfigs().stream().anyMatch(resource -> resource.type() != ConfigResource.Type.BROKER)
         || delta.changedPartitions().values().stream().anyMatch(PartitionState::reassigning);
@@ -71,6 +74,18 @@ final class ReassignmentTasks {
     }
     List<MetadataRecord> due = Decommissioning.next(image, new BoundedEntry(maxEntryRecords));
     drainMayBeDue = !due.isEmpty();
+    return due;
+  }
+
+  /** Returns the records of the next step that adds {@link MissingReplicas}, if one is due. */
+  List<MetadataRecord> growth(MetadataImage image) {
+    if (!growthMayBeDue) {
+      return List.of();
+    }
+    List<TopicImage> topics = MissingReplicas.topics(image);
+    replicasAreMissing = !topics.isEmpty();
+    List<MetadataRecord> due = MissingReplicas.next(image, topics, new BoundedEntry(maxEntryRecords));
+    growthMayBeDue = !due.isEmpty();
     return due;
   }
 }

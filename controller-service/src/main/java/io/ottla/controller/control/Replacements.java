@@ -4,6 +4,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,9 @@ import java.util.UUID;
  * thread-safe.
  */
 final class Replacements {
+  /** A position in a replica list that has no broker yet. */
+  private static final int VACANT = -1;
+
   private final MetadataImage image;
   private final List<BrokerRegistration> candidates;
   private final Map<Integer, Integer> replicas = new HashMap<>();
@@ -52,6 +56,13 @@ final class Replacements {
       given.merge(id, 1, Integer::sum);
     });
     return Optional.of(List.copyOf(replaced));
+  }
+
+  /** Returns the replica list with brokers appended up to a size, or empty if there are too few active brokers. */
+  Optional<List<Integer>> extend(TopicImage topic, List<Integer> target, int size) {
+    List<Integer> extended = new ArrayList<>(target);
+    extended.addAll(Collections.nCopies(size - target.size(), VACANT));
+    return replace(topic, extended, Set.of(VACANT));
   }
 
   private Optional<BrokerRegistration> choose(TopicImage topic, Map<Integer, Integer> given, List<Integer> taken,

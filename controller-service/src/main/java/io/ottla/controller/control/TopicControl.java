@@ -80,7 +80,9 @@ final class TopicControl {
             + "; retry with a new topic id.");
       }
     }
-    return create(image, request, true);
+    boolean usesDefault = request.replicationFactor() == null && request.assignments() == null;
+    return create(image, request, true,
+        usesDefault ? clusterNumber(image, ClusterConfigs.DEFAULT_REPLICATION_FACTOR, DEFAULT_REPLICATION) : 0);
   }
 
   /** Returns the existing topic to a client that retries a successful creation because the response was lost. */
@@ -117,7 +119,7 @@ final class TopicControl {
                 : STATE_PARTITIONS,
             replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null,
             offsets ? OFFSETS_CONFIGS : STATE_CONFIGS, false),
-        false);
+        false, clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR, DEFAULT_REPLICATION));
     List<MetadataRecord> records = new ArrayList<>(decision.records());
     String id = ((TopicRecord) records.getFirst()).topicId().toString();
     records.add(new ConfigRecord(ConfigResource.CLUSTER, internal.idSetting(), id));
@@ -127,13 +129,16 @@ final class TopicControl {
   /**
    * @param limited whether to enforce the brokers' replica limits; false for internal topics, because coordinators
    *     must work even on full brokers
+   * @param wantedFactor the configured replication factor before it was capped, or 0 if the client has chosen it
    */
-  private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean limited) {
+  private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean limited,
+      int wantedFactor) {
     checkName(image, request.name());
     List<List<Integer>> assignments = assignments(image, request);
     int replicationFactor = assignments.getFirst().size();
     SortedMap<String, String> configs = checkedConfigs(image, new TreeMap<>(request.configs()), replicationFactor);
     List<MetadataRecord> records = records(image, request, assignments, configs);
+    MissingReplicas.recordOfCreation(image, request.name(), wantedFactor, replicationFactor).ifPresent(records::add);
     checkSize(request.name(), records, replicationFactor);
     if (limited) {
       new ReplicaCounts(image).add(assignments, ErrorCode.INVALID_PARTITIONS);

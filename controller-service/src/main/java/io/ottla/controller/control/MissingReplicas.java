@@ -1,0 +1,89 @@
+package io.ottla.controller.control;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Adds the replicas that a topic did not get because its default replication factor was capped at the number of
+ * brokers. Clients can create topics, including the internal ones, while the brokers of a new cluster are still
+ * starting. The wanted factor is stored as a topic setting that clients can neither read nor change, so this class is
+ * stateless and a new active controller resumes where the previous one stopped.
+ */
+final class MissingReplicas {
+  private static final String SETTING = "ottla.wanted.replication.factor";
+
+  private MissingReplicas() {
+  }
+
+  /** Returns the record that belongs in the entry which creates a topic, if the topic gets too few replicas. */
+  static Optional<ConfigRecord> recordOfCreation(MetadataImage image, String topic, int wanted, int actual) {
+    return actual < wanted && image.level() >= MetadataLevel.RELEASE_0_3
+        ? Optional.of(new ConfigRecord(ConfigResource.topic(topic), SETTING, Integer.toString(wanted)))
+        : Optional.empty();
+  }
+
+  /** Returns the record that stops this task for a topic, or empty if the topic lacks no replicas. */
+  static Optional<ConfigRecord> recordOfEnd(MetadataImage image, String topic) {
+    return wanted(image, topic) == 0 ? Optional.empty()
+        : Optional.of(new ConfigRecord(ConfigResource.topic(topic), SETTING, null));
+  }
+
+  private static int wanted(MetadataImage image, String topic) {
+    return Integer.parseInt(image.configs(ConfigResource.topic(topic)).getOrDefault(SETTING, "0"));
+  }
+
+  static List<TopicImage> topics(MetadataImage image) {
+    return image.topics().stream().filter(topic -> wanted(image, topic.name()) > 0).toList();
+  }
+
+  /**
+   * Returns the records of the next step. A topic grows only when all its replicas can be placed, so that a cluster
+   * which is meant to stay smaller can still replace a broker by decommissioning it.
+   */
+  static List<MetadataRecord> next(MetadataImage image, List<TopicImage> topics, BoundedEntry entry) {
+    long brokers = image.brokers().values().stream()
+        .filter(broker -> broker.active() && ReplicaPlacer.mayTakeReplicas(image, broker)).count();
+    List<TopicImage> due = topics.stream().filter(topic -> wanted(image, topic.name()) <= brokers).toList();
+    if (due.isEmpty()) {
+      return List.of();
+    }
+    int slots = Decommissioning.availableSlots(image);
+    Replacements placement = new Replacements(image);
+    ReplicaCounts counts = new ReplicaCounts(image);
+    for (TopicImage topic : due) {
+      int wanted = wanted(image, topic.name());
+      if (topic.partitions().stream().allMatch(state -> state.target().size() >= wanted)) {
+        recordOfEnd(image, topic.name()).ifPresent(entry::offer);
+      }
+      for (int number = 0; number < topic.partitions().size() && entry.records().size() < slots; number++) {
+        PartitionState state = topic.partitions().get(number);
+        if (state.target().size() < wanted && !state.reassigning()) {
+          List<Integer> target = placement.extend(topic, state.target(), wanted).orElseThrow();
+          if (!image.isInternal(topic) && !fits(counts, target.subList(state.target().size(), wanted))) {
+            break;
+          }
+          ReassignPartitions.start(image, topic, number, state, target).ifPresent(entry::offer);
+        }
+      }
+    }
+    return entry.records();
+  }
+
+  private static boolean fits(ReplicaCounts counts, List<Integer> added) {
+    try {
+      counts.add(List.of(added), ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+      return true;
+    } catch (OttlaException e) {
+      return false;
+    }
+  }
+}
