@@ -87,6 +87,14 @@ final class BrokerControl {
               + ". Connect it to the controllers of its own cluster or, if its data is no longer needed, start it with"
               + " empty log.dirs (on Kubernetes, delete its PersistentVolumeClaim and then its pod).");
     }
+    // With a configured cluster.id, controllers that have lost their directories bootstrap again under the same id.
+    if (command.previousBrokerEpoch() > 0 && image.brokers().isEmpty()) {
+      return rejection(image, ErrorCode.INVALID_CLUSTER_ID,
+          "Broker " + command.brokerId() + " was registered in cluster " + settings.clusterId()
+              + " before, but these controllers know no broker. They have probably bootstrapped a new cluster from"
+              + " empty directories. Restore their metadata directories or, if the broker's data is no longer needed,"
+              + " start it with empty log.dirs.");
+    }
     if (command.brokerId() < 0 || command.directoryIds().isEmpty() || command.endpoints().isEmpty()
         || new HashSet<>(command.directoryIds()).size() != command.directoryIds().size()) {
       return rejection(image, ErrorCode.INVALID_REQUEST,

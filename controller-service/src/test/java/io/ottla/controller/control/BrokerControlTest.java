@@ -551,4 +551,13 @@ class BrokerControlTest {
     return new RegisterBrokerCommand(clusterId, good.brokerId(), good.incarnationId(), directories, good.endpoints(),
         good.rack(), good.features(), good.previousBrokerEpoch(), good.restartClass(), durability);
   }
+
+  @Test
+  void aBrokerWithDataDoesNotJoinAClusterThatWasBootstrappedAgainUnderTheSameId() {
+    RegisterBrokerCommand returning = TestCluster.withBrokers(1).registration(1);
+    TestCluster emptied = new TestCluster();
+
+    assertThat(emptied.control.register(returning, emptied.nowMs).result()).isInstanceOfSatisfying(
+        Decision.Rejected.class, rejected -> assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_CLUSTER_ID));
+  }
 }
