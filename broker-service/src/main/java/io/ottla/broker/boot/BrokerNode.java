@@ -205,13 +205,14 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       }
       BrokerClock time = new BrokerClock(clock, wallClock, logDirs.stream().map(LogDir::manifest).toList());
       brokerClock = time;
+      TransactionVerifier transactions = call -> verifier.join(call);
       ReplicaManager manager = new ReplicaManager(new ReplicaManager.Parts(logDirs, logConfig, config.broker(),
           session, controllers, new PeerFetchCalls(peers), time, random, this::fail, memory, observer,
-          peers.eventLoop()));
+          peers.eventLoop(), transactions));
       replicas = manager;
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
-          this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory, call -> verifier.join(call));
+          this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory, transactions);
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
@@ -303,7 +304,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
         : new Now(time.millis(), time.forRecords(), time.now().earliestMs());
   }
 
-  /** Sets how the group coordinators on this broker reach the transaction coordinators. */
+  /** Sets how the leaders and group coordinators on this broker reach the transaction coordinators. */
   public void verifyTransactionsWith(TransactionVerifier transactions) {
     verifier = transactions;
   }

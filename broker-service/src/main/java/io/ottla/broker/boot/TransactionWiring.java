@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.coordinator.MarkerCalls;
+import io.ottla.broker.coordinator.TransactionCall;
 import io.ottla.broker.gateway.ClusterTransactionGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.TransactionGateway;
@@ -24,7 +25,9 @@ import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -36,8 +39,10 @@ class TransactionWiring {
   @Bean(initMethod = "start")
   TransactionCoordinators transactionCoordinators(NodeConfig config, BrokerNode node, BrokerView view, StreamLoop peers,
       GatewayFactory gateways,
-      ProducerIdManager producerIds, MemoryBudget budget, MonotonicClock clock) {
-    MarkerCalls local = new LocalMarkers(node::partition);
+      ObjectProvider<TransactionGateway> gateway, ProducerIdManager producerIds, MemoryBudget budget,
+      MonotonicClock clock) {
+    MarkerCalls local = new LocalMarkers(node::partition, id -> CompletableFuture
+        .supplyAsync(() -> gateway.getObject().call(new TransactionCall.Describe(id)), THREADS));
     MarkerWriter markers =
         new MarkerWriter(view, local, at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget),
             gateways.groups(List.of(), () -> true), clock);

@@ -45,12 +45,14 @@ public final class DirectPartition {
   private final LocalReplica replica;
   private final PartitionLog log;
   private final PartitionContext context;
+  private final TransactionGuards guards;
 
   DirectPartition(Partition partition, LocalReplica replica, PartitionContext context) {
     this.partition = partition;
     this.replica = replica;
     this.log = replica.log();
     this.context = context;
+    this.guards = new TransactionGuards(log);
   }
 
   /**
@@ -69,11 +71,10 @@ public final class DirectPartition {
    * @param oldest see {@link io.ottla.broker.log.producer.ProducerStates#checkPipelined}
    * @param valueCheck throws {@link OttlaException} to reject a well-formed batch, unless the batch is already in the
    *     log; null if the topic accepts any value
-   * @param verifiedSerial the serial of the transaction that the coordinator has confirmed for this batch, or 0 if the
-   *     batch was not verified; see {@link #needsVerification}
+   * @param guard the result of {@link #beginVerification(ByteBuffer)}, after the coordinator's confirmation
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, boolean oldest, AppendOptions options,
-      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck, long verifiedSerial) {
+      DecompressionLimit decompression, @Nullable Consumer<ByteBuffer> valueCheck, @Nullable VerificationGuard guard) {
     long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     // The log detects the retry of a batch only if the batch survives a leader change.
@@ -85,7 +86,7 @@ public final class DirectPartition {
           : decompression.run(() -> inStoredForm(sent, nowMs, options.memory()));
       OttlaException invalid = valueCheck == null ? null : failureOf(valueCheck, sent);
       append = () -> partition.appendLocked(batch, batch, nowMs, acks,
-          leader -> append(leader, batch, acks, oldest, invalid, verifiedSerial));
+          leader -> append(leader, batch, acks, oldest, invalid, guard));
     } catch (OttlaException e) {
       // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old. The
       // exception is a batch without timestamps, whose response would require decoding the rejected records.
@@ -100,19 +101,31 @@ public final class DirectPartition {
   }
 
   /**
-   * Returns whether the batch would open a transaction, which the coordinator must confirm before the append. Never
-   * blocks or throws, also for an invalid batch or on a follower.
+   * Returns a guard if the batch would open a transaction, which the coordinator must then confirm before the append.
+   * Never blocks or throws, also for an invalid batch or on a follower.
    */
-  public boolean needsVerification(ByteBuffer batch) {
-    return log.needsVerification(batch);
+  public @Nullable VerificationGuard beginVerification(ByteBuffer batch) {
+    return guards.guardFor(batch);
+  }
+
+  /** Returns a guard if the coordinator must confirm that it is still writing this marker. Never blocks or throws. */
+  public @Nullable VerificationGuard beginVerification(TransactionMarker marker) {
+    return guards.guardFor(marker);
+  }
+
+  TransactionGuards guards() {
+    return guards;
   }
 
   /**
    * Ends a transaction in this partition, with acks=all. The caller must then call {@link #flush}. A delayed or
    * repeated copy of a marker appends nothing, and succeeds once the current log end offset is committed.
+   *
+   * @param guard the result of {@link #beginVerification(TransactionMarker)}, after the coordinator's confirmation
    */
-  public CompletableFuture<AppendOutcome> appendMarker(TransactionMarker marker, long timeoutMs) {
-    return appendControl(timeoutMs, epoch -> log.appendMarker(marker, epoch, context.clock().forRecords()));
+  public CompletableFuture<AppendOutcome> appendMarker(TransactionMarker marker, @Nullable VerificationGuard guard,
+      long timeoutMs) {
+    return appendControl(timeoutMs, epoch -> guards.appendMarker(marker, guard, epoch, context.clock().forRecords()));
   }
 
   /**
@@ -131,7 +144,7 @@ public final class DirectPartition {
             throw ErrorCode.INVALID_TXN_STATE
                 .exception("Producer " + producerId + " has no open transaction at offset " + firstOffset + ".");
           }
-          return log.abortHanging(producerId, producerEpoch, epoch, context.clock().forRecords());
+          return guards.abortHanging(producerId, producerEpoch, epoch, context.clock().forRecords());
         });
     flush();
     return result;
@@ -163,14 +176,17 @@ public final class DirectPartition {
 
   /** @param invalid the error for a batch that turns out not to be a retry, or null to append such a batch */
   private AppendDecision append(LeaderReplica leader, ByteBuffer batch, int acks, boolean oldest,
-      @Nullable OttlaException invalid, long verifiedSerial) {
+      @Nullable OttlaException invalid, @Nullable VerificationGuard guard) {
     ProducerHeader original = log.forgottenDuplicateOf(batch, oldest);
     return original == null
         ? leader.append(batch, acks, epoch -> {
           if (invalid != null) {
             throw invalid;
           }
-          return log.appendValidated(batch, epoch, context.clock().forRecords(), oldest, verifiedSerial);
+          Supplier<AppendResult> append = () -> log.appendValidated(batch, epoch, context.clock().forRecords(), oldest,
+              guard == null ? 0 : guard.serial());
+          // The log itself rejects an unverified batch, after its more specific checks of the epoch and the sequence.
+          return guard == null ? append.get() : guards.appendBatch(batch, guard, epoch, append);
         })
         : new AppendDecision.Duplicate(original.firstOffset(), original.lastOffset() + 1, leader.leaderEpoch());
   }

@@ -21,6 +21,7 @@ import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,17 @@ public final class Partition {
    * acks level. See {@link PartitionService#append}.
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, int acks, long timeoutMs) {
+    return append(sent, acks, timeoutMs, (leader, batch) -> leader.append(batch, acks, context.clock().forRecords()));
+  }
+
+  /** Appends a batch of an atomic write. The guard is null if the batch needed no verification when it arrived. */
+  CompletableFuture<AppendOutcome> appendVerified(ByteBuffer sent, @Nullable VerificationGuard guard, long timeoutMs) {
+    return append(sent, -1, timeoutMs, (leader, batch) -> leader.append(batch, -1, epoch -> direct.guards()
+        .appendBatch(batch, guard, epoch, () -> log.appendAsLeader(batch, epoch, context.clock().forRecords()))));
+  }
+
+  private CompletableFuture<AppendOutcome> append(ByteBuffer sent, int acks, long timeoutMs,
+      BiFunction<LeaderReplica, ByteBuffer, AppendDecision> append) {
     if (acks != -1 && BatchFormat.isIdempotent(sent, sent.position(), sent.limit())) {
       return rejected(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
     }
@@ -86,8 +98,7 @@ public final class Partition {
         requireLease(); // unlike a Kafka client with acks=0, this caller gets a result and can retry at a new leader
       }
       CompletableFuture<AppendOutcome> result = appendUnflushed(acks, timeoutMs, startNanos,
-          () -> appendLocked(sent, batch, nowMs, acks,
-              leader -> leader.append(batch, acks, context.clock().forRecords())));
+          () -> appendLocked(sent, batch, nowMs, acks, leader -> append.apply(leader, batch)));
       replica.flushIfDue();
       return result;
     } catch (OttlaException e) {

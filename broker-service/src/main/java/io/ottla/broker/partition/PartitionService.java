@@ -33,6 +33,19 @@ public interface PartitionService {
   CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks, long timeoutMs);
 
   /**
+   * Appends one batch of an atomic write, with acks=all. If the batch opens the transaction in the partition, the
+   * leader first verifies the transaction with its coordinator. It rejects the batch with INVALID_TXN_STATE if the
+   * transaction has ended, and with LEADER_NOT_AVAILABLE if the coordinator does not respond.
+   *
+   * @param batch as for {@link #append}
+   */
+  default CompletableFuture<AppendOutcome> appendTransactional(TopicIdPartition partition, String transactionalId,
+      ByteBuffer batch, long timeoutMs) {
+    return CompletableFuture
+        .completedFuture(new AppendOutcome.Failed(ErrorCode.INVALID_REQUEST, "transactions are not supported"));
+  }
+
+  /**
    * Appends one batch that stores a {@link WriteGuard}, with acks=all, unless the leader finds an earlier attempt or a
    * check fails. The caller must have checked that the cluster has metadata level 3.
    *

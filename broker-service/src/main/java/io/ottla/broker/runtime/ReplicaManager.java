@@ -37,6 +37,8 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.partition.TransactionCheck;
+import io.ottla.broker.partition.VerifiedAppends;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
@@ -92,6 +94,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
   private final GuardedPartition.Services guardServices;
+  private final VerifiedAppends verified;
   private final GuardBudget guardBudget;
   private final BrokerClock clock;
 
@@ -106,7 +109,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public record Parts(List<LogDir> dirs, LogConfig logDefaults, BrokerSettings settings, BrokerSession session,
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
-      PartitionObserver observer, EventLoop loop) {}
+      PartitionObserver observer, EventLoop loop, TransactionCheck transactions) {}
 
   /** Creates the manager without starting its threads; see {@link #start}. */
   public ReplicaManager(Parts parts) {
@@ -137,6 +140,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         tasks);
     this.guardBudget = parts.logDefaults().budget().guards();
     this.clock = parts.clock();
+    this.verified = new VerifiedAppends(parts.transactions());
     this.guardServices = new GuardedPartition.Services(metadata::image, new LongAdder());
     this.fetchHandler = new FetchHandler(partitions, parts.clock(), parts.loop());
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
@@ -194,6 +198,15 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return hosted == null
         ? CompletableFuture.completedFuture(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, notHere(partition)))
         : hosted.append(batch, acks, timeoutMs);
+  }
+
+  @Override
+  public CompletableFuture<AppendOutcome> appendTransactional(TopicIdPartition partition, String transactionalId,
+      ByteBuffer batch, long timeoutMs) {
+    Partition hosted = partitions.get(partition);
+    return hosted == null
+        ? CompletableFuture.completedFuture(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, notHere(partition)))
+        : verified.append(hosted, transactionalId, batch, timeoutMs);
   }
 
   @Override

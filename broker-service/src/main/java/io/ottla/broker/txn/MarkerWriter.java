@@ -57,7 +57,7 @@ public record MarkerWriter(BrokerView view, MarkerCalls local, Function<Endpoint
     boolean warned = false;
     while (!stopped.getAsBoolean()) {
       MetadataImage image = view.image();
-      attempt(decision.marker(), partitions, groupIds, image);
+      attempt(decision, partitions, groupIds, image);
       removeDeleted(partitions);
       if (partitions.isEmpty() && groupIds.isEmpty()) {
         return true;
@@ -80,15 +80,16 @@ public record MarkerWriter(BrokerView view, MarkerCalls local, Function<Endpoint
   }
 
   /** Sends the marker to all participants in parallel, and removes those that have committed it. */
-  private void attempt(TransactionMarker marker, Set<TopicIdPartition> partitions, Set<String> groupIds,
+  private void attempt(Decision decision, Set<TopicIdPartition> partitions, Set<String> groupIds,
       MetadataImage image) {
+    TransactionMarker marker = decision.marker();
     Map<Integer, List<TopicIdPartition>> byLeader = byLeader(partitions, image);
     List<CompletableFuture<MarkerCalls.Written>> writes = new ArrayList<>();
     byLeader.forEach((leader, led) -> {
       MarkerCalls calls = leader == view.brokerId() ? local
           : image.broker(leader).flatMap(broker -> broker.endpoint(Endpoint.INTERNAL)).map(peers).orElse(null);
       if (calls != null) {
-        writes.add(calls.write(marker, led, ATTEMPT_MS));
+        writes.add(calls.write(decision.id(), marker, led, ATTEMPT_MS));
       }
     });
     Map<String, CompletableFuture<Boolean>> ends = new HashMap<>();

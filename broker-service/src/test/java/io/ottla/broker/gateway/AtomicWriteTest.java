@@ -192,6 +192,7 @@ class AtomicWriteTest {
     assertThat(staged).containsExactly(
         new GroupCall.StageOffsets("g", null, decision.id(), new Producer(0, (short) 0), COMMIT.offsets(), null));
     assertThat(forwardedFor).containsExactly(List.of(ALICE));
+    assertThat(peer.transactionalIds).isEqualTo(local.transactionalIds).containsExactly(decision.id());
   }
 
   @Test

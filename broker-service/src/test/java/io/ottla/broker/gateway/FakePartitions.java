@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public class FakePartitions implements PartitionService {
   public final Map<TopicIdPartition, List<Record>> logs = new HashMap<>();
   final List<Integer> batchSizes = new ArrayList<>();
+  final List<String> transactionalIds = new ArrayList<>();
   final List<Compression> compressions = new ArrayList<>();
   final Map<TopicIdPartition, ProducerStates> producers = new HashMap<>();
   final Queue<AppendOutcome.Failed> refusals = new ArrayDeque<>();
@@ -122,6 +123,13 @@ public class FakePartitions implements PartitionService {
       acknowledge.run();
     }
     return answer;
+  }
+
+  @Override
+  public synchronized CompletableFuture<AppendOutcome> appendTransactional(TopicIdPartition partition,
+      String transactionalId, ByteBuffer batch, long timeoutMs) {
+    transactionalIds.add(transactionalId);
+    return append(partition, batch, -1, timeoutMs);
   }
 
   /** Ends a transaction in the producer state. A record without a key or a value takes the marker's offset. */

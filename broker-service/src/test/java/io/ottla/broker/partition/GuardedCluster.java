@@ -29,6 +29,7 @@ import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -196,10 +197,12 @@ final class GuardedCluster {
       FetchDecision decision = source.onFetch(new FollowerFetch(broker, 1, ++sequence, at.incarnation(),
           at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset()), this, 0);
       from.replica.lock().run(from.replica::settle);
-      if (!(decision instanceof FetchDecision.Rejected)) {
+      boolean trimmed =
+          decision instanceof FetchDecision.Rejected(ErrorCode code, String _) && code == ErrorCode.OFFSET_TRIMMED;
+      if (trimmed || !(decision instanceof FetchDecision.Rejected)) {
         EpochEnd diverged = decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null;
         replica.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
-            from.replica.highWatermark(), from.log.logStartOffset(), diverged, false, diverged != null
+            from.replica.highWatermark(), from.log.logStartOffset(), diverged, trimmed, trimmed || diverged != null
                 ? ByteBuffer.allocate(0)
                 : from.log.verified(from.log.read(at.fetchOffset(), maxBytes, Long.MAX_VALUE))));
         replica.flush();

@@ -29,8 +29,9 @@ class StableReadTest {
   }
 
   private void end(boolean commit) {
-    var _ = cluster.leader().partition.direct().appendMarker(new TransactionMarker(PRODUCER, (short) 0, 0, 1, commit),
-        1_000);
+    DirectPartition leader = cluster.leader().partition.direct();
+    TransactionMarker marker = new TransactionMarker(PRODUCER, (short) 0, 0, 1, commit);
+    var _ = leader.appendMarker(marker, leader.beginVerification(marker), 1_000);
   }
 
   private ReadOutcome.Ok read() {

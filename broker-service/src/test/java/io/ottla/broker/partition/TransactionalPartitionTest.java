@@ -23,12 +23,14 @@ class TransactionalPartitionTest {
   }
 
   private CompletableFuture<AppendOutcome> send(ByteBuffer batch, long verifiedSerial) {
+    VerificationGuard guard = leader().beginVerification(batch);
     return leader().append(batch, false, new DirectPartition.AppendOptions(1, 1_000, HeldMemory.unlimited()),
-        decompression, null, verifiedSerial);
+        decompression, null, guard == null ? null : guard.verified(verifiedSerial));
   }
 
   private CompletableFuture<AppendOutcome> end(long serial, boolean commit) {
-    return leader().appendMarker(new TransactionMarker(1, (short) 0, 0, serial, commit), 1_000);
+    TransactionMarker marker = new TransactionMarker(1, (short) 0, 0, serial, commit);
+    return leader().appendMarker(marker, leader().beginVerification(marker), 1_000);
   }
 
   private long latest(boolean readCommitted) {
@@ -74,7 +76,7 @@ class TransactionalPartitionTest {
         && failed.code() == ErrorCode.INDETERMINATE);
     assertThat(cluster.node(1).log.abortedTransactions(0, 2)).isEmpty();
     assertThat(latest(true)).isZero();
-    assertThat(leader().needsVerification(batch(1, 0, 1, "a=2"))).isFalse();
+    assertThat(leader().beginVerification(batch(1, 0, 1, "a=2"))).isNull();
 
     var _ = end(1, false);
     var _ = send(batch(1, 0, 1, "b=1"), 2);
@@ -109,7 +111,8 @@ class TransactionalPartitionTest {
   @Test
   void aFollowerRejectsAMarker() {
     assertThatThrownBy(
-        () -> cluster.node(2).partition.direct().appendMarker(new TransactionMarker(1, (short) 0, 0, 1, true), 1_000)
+        () -> cluster.node(2).partition.direct()
+            .appendMarker(new TransactionMarker(1, (short) 0, 0, 1, true), null, 1_000)
             .join())
         .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
   }

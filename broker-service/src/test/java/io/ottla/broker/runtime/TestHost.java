@@ -131,7 +131,8 @@ final class TestHost implements AutoCloseable {
     ControllerCalls controllers = new AbsentControllers(brokerEpoch);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
-        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop));
+        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
+        (_, _, _, _) -> new CompletableFuture<>()));
     manager.onStorageChange(news::release);
     manager.start();
   }

@@ -77,8 +77,9 @@ public final class TransactionWriter {
   }
 
   private TransactionWriter mark(long producer, boolean commit) {
+    TransactionMarker marker = new TransactionMarker(producer, (short) 0, 0, ++serial, commit);
     CompletableFuture<AppendOutcome> appended =
-        direct().appendMarker(new TransactionMarker(producer, (short) 0, 0, ++serial, commit), TIMEOUT_MS);
+        direct().appendMarker(marker, direct().beginVerification(marker), TIMEOUT_MS);
     direct().flush();
     assertThat(appended.join()).isInstanceOf(AppendOutcome.Ok.class);
     end++;

@@ -106,7 +106,8 @@ public final class BrokerTurns {
     this.manager = new ReplicaManager(
         new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SessionTurns.NOBODY,
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
-            parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop),
+            parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop,
+            (_, _, _, _) -> new CompletableFuture<>()),
         new Workers(purgatory, this::requestFlush,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
             new Aside(parts.timer()), (_, actions) -> {

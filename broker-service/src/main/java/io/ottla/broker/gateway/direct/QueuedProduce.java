@@ -4,6 +4,7 @@ import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.VerificationGuard;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -117,8 +118,9 @@ final class QueuedProduce {
       Target target = targets[i];
       ProducerHeader producer = batch.producer();
       try {
-        if (target != null && producer != null && target.partition().needsVerification(batch.batch())) {
-          verification.add(i, new TopicIdPartition(target.topic().id(), batch.partition()), producer);
+        VerificationGuard guard = target == null ? null : target.partition().beginVerification(batch.batch());
+        if (target != null && producer != null && guard != null) {
+          verification.add(i, new TopicIdPartition(target.topic().id(), batch.partition()), producer, guard);
         }
       } catch (OttlaException e) {
         targets[i] = null;
@@ -174,7 +176,7 @@ final class QueuedProduce {
       Consumer<ByteBuffer> check = turn.isBlocked() ? QueuedProduce::rejectOvertaking
           : valueCheck(target.topic(), decompression);
       await(index, target.partition().append(batch.batch(), turn.isOldest(), options, decompression, check,
-          verification == null ? 0 : verification.serial(index)));
+          verification == null ? null : verification.guard(index)));
       turn.onAppended();
     } catch (OttlaException e) {
       options.memory().tryHold(memoryBefore);

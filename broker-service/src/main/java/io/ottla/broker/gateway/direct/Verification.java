@@ -3,6 +3,7 @@ package io.ottla.broker.gateway.direct;
 import io.ottla.broker.coordinator.TransactionCall;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.log.producer.ProducerHeader;
+import io.ottla.broker.partition.VerificationGuard;
 import io.ottla.broker.transaction.Participants;
 import io.ottla.broker.transaction.Producer;
 import io.ottla.common.error.ErrorCode;
@@ -10,8 +11,9 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,8 @@ final class Verification {
 
   private final ProduceTransaction transaction;
   private final TransactionVerifier verifier;
-  /** The indexes of the batches that the coordinator's response applies to. */
-  private final BitSet included = new BitSet();
+  /** The guards of the batches that the coordinator's response applies to, by index. */
+  private final Map<Integer, VerificationGuard> guards = new HashMap<>();
   private final List<TopicIdPartition> partitions = new ArrayList<>();
   private @Nullable Producer producer;
   private long serial;
@@ -41,14 +43,14 @@ final class Verification {
   }
 
   /** Includes a batch in the request to the coordinator. */
-  void add(int index, TopicIdPartition partition, ProducerHeader header) {
+  void add(int index, TopicIdPartition partition, ProducerHeader header, VerificationGuard guard) {
     Producer sender = new Producer(header.producerId(), header.epoch());
     if (producer != null && !producer.equals(sender)) {
       throw ErrorCode.INVALID_PRODUCER_ID_MAPPING
           .exception("The transactional batches of a request must have the same producer id and epoch.");
     }
     producer = sender;
-    included.set(index);
+    guards.put(index, guard);
     partitions.add(partition);
   }
 
@@ -81,18 +83,20 @@ final class Verification {
   }
 
   /**
-   * Returns the serial number of the transaction, or 0 for a batch that was not included.
+   * Returns the verified guard of a batch, or null if the batch was not included.
    *
    * @throws OttlaException if the batch must not be appended
    */
-  long serial(int index) {
-    if (!included.get(index)) {
-      return 0;
+  @Nullable
+  VerificationGuard guard(int index) {
+    VerificationGuard guard = guards.get(index);
+    if (guard == null) {
+      return null;
     }
     if (failure != null) {
       throw failure;
     }
-    return serial;
+    return guard.verified(serial);
   }
 
   /**

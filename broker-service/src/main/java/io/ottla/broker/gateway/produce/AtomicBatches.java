@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class AtomicBatches {
   private final AtomicPlan plan;
+  private final String id;
   private final Producer producer;
   private final GuardedCalls calls;
   private final RecordResults results;
   private @Nullable OttlaException failure;
 
-  AtomicBatches(AtomicPlan plan, Producer producer, GuardedCalls calls) {
+  AtomicBatches(AtomicPlan plan, String id, Producer producer, GuardedCalls calls) {
     this.plan = plan;
+    this.id = id;
     this.producer = producer;
     this.calls = calls;
     this.results = new RecordResults(plan.records().size());
@@ -60,7 +62,7 @@ final class AtomicBatches {
     }
     ByteBuffer batch = write.encode(producer, part.rules().compression());
     calls.add(new GuardedCall(part.partition(), batch.remaining(), GuardOptions.ANY_OFFSET, !write.isLastBatch(),
-        (leader, timeoutMs) -> leader.append(part.partition(), batch.duplicate(), Acks.ALL.wireValue(), timeoutMs)
+        (leader, timeoutMs) -> leader.appendTransactional(part.partition(), id, batch.duplicate(), timeoutMs)
             .thenApply(GuardedOutcome.Plain::new),
         (outcome, _) -> ended(part, write, ((GuardedOutcome.Plain) outcome).outcome())));
   }

@@ -103,7 +103,7 @@ public final class AtomicRequest {
       RecordResults results;
       String stored;
       try {
-        results = new AtomicBatches(plan, producer, new GuardedCalls(router, context.sender(), deadlineMs))
+        results = new AtomicBatches(plan, id, producer, new GuardedCalls(router, context.sender(), deadlineMs))
             .send(() -> stageOffsets(producer));
         stored = storedResult(plan, results);
       } catch (OttlaException e) {

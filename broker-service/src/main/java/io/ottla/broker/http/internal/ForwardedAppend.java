@@ -19,6 +19,7 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -97,10 +98,16 @@ final class ForwardedAppend {
     for (int i = 0; i < results.length; i++) {
       int index = i;
       ForwardAppendRequest.Item item = header.items().get(i);
-      partitions.append(new TopicIdPartition(item.topicId(), item.partition()), batches.slice(from, item.length()),
-          header.acks(), header.timeoutMs()).thenAccept(outcome -> appended(index, outcome));
+      append(partitions, new TopicIdPartition(item.topicId(), item.partition()), batches.slice(from, item.length()))
+          .thenAccept(outcome -> appended(index, outcome));
       from += item.length();
     }
+  }
+
+  private CompletableFuture<AppendOutcome> append(PartitionService partitions, TopicIdPartition id, ByteBuffer batch) {
+    String transactionalId = header.transactionalId();
+    return transactionalId == null ? partitions.append(id, batch, header.acks(), header.timeoutMs())
+        : partitions.appendTransactional(id, transactionalId, batch, header.timeoutMs());
   }
 
   /**

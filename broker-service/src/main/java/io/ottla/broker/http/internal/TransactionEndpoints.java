@@ -37,7 +37,7 @@ public record TransactionEndpoints(TransactionCalls coordinators, MarkerCalls ma
   private void writeMarkers(ServedCall call, byte[] body, HeldMemory held) throws IOException {
     MarkerCalls.Request request = WireJson.read(body, MarkerCalls.Request.class);
     requireCluster(request.clusterId());
-    markers.write(request.marker(), request.partitions(), request.timeoutMs())
+    markers.write(request.id(), request.marker(), request.partitions(), request.timeoutMs())
         .thenAccept(written -> call.respond(ByteBuffer.wrap(WireJson.write(written))));
   }
 

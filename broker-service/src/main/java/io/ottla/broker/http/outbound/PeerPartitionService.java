@@ -75,9 +75,20 @@ public final class PeerPartitionService implements PartitionService {
   @Override
   public CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks,
       long timeoutMs) {
+    return forward(partition, null, batch, acks, timeoutMs);
+  }
+
+  @Override
+  public CompletableFuture<AppendOutcome> appendTransactional(TopicIdPartition partition, String transactionalId,
+      ByteBuffer batch, long timeoutMs) {
+    return forward(partition, transactionalId, batch, -1, timeoutMs);
+  }
+
+  private CompletableFuture<AppendOutcome> forward(TopicIdPartition partition, @Nullable String transactionalId,
+      ByteBuffer batch, int acks, long timeoutMs) {
     ForwardAppendRequest request = new ForwardAppendRequest(clusterId, fromBroker, acks, bounded(timeoutMs),
         List.of(new ForwardAppendRequest.Item(partition.topicId(), partition.partition(), batch.remaining())),
-        clients);
+        clients, transactionalId);
     return peer.call(ReplicaCalls.APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
         binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary), batch})
         .handle(PeerPartitionService::appendOutcome);

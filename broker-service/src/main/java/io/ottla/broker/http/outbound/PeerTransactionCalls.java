@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A remote proxy for the transaction coordinators and the partition leaders on another broker. Thread-safe. */
 public record PeerTransactionCalls(StreamClient peer, String clusterId,
@@ -40,8 +41,10 @@ public record PeerTransactionCalls(StreamClient peer, String clusterId,
   }
 
   @Override
-  public CompletableFuture<Written> write(TransactionMarker marker, List<TopicIdPartition> partitions, long timeoutMs) {
-    return send(ReplicaCalls.MARKERS, new MarkerCalls.Request(clusterId, marker, partitions, timeoutMs), Written.class,
+  public CompletableFuture<Written> write(@Nullable String id, TransactionMarker marker,
+      List<TopicIdPartition> partitions, long timeoutMs) {
+    return send(ReplicaCalls.MARKERS, new MarkerCalls.Request(clusterId, marker, partitions, timeoutMs, id),
+        Written.class,
         timeoutMs);
   }
 

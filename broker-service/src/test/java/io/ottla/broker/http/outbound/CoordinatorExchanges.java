@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a coordinator request and its response with their golden bytes. The production client sends the request over
@@ -78,10 +79,12 @@ final class CoordinatorExchanges {
         bytes -> WireJson.read(bytes, TransactionCalls.Request.class));
   }
 
-  void markers(String name, TransactionMarker marker, List<TopicIdPartition> partitions, MarkerCalls.Written result) {
+  void markers(String name, @Nullable String id, TransactionMarker marker, List<TopicIdPartition> partitions,
+      MarkerCalls.Written result) {
     response("markers " + name, result, WireJson.write(result),
-        () -> transactions.write(marker, partitions, TIMEOUT_MS));
-    request("markers " + name, ReplicaCalls.MARKERS, new MarkerCalls.Request(CLUSTER, marker, partitions, TIMEOUT_MS),
+        () -> transactions.write(id, marker, partitions, TIMEOUT_MS));
+    request("markers " + name, ReplicaCalls.MARKERS,
+        new MarkerCalls.Request(CLUSTER, marker, partitions, TIMEOUT_MS, id),
         bytes -> WireJson.read(bytes, MarkerCalls.Request.class));
   }
 

@@ -140,7 +140,9 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.transaction("describe", new TransactionCall.Describe(ID), description);
     exchanges.transaction("list", new TransactionCall.ListAll(List.of(1, 2), true),
         new TransactionCall.Listing(List.of(description)));
-    exchanges.markers("commit", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, true),
+    exchanges.markers("with id", "billing", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, false),
+        List.of(PARTITION), new MarkerCalls.Written(List.of()));
+    exchanges.markers("commit", null, new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, true),
         List.copyOf(PARTICIPANTS.partitions()), new MarkerCalls.Written(List.of(PARTITION)));
   }
 }

@@ -85,6 +85,7 @@ record ReplicaSamples(GoldenFile golden) {
         sample, one -> BinaryHeaders.write(one, binary), BinaryHeaders::appendRequest);
     request.accept("", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS));
     request.accept(" without principals", new ForwardAppendRequest(CLUSTER, 101, 1, 500, items, null));
+    request.accept(" of an atomic write", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS, "write"));
 
     BiConsumer<String, ForwardAppendResponse.Item> response = (name, sample) -> golden.check(
         "append response " + form + name, new ForwardAppendResponse(List.of(sample)),

@@ -118,7 +118,7 @@ final class AtomicWriter {
     int[] sequences = new int[DataLeaders.PARTITIONS];
     request.partitions().forEach(partition -> cluster.history.newBatch(transaction, partition, sequences));
     List<Step> steps = Cluster.inOrder(transaction.batches,
-        batch -> sent -> cluster.write(batch, cluster.leaders.append(batch), sent));
+        batch -> sent -> cluster.write(batch, cluster.leaders.appendAtomic(id, batch), sent));
     if (request.input() != null) {
       Endpoint<Boolean> stage = cluster.groups.stage(transaction,
           cluster.transactions.verification(id, transaction.producer, SimGroupCoordinators.PARTICIPANT, false));

@@ -11,6 +11,10 @@ enum Bug {
   MARKERS_WITHOUT_SERIALS(Anomaly.LOST_WRITE, Anomaly.ABORTED_READ, Anomaly.TORN_TRANSACTION),
   /** A leader opens a transaction without a request to the coordinator. */
   NO_VERIFICATION(Anomaly.HANGING_TRANSACTION),
+  /** A leader appends the batches of an atomic write without a request to the coordinator. */
+  ATOMIC_WRITE_NOT_VERIFIED(Anomaly.HANGING_TRANSACTION),
+  /** A leader lets any marker of the same producer epoch end a transaction that an earlier leader has opened. */
+  MARKER_NOT_CONFIRMED(Anomaly.LOST_WRITE),
   /** A leader accepts a verified batch although the marker has arrived since the verification. */
   MARKER_DURING_VERIFICATION_IGNORED(Anomaly.HANGING_TRANSACTION),
   /** A deposed leader returns NOT_LEADER for a batch that it has appended. */

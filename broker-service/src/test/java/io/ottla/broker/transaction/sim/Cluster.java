@@ -24,9 +24,13 @@ final class Cluster {
     this.world = world;
     network = new Network(world);
     history = new History(world, DataLeaders.PARTITIONS);
-    leaders = new DataLeaders(world, history);
+    leaders = new DataLeaders(world, history, this::coordinators);
     groups = new SimGroupCoordinators(world, history);
     transactions = new SimTransactionCoordinators(world, network, leaders, groups);
+  }
+
+  private SimTransactionCoordinators coordinators() {
+    return transactions;
   }
 
   List<SimPartition> partitions() {

@@ -8,7 +8,12 @@ import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.VerificationGuard;
+import io.ottla.broker.partition.VerifiedAppends;
+import io.ottla.broker.transaction.Participants;
+import io.ottla.broker.transaction.Producer;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
+import io.ottla.broker.txn.LocalMarkers;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -17,12 +22,15 @@ import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The requests that write to the data partitions, as their leaders handle them. */
 final class DataLeaders {
@@ -32,14 +40,17 @@ final class DataLeaders {
   private static final long TIMEOUT_MS = 100;
 
   private final World world;
+  private final Supplier<SimTransactionCoordinators> coordinators;
   private final List<SimPartition> partitions = new ArrayList<>();
+  private final Map<SimReplica, VerifiedAppends> verifiers = new HashMap<>();
   private final DecompressionLimit decompression = DecompressionLimit.waiting();
   /** Numbers the markers in the order of their arrival, for the bugs that disable the serial numbers. */
   private long arrivals;
 
   /** Creates the partitions. All but the first are compacted. */
-  DataLeaders(World world, History history) {
+  DataLeaders(World world, History history, Supplier<SimTransactionCoordinators> coordinators) {
     this.world = world;
+    this.coordinators = coordinators;
     LogConfig config = new LogConfig(world.plan.segmentBytes(), 200, new AppendLimits(250, 3_600_000));
     for (int number = 0; number < PARTITIONS; number++) {
       partitions.add(new SimPartition(world, "data-" + number, idOf(number),
@@ -55,7 +66,7 @@ final class DataLeaders {
     return partitions;
   }
 
-  /** Returns the append of a batch that needs no verification: that of an atomic write or an idempotent producer. */
+  /** Returns the append of a batch that needs no verification, because it belongs to no transaction. */
   Endpoint<Long> append(SimBatch batch) {
     return recording(batch, respond -> {
       SimReplica replica = partitions.get(batch.partition).route();
@@ -63,36 +74,73 @@ final class DataLeaders {
     });
   }
 
+  /** Returns the append of a batch of an atomic write. */
+  Endpoint<Long> appendAtomic(String id, SimBatch batch) {
+    if (world.has(Bug.ATOMIC_WRITE_NOT_VERIFIED)) {
+      return append(batch);
+    }
+    return recording(batch, respond -> {
+      SimReplica replica = partitions.get(batch.partition).route();
+      VerifiedAppends appends = verifiers.computeIfAbsent(replica,
+          _ -> new VerifiedAppends((write, producerId, epoch, ids) -> future(coordinators.get().verification(write,
+              new Producer(producerId, epoch), Participants.of(ids, List.of()), false))));
+      await(() -> appends.append(replica.partition, id, bytes(batch, replica), TIMEOUT_MS), replica, respond);
+    });
+  }
+
+  /** Sends a leader's request to a coordinator. The leader sometimes handles the response late. */
+  private <A> CompletableFuture<A> future(Endpoint<A> request) {
+    CompletableFuture<A> response = new CompletableFuture<>();
+    request.serve(reply -> world.afterPause(() -> {
+      if (reply.error() == null) {
+        response.complete(reply.value());
+      } else {
+        response.completeExceptionally(reply.error().exception("The coordinator's response."));
+      }
+    }));
+    return response;
+  }
+
   /** Returns the Produce request of a Kafka client, whose first batch in a transaction must be verified. */
   Endpoint<Long> produce(SimBatch batch, Endpoint<Long> verification) {
     return recording(batch, respond -> {
       SimReplica replica = partitions.get(batch.partition).route();
       long nextArrival = arrivals + 1;
-      if (!replica.partition.direct().needsVerification(bytes(batch, replica))) {
-        produce(batch, replica, 0, respond);
+      VerificationGuard guard = replica.partition.direct().beginVerification(bytes(batch, replica));
+      if (guard == null) {
+        produce(batch, replica, null, respond);
       } else if (world.has(Bug.NO_VERIFICATION)) {
-        produce(batch, replica, Long.MAX_VALUE, respond);
+        produce(batch, replica, ignoringMarkers(batch, replica), respond);
       } else {
         verification.serve(serial -> world.afterPause(() -> {
           if (!serial.isOk()) {
             respond.accept(serial.asRejection());
           } else if (world.has(Bug.MARKER_DURING_VERIFICATION_IGNORED)) {
-            produce(batch, replica, Long.MAX_VALUE, respond);
+            produce(batch, replica, ignoringMarkers(batch, replica), respond);
           } else {
-            produce(batch, replica, world.has(Bug.MARKERS_WITHOUT_SERIALS) ? nextArrival : serial.value(), respond);
+            produce(batch, replica,
+                guard.verified(world.has(Bug.MARKERS_WITHOUT_SERIALS) ? nextArrival : serial.value()), respond);
           }
         }));
       }
     });
   }
 
-  private void produce(SimBatch batch, SimReplica replica, long serial, Consumer<Reply<Long>> respond) {
+  /** Returns a guard that lets the batch open the transaction after the producer's last marker. */
+  private @Nullable VerificationGuard ignoringMarkers(SimBatch batch, SimReplica replica) {
+    VerificationGuard guard = replica.partition.direct().beginVerification(bytes(batch, replica));
+    ProducerEntry known = replica.log.producers().entry(batch.transaction.producer.id());
+    return guard == null ? null : guard.verified(known == null ? 1 : known.serial() + 1);
+  }
+
+  private void produce(SimBatch batch, SimReplica replica, @Nullable VerificationGuard guard,
+      Consumer<Reply<Long>> respond) {
     if (batch.transaction.superseded) {
       return;
     }
     long end = replica.log.logEndOffset();
     await(() -> replica.partition.direct().append(bytes(batch, replica), true,
-        new DirectPartition.AppendOptions(-1, TIMEOUT_MS, HeldMemory.unlimited()), decompression, null, serial),
+        new DirectPartition.AppendOptions(-1, TIMEOUT_MS, HeldMemory.unlimited()), decompression, null, guard),
         replica, respond);
     if (world.has(Bug.BATCH_ACKNOWLEDGED_BEFORE_COMMIT) && replica.log.logEndOffset() > end) {
       respond.accept(Reply.of(end));
@@ -100,6 +148,7 @@ final class DataLeaders {
   }
 
   private ByteBuffer bytes(SimBatch batch, SimReplica replica) {
+    batch.forgottenBelow = Math.max(batch.forgottenBelow, replica.forgottenBelow(batch.transaction.plain));
     ByteBuffer bytes = batch.bytes(batch.sequence, world.now().epochMs());
     ProducerBatch original = world.has(Bug.PRODUCER_STATE_NOT_FROM_THE_LOG) ? replica.log.duplicateOf(bytes) : null;
     if (original != null && replica.log.epochOf(original.firstOffset()) < replica.log.latestEpoch()) {
@@ -119,12 +168,15 @@ final class DataLeaders {
       } else if (actual.error() == ErrorCode.INDETERMINATE && world.has(Bug.FAILED_WRITE_GETS_OFFSET_ZERO)) {
         reply = Reply.of(0L);
       }
+      if (actual.error() == ErrorCode.INTERNAL) {
+        world.report(Anomaly.FAILURE, "the leader has failed to append " + batch);
+      }
       batch.accepted |= !reply.isRejection();
       respond.accept(reply);
     });
   }
 
-  Endpoint<Long> marker(int partition, TransactionMarker marker) {
+  Endpoint<Boolean> marker(int partition, String id, TransactionMarker marker) {
     return respond -> {
       SimReplica replica = partitions.get(partition).route();
       long serial = marker.serial();
@@ -135,7 +187,14 @@ final class DataLeaders {
       }
       TransactionMarker arrived = new TransactionMarker(marker.producerId(), marker.producerEpoch(),
           marker.coordinatorEpoch(), serial, marker.commit());
-      await(() -> replica.partition.direct().appendMarker(arrived, TIMEOUT_MS), replica, respond);
+      var _ = new LocalMarkers(_ -> replica.partition.direct(), one -> future(coordinators.get().description(one)))
+          .write(world.has(Bug.MARKER_NOT_CONFIRMED) ? null : id, arrived, List.of(idOf(partition)), TIMEOUT_MS)
+          .whenComplete((written, bug) -> world.after(0, () -> {
+            if (bug != null) {
+              throw new IllegalStateException(bug);
+            }
+            respond.accept(written.partitions().isEmpty() ? Reply.failed(ErrorCode.NOT_LEADER) : Reply.of(true));
+          }));
     };
   }
 

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -89,7 +90,8 @@ final class History {
     page.values().forEach((offset, value) -> {
       Long earlier = readAt.putIfAbsent(value, offset);
       Entry entry = log.at(offset);
-      if ((earlier != null && !earlier.equals(offset)) || (entry != null && entry.value != value)) {
+      if ((earlier != null && !earlier.equals(offset) && !mayRepeat(value, earlier, offset))
+          || (entry != null && entry.value != value)) {
         report(Anomaly.RECORD_AT_TWO_OFFSETS, value, "was read at offsets " + earlier + " and " + offset);
       } else if (entry == null || entry.status == Status.OPEN) {
         report(Anomaly.INTERMEDIATE_READ, value, "was read at offset " + offset + " before it was committed");
@@ -149,11 +151,22 @@ final class History {
       if (read != null && read == entry.offset) {
         report(Anomaly.ABORTED_READ, entry.value, "was read at offset " + read + ", but is aborted");
       }
-    } else if (visible.putIfAbsent(entry.value, entry) != null) {
-      report(Anomaly.DUPLICATE, entry.value, "is committed again at offset " + entry.offset);
-    } else if (read != null && read != entry.offset) {
-      report(Anomaly.RECORD_AT_TWO_OFFSETS, entry.value, "was read at offset " + read + ", but is at " + entry.offset);
+    } else if (visible.containsKey(entry.value)) {
+      Entry before = Objects.requireNonNull(visible.put(entry.value, entry));
+      if (!mayRepeat(entry.value, before.offset, entry.offset)) {
+        report(Anomaly.DUPLICATE, entry.value, "is committed again at offset " + entry.offset);
+      }
+    } else {
+      visible.put(entry.value, entry);
+      if (read != null && read != entry.offset && !mayRepeat(entry.value, read, entry.offset)) {
+        report(Anomaly.RECORD_AT_TWO_OFFSETS, entry.value, "was read at " + read + ", but is at " + entry.offset);
+      }
     }
+  }
+
+  /** Returns whether a leader could not know the first of two copies of a record when it received the retry. */
+  private boolean mayRepeat(int value, long offset, long otherOffset) {
+    return Math.min(offset, otherOffset) < batches.get(value).forgottenBelow;
   }
 
   /** Checks that a transaction is atomic and agrees with its responses, and returns whether it is committed. */

@@ -16,6 +16,8 @@ final class SimBatch {
   /** Whether a leader has responded to a copy of the batch with anything but a rejection. */
   boolean accepted;
   boolean acknowledged;
+  /** The highest {@link SimReplica#forgottenBelow} of the replicas at which a copy of the batch has arrived. */
+  long forgottenBelow;
 
   SimBatch(SimTransaction transaction, int partition, int sequence, List<Integer> values) {
     this.transaction = transaction;

@@ -31,7 +31,6 @@ final class SimPartition {
   private final Consumer<SimReplica> onCommit;
   private PartitionState state = metadata.image().partition(topic, 0).orElseThrow();
   private boolean replicating;
-  private boolean purged;
 
   /** @param onCommit called with a leader whose high watermark may have advanced */
   SimPartition(World world, String name, TopicIdPartition id, LogConfig config, Consumer<SimReplica> onCommit) {
@@ -167,7 +166,7 @@ final class SimPartition {
   }
 
   void replaceDisk() {
-    if (state.isr().size() == BROKERS.size() && !purged) {
+    if (state.isr().size() == BROKERS.size()) {
       SimReplica old = world.anyOf(replicas);
       world.trace(() -> name + " loses the disk of broker " + old.broker);
       old.local.close();
@@ -192,20 +191,13 @@ final class SimPartition {
     } else if (kind > 1) {
       old.disk.losePower(world.random);
     }
-    replicas.set(old.broker - 1, start(old.broker, old.disk));
+    replicas.set(old.broker - 1, start(old.broker, old.disk).succeeding(old));
     elect(world.chance(50) && state.isr().contains(old.broker) ? old.broker : world.anyOf(state.isr()));
   }
 
-  /**
-   * Deletes even the newest records, as DeleteRecords can. A replica that starts after a producer's batches and markers
-   * cannot recognize their delayed copies, so no replica of this partition may lose its log from now on. One record
-   * stays, because a new leader without records makes its followers reset their logs.
-   */
+  /** Deletes even the newest records and markers, as DeleteRecords can. */
   void purge() {
-    if (state.isr().size() == BROKERS.size()) {
-      purged = true;
-      deleteBefore(leader().local.highWatermark() - world.about(4));
-    }
+    deleteBefore(leader().local.highWatermark() - world.random.nextInt(8));
   }
 
   /** Raises the leader's log start offset. */

@@ -59,6 +59,10 @@ final class SimReplica implements BrokerStates {
   private final BrokerSession session;
   private @Nullable PartitionState applied;
   private long fetches;
+  /** The offset at which the log last started again, without the state of the producers below it. */
+  private long resetAt;
+  /** The log end offset at which the producers without an open transaction last expired. */
+  private long expiredAt;
 
   /** @param wake called when the replica has appended or needs a flush */
   SimReplica(World world, TopicIdPartition id, int broker, MemoryDisk disk, LogConfig config, Runnable wake) {
@@ -89,6 +93,23 @@ final class SimReplica implements BrokerStates {
     local = new LocalReplica(id, "topic",
         new LogDir("dir", new UUID(2, broker), store, new DirectoryState(disk), List.of()), log, core, context);
     partition = new Partition(local, context);
+  }
+
+  /** Returns this replica, which has restarted on the disk of another. */
+  SimReplica succeeding(SimReplica old) {
+    resetAt = old.resetAt;
+    expiredAt = old.expiredAt;
+    return this;
+  }
+
+  /**
+   * Returns the offset below which this replica need not recognize the retry of a batch: the batch was deleted before
+   * the replica could copy it, or its producer has expired. Evictions do not count.
+   *
+   * @param plain whether the batch belongs to no transaction; an open transaction prevents the expiry
+   */
+  long forgottenBelow(boolean plain) {
+    return plain ? Math.max(resetAt, expiredAt) : resetAt;
   }
 
   private static void fail(Throwable cause) {
@@ -156,9 +177,15 @@ final class SimReplica implements BrokerStates {
       ByteBuffer batches = decision instanceof FetchDecision.Serve(long from) && from < source.log.logEndOffset()
           ? source.log.verified(source.log.read(from, maxBytes, Long.MAX_VALUE))
           : ByteBuffer.allocate(0);
+      int generation = log.segments().view().generation();
+      boolean served = batches.hasRemaining();
       local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
           source.local.highWatermark(), source.log.logStartOffset(),
           decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null, trimmed, batches));
+      if (log.segments().view().generation() != generation
+          && (log.logStartOffset() == log.logEndOffset() || served)) {
+        resetAt = Math.max(resetAt, source.log.logStartOffset());
+      }
     });
   }
 

@@ -10,6 +10,7 @@ import io.ottla.broker.transaction.Participants;
 import io.ottla.broker.transaction.Producer;
 import io.ottla.broker.transaction.StoredTransactions;
 import io.ottla.broker.transaction.TransactionCoordinator;
+import io.ottla.broker.transaction.TransactionDescription;
 import io.ottla.broker.transaction.TransactionMemory;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
@@ -126,6 +127,11 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
         respond);
   }
 
+  /** Returns the request of a leader that confirms a marker. */
+  Endpoint<TransactionDescription> description(String id) {
+    return respond -> network.call(() -> "describe " + id, 3, endpoint(core -> core.describe(id)), respond);
+  }
+
   private void tick(Instance<TransactionCoordinator> instance) {
     instance.core().tick(world.now(), epoch -> epoch == server);
     sendMarkers(instance);
@@ -156,7 +162,7 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
       }
     };
     participants.partitions().forEach(id -> send(instance, decision, "data-" + id.partition(),
-        leaders.marker(id.partition(), decision.marker()), written));
+        leaders.marker(id.partition(), decision.id(), decision.marker()), written));
     participants.groups().forEach(group -> send(instance, decision, group, groups.end(decision.marker()), written));
   }
 

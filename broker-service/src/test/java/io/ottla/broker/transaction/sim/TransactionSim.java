@@ -78,7 +78,7 @@ final class TransactionSim {
     SimPartition partition = world.anyOf(cluster.partitions());
     world.<Runnable>anyOf(List.of(partition::failOver, partition::failOver, partition::stall, partition::stall,
         partition::restart, partition::restart, partition::restart, partition::isolateLeader, partition::replaceDisk,
-        cluster.transactions::replaceServer, this::abortAsOperator)).run();
+        cluster.transactions::replaceServer, this::abortAsOperator, this::loseMarkers)).run();
   }
 
   private void abortAsOperator() {
@@ -99,6 +99,14 @@ final class TransactionSim {
     } else if (world.chance(8)) {
       cluster.leaders.partitions().get(1).purge();
     }
+  }
+
+  /** Makes a replica copy a log whose newest markers have just been deleted, and lets it lead soon. */
+  private void loseMarkers() {
+    SimPartition partition = cluster.leaders.partitions().get(1);
+    partition.purge();
+    partition.replaceDisk();
+    world.after(world.about(20), partition::failOver);
   }
 
   private void checkEnded() {

@@ -70,7 +70,7 @@ public final class BinaryHeaders {
 
   /** Encodes the header that precedes the batches in a forwarded append. */
   public static ByteBuffer write(ForwardAppendRequest request, boolean binary) {
-    if (!binary) {
+    if (!binary || request.transactionalId() != null) { // the binary layout has no field for the id
       return ByteBuffer.wrap(BinaryFrame.head(request));
     }
     FieldWriter out = begin().string(request.clusterId()).int32(request.fromBroker()).int32(request.acks())

@@ -22,10 +22,19 @@ public final class ForwardedMessages {
    * @param timeoutMs how long the leader may wait for acknowledgements
    * @param clients the clients that produced the records, so that the leader can authorize the write again; null if no
    *     authorization is needed, or if an older broker sent the request
+   * @param transactionalId the id of the atomic write that the batches belong to, or null. An older leader ignores it
+   *     and appends the batches without a verification.
    */
   public record ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs,
       List<ForwardAppendRequest.Item> items,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String transactionalId) {
+    /** Creates the header of batches that belong to no transaction. */
+    public ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs,
+        List<ForwardAppendRequest.Item> items, @Nullable List<Caller> clients) {
+      this(clusterId, fromBroker, acks, timeoutMs, items, clients, null);
+    }
+
     /** The partition and the length in bytes of one forwarded batch. */
     public record Item(UUID topicId, int partition, int length) {}
   }

@@ -106,7 +106,7 @@ class TransactionalProduceTest {
   private void writeMarker(long serial) {
     DirectPartition partition = broker.partition(broker.id("t", 0)).direct();
     var written =
-        partition.appendMarker(new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, serial, true), 60_000);
+        partition.appendMarker(new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, serial, true), null, 60_000);
     partition.flush();
     assertThat(written.join()).isInstanceOf(AppendOutcome.Ok.class);
   }
