@@ -238,8 +238,8 @@ public record NodeConfig(
   /** The defaults for topics, and the settings for automatic leader rebalancing. */
   public record TopicDefaults(
       @Name("default.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
-      @Doc("The default replication factor for new topics. It is capped at the number of brokers when the topic is "
-          + "created.")
+      @Doc("The default replication factor for new topics. If there are fewer brokers, a topic starts with one "
+          + "replica on each, and gets the missing replicas once there are enough brokers.")
       int replicationFactor,
       @Name("min.insync.replicas") @DefaultValue("2") @Positive(message = COUNT)
       @Doc("The number of in-sync replicas that a write with acks=all requires, unless the topic overrides it. It is "
@@ -273,11 +273,12 @@ public record NodeConfig(
           + "topic is created for the first group.")
       int partitions,
       @Name("offsets.topic.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
-      @Doc("The replication factor of the offsets topic. It is capped at the number of brokers when the topic is "
-          + "created.")
+      @Doc("The replication factor of the offsets topic. If there are fewer brokers, the topic starts with one "
+          + "replica on each, and gets the missing replicas once there are enough brokers.")
       int replicationFactor,
       @Name("offsets.retention.minutes") @DefaultValue("10080") @Positive(message = COUNT)
-      @Doc("The time in minutes for which the offsets of a consumer group without members are retained.")
+      @Doc("The time in minutes for which a consumer group's offsets in a topic are retained after its last member "
+          + "has stopped consuming that topic.")
       int retentionMinutes,
       @Name("group.consumer.session.timeout.ms") @DefaultValue("45000") @Positive(message = COUNT)
       @Doc("The time in milliseconds without a request after which a consumer's partitions are reassigned to other "

@@ -25,7 +25,7 @@ public final class ClusterConfigs {
   public static final String OFFSETS_TOPIC_NUM_PARTITIONS = "offsets.topic.num.partitions";
   /** The replication factor with which the offsets topic is created. */
   public static final String OFFSETS_TOPIC_REPLICATION_FACTOR = "offsets.topic.replication.factor";
-  /** How long the committed offsets of an empty consumer group are retained. */
+  /** How long a consumer group's offsets in a topic are retained after its last member has stopped consuming it. */
   public static final String OFFSETS_RETENTION_MINUTES = "offsets.retention.minutes";
   /** How long a consumer may be inactive before its partitions are reassigned to other group members. */
   public static final String GROUP_CONSUMER_SESSION_TIMEOUT_MS = "group.consumer.session.timeout.ms";
