@@ -5,6 +5,7 @@ import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.ScramCredential;
@@ -152,6 +153,15 @@ public final class SecurityAdmin {
 
   /** Creates the ACLs atomically. */
   public void createAcls(List<Acl> acls) {
+    acls.stream().flatMap(acl -> AclMistakes.inOperation(acl).stream()).findFirst().ifPresent(mistake -> {
+      cluster.requireOnCluster(AclOperation.ALTER);
+      throw ErrorCode.INVALID_CONFIG.exception(mistake);
+    });
+    importAcls(acls);
+  }
+
+  /** Like {@link #createAcls}, but as Kafka does, also stores ALLOW entries for an operation that has no effect. */
+  public void importAcls(List<Acl> acls) {
     cluster.administer(AlterSecurityRequest.ofAcls(acls, List.of()));
   }
 

@@ -1,22 +1,50 @@
 package io.ottla.common.security;
 
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Detects ACLs that do not match what their author meant. The controller rejects a new ACL with such a mistake. An ACL
- * that is already stored still loads and can be deleted, and brokers report it.
+ * Detects ACLs that do not match what their author meant. A new ACL with such a mistake is rejected, except that
+ * Kafka clients may allow any operation. A stored ACL with a mistake loads and can be deleted, and brokers report it.
  */
 public final class AclMistakes {
   private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
   private static final List<String> UNSPECIFIED_ADDRESSES = List.of("0.0.0.0", "0:0:0:0:0:0:0:0");
+  private static final Map<ResourceType, Set<AclOperation>> OPERATIONS = new EnumMap<>(Map.of(
+      ResourceType.TOPIC, EnumSet.of(AclOperation.READ, AclOperation.WRITE, AclOperation.CREATE, AclOperation.DELETE,
+          AclOperation.ALTER, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS),
+      ResourceType.GROUP, EnumSet.of(AclOperation.READ, AclOperation.DELETE, AclOperation.DESCRIBE,
+          AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS),
+      ResourceType.CLUSTER, EnumSet.of(AclOperation.CREATE, AclOperation.ALTER, AclOperation.DESCRIBE,
+          AclOperation.CLUSTER_ACTION, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS,
+          AclOperation.IDEMPOTENT_WRITE),
+      ResourceType.TRANSACTIONAL_ID, EnumSet.of(AclOperation.WRITE, AclOperation.DESCRIBE),
+      ResourceType.USER, EnumSet.of(AclOperation.ALTER, AclOperation.DESCRIBE)));
 
   private AclMistakes() {
   }
 
   /** Returns a sentence that names the mistake and its correction, or empty if there is none. */
   public static Optional<String> of(Acl acl) {
+    return inScope(acl).or(() -> inOperation(acl));
+  }
+
+  /** Returns the mistake of an ACL whose operation does not exist for its resource type. */
+  public static Optional<String> inOperation(Acl acl) {
+    Set<AclOperation> known = OPERATIONS.getOrDefault(acl.type(), Set.of());
+    return acl.operation() == AclOperation.ALL || known.contains(acl.operation())
+        ? Optional.empty()
+        : Optional.of(acl.operation() + " is not a valid operation for resource type " + acl.type()
+            + "; use ALL or one of " + known + ".");
+  }
+
+  /** Returns the mistake of an ACL whose resource name, principal or host cannot match. */
+  public static Optional<String> inScope(Acl acl) {
     return inResource(acl).or(() -> inPrincipal(acl.principal())).or(() -> inHost(acl.host()));
   }
 

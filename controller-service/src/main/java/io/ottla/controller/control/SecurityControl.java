@@ -72,7 +72,7 @@ final class SecurityControl {
     request.removedKeys().stream().filter(security.keys()::containsKey).map(RemoveApiKey::new).forEach(records::add);
     for (Acl acl : request.newAcls()) {
       if (!request.restoring()) {
-        SecurityRules.requireNone(AclMistakes.of(acl));
+        SecurityRules.requireNone(AclMistakes.inScope(acl));
       }
       SecurityRules.check(acl);
       if (!security.acls().contains(acl)) {

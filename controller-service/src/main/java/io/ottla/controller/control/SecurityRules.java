@@ -3,6 +3,7 @@ package io.ottla.controller.control;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
@@ -12,12 +13,8 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The validation rules for users, ACLs and quotas. Violations are reported with the same error code as in Kafka. */
 final class SecurityRules {
@@ -29,16 +26,6 @@ final class SecurityRules {
   private static final String RESOURCE = "[^\\p{Cntrl}]{1,255}";
   private static final String HOST = "\\*|[0-9.]{7,15}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*";
   private static final int MAX_ADDRESS = 45;
-  private static final Map<ResourceType, Set<AclOperation>> OPERATIONS = new EnumMap<>(Map.of(
-      ResourceType.TOPIC, EnumSet.of(AclOperation.READ, AclOperation.WRITE, AclOperation.CREATE, AclOperation.DELETE,
-          AclOperation.ALTER, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS),
-      ResourceType.GROUP, EnumSet.of(AclOperation.READ, AclOperation.DELETE, AclOperation.DESCRIBE,
-          AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS),
-      ResourceType.CLUSTER, EnumSet.of(AclOperation.CREATE, AclOperation.ALTER, AclOperation.DESCRIBE,
-          AclOperation.CLUSTER_ACTION, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS,
-          AclOperation.IDEMPOTENT_WRITE),
-      ResourceType.TRANSACTIONAL_ID, EnumSet.of(AclOperation.WRITE, AclOperation.DESCRIBE),
-      ResourceType.USER, EnumSet.of(AclOperation.ALTER, AclOperation.DESCRIBE)));
 
   private SecurityRules() {
   }
@@ -57,10 +44,10 @@ final class SecurityRules {
     require(acl.type() != ResourceType.CLUSTER
         || (acl.name().equals(Acl.CLUSTER_NAME) && acl.pattern() == PatternType.LITERAL),
         "The cluster resource must have the name " + Acl.CLUSTER_NAME + " and the pattern type LITERAL.");
-    Set<AclOperation> known = OPERATIONS.getOrDefault(acl.type(), Set.of());
-    require(acl.operation() == AclOperation.ALL || known.contains(acl.operation()),
-        acl.operation() + " is not a valid operation for resource type " + acl.type() + "; use ALL or one "
-            + "of " + known + ".");
+    // Kafka stores any operation, so imported lists contain such entries. A DENY entry would feign a protection.
+    if (acl.permission() == Permission.DENY) {
+      requireNone(AclMistakes.inOperation(acl));
+    }
   }
 
   static void check(QuotaChange quota) {

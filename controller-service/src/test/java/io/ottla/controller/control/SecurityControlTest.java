@@ -112,19 +112,19 @@ class SecurityControlTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      CLUSTER | other         | User:a  | *         | ALTER
-      CLUSTER | kafka-cluster | User:a  | *         | READ
-      TOPIC   | ''            | User:a  | *         | READ
-      TOPIC   | t             | a       | *         | READ
-      TOPIC   | t             | User:   | *         | READ
-      TOPIC   | t             | User:a  | localhost | READ
-      TOPIC   | t             | User:a  | ''        | READ
-      GROUP   | g             | User:a  | *         | WRITE
+      CLUSTER | other         | User:a  | *         | ALTER | ALLOW
+      CLUSTER | kafka-cluster | User:a  | *         | READ  | DENY
+      TOPIC   | ''            | User:a  | *         | READ  | ALLOW
+      TOPIC   | t             | a       | *         | READ  | ALLOW
+      TOPIC   | t             | User:   | *         | READ  | ALLOW
+      TOPIC   | t             | User:a  | localhost | READ  | ALLOW
+      TOPIC   | t             | User:a  | ''        | READ  | ALLOW
+      GROUP   | g             | User:a  | *         | WRITE | DENY
       """)
   void entriesThatCouldNeverFitAreRefusedWithAllOthers(ResourceType type, String name, String principal, String host,
-      AclOperation operation) {
+      AclOperation operation, Permission permission) {
     Acl good = acl(ResourceType.TOPIC, "*", "User:*", "::1", AclOperation.ALL, Permission.DENY);
-    Acl bad = acl(type, name, principal, host, operation, Permission.ALLOW);
+    Acl bad = acl(type, name, principal, host, operation, permission);
     assertThat(acls(List.of(good, bad), List.of()).error()).contains(ErrorCode.INVALID_CONFIG);
     assertThat(image().acls()).containsExactly(CHANGE_CLUSTER);
     assertThat(acls(List.of(good), List.of()).error()).isEmpty();

@@ -95,7 +95,7 @@ public final class AclApis implements KafkaApi.Family {
   }
 
   private static AclCreationResult create(SecurityAdmin security, List<AclCreation> creations) {
-    security.createAcls(creations.stream().map(KafkaAcls::fromKafka).distinct().toList());
+    security.importAcls(creations.stream().map(KafkaAcls::fromKafka).distinct().toList());
     return new AclCreationResult().setErrorMessage(null);
   }
 
