@@ -101,8 +101,16 @@ public final class QuotaApis implements KafkaApi.Family {
             .setErrorMessage(AdminCalls.message(failure)))));
   }
 
+  /** Omits the removal of a quota that Ottla lacks. As in Kafka, removing a quota that is not set succeeds. */
   private static List<QuotaChange> changes(AlterClientQuotasRequestData.EntryData entry) {
+    if (entry.entity().isEmpty()
+        || !entry.entity().stream().allMatch(part -> ClientQuotaEntity.isValidEntityType(part.entityType()))) {
+      throw ErrorCode.INVALID_REQUEST.exception(Quota.ONLY_USERS);
+    }
     if (entry.entity().size() != 1 || !entry.entity().getFirst().entityType().equals(ClientQuotaEntity.USER)) {
+      if (entry.ops().stream().allMatch(op -> op.remove())) {
+        return List.of();
+      }
       throw ErrorCode.INVALID_REQUEST.exception(Quota.ONLY_USERS);
     }
     if (entry.ops().stream().map(op -> op.key()).distinct().count() < entry.ops().size()) {
@@ -110,7 +118,8 @@ public final class QuotaApis implements KafkaApi.Family {
     }
     QuotaEntity user = new QuotaEntity(
         Objects.requireNonNullElse(entry.entity().getFirst().entityName(), QuotaEntity.DEFAULT), null, null);
-    return entry.ops().stream().map(op -> new QuotaChange(user, op.key(), op.remove() ? null : op.value())).toList();
+    return entry.ops().stream().filter(op -> !op.remove() || Quota.problem(user, op.key(), null).isEmpty())
+        .map(op -> new QuotaChange(user, op.key(), op.remove() ? null : op.value())).toList();
   }
 
   private static AlterClientQuotasResponseData.EntryData result(AlterClientQuotasRequestData.EntryData entry) {
