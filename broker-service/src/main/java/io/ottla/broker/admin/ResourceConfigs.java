@@ -42,6 +42,14 @@ public final class ResourceConfigs {
     };
   }
 
+  /** Returns the names of the topics on which the caller has DESCRIBE or DESCRIBE_CONFIGS. */
+  public List<String> topics() {
+    return cluster.image().topics().stream().map(TopicImage::name)
+        .filter(
+            name -> cluster.allows(AclOperation.DESCRIBE, name) || cluster.allows(AclOperation.DESCRIBE_CONFIGS, name))
+        .toList();
+  }
+
   private List<ConfigEntry> ofTopic(String name) {
     cluster.requireOnTopic(AclOperation.DESCRIBE_CONFIGS, name);
     if (cluster.image().topic(name).isEmpty() && !catchUpOnce()) {
@@ -73,7 +81,7 @@ public final class ResourceConfigs {
         .filter(change -> dynamic.contains(change.name()) || !Objects.equals(change.value(), stored.get(change.name())))
         .toList();
     switch (resource.type()) {
-      case TOPIC -> cluster.administer(new AlterTopicConfigsRequest(resource.name(), effective, validateOnly));
+      case TOPIC -> cluster.administer(new AlterTopicConfigsRequest(resource.name(), effective, validateOnly, true));
       case CLUSTER -> new ConfigAdmin(cluster).applyToCluster(effective, validateOnly);
       case BROKER -> {
         cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);

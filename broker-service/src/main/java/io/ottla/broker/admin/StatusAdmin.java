@@ -20,13 +20,10 @@ public final class StatusAdmin {
     this.sources = sources;
   }
 
-  /** Returns this broker's log directories, with the replicas of the topics that the caller may describe. */
+  /** Returns this broker's log directories, with all replicas. As in Kafka, no topic permission is needed. */
   public List<LogDirReport> logDirs() {
     cluster.requireOnCluster(AclOperation.DESCRIBE);
-    return sources.logDirs().get().stream()
-        .map(dir -> new LogDirReport(dir.path(), dir.online(), dir.totalBytes(), dir.freeBytes(),
-            dir.replicas().stream().filter(replica -> cluster.allows(AclOperation.DESCRIBE, replica.topic())).toList()))
-        .toList();
+    return sources.logDirs().get();
   }
 
   /** Returns the active controller's view of the quorum. */

@@ -105,6 +105,12 @@ public final class TopicAdmin {
     return list().stream().flatMap(this::reassignments).toList();
   }
 
+  /** Returns the reassignments in progress in all topics. As in Kafka, this needs only DESCRIBE on the cluster. */
+  public List<Reassignment> reassignmentsOfCluster() {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    return cluster.image().topics().stream().flatMap(this::reassignments).toList();
+  }
+
   public List<Reassignment> reassignments(String topic) {
     return reassignments(describe(topic)).toList();
   }

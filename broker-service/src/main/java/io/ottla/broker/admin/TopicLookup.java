@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,14 @@ public final class TopicLookup {
 
   /** Returns the topics that the caller may describe. */
   public List<Result> all() {
-    return cluster.image().topics().stream().filter(topic -> cluster.allows(AclOperation.DESCRIBE, topic.name()))
-        .<Result>map(Found::new).toList();
+    return from("").toList();
+  }
+
+  /** Returns the topics that the caller may describe in the order of their names, starting at the given name. */
+  public Stream<Result> from(String firstName) {
+    return cluster.image().topics().stream()
+        .filter(topic -> topic.name().compareTo(firstName) >= 0 && cluster.allows(AclOperation.DESCRIBE, topic.name()))
+        .map(Found::new);
   }
 
   /** Returns the results for the names, followed by the results for the ids. */

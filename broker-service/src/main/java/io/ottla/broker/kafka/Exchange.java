@@ -162,9 +162,9 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
       if (!expectsResponse()) {
         throw CloseReason.PRODUCE_FAILED.because("a Produce request with acks=0 failed with " + error);
       }
-      if (api.key() == ApiKeys.METADATA) {
+      if (api.key() == ApiKeys.METADATA || api.key() == ApiKeys.DESCRIBE_TOPIC_PARTITIONS) {
         // The response has no top-level error, so the client would conclude that the cluster has no topics.
-        throw CloseReason.METADATA_FAILED.because("a Metadata request failed with " + error);
+        throw CloseReason.METADATA_FAILED.because("a " + api.key().name + " request failed with " + error);
       }
       return isolateIfLarge(() -> received.request().body().getErrorResponse(error));
     }

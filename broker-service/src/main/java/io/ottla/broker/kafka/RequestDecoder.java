@@ -29,7 +29,7 @@ final class RequestDecoder extends ByteBufferAccessor {
       ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.DELETE_RECORDS, ApiKeys.OFFSET_FOR_LEADER_EPOCH,
       ApiKeys.ALTER_CONFIGS, ApiKeys.ALTER_REPLICA_LOG_DIRS, ApiKeys.DESCRIBE_LOG_DIRS, ApiKeys.CREATE_PARTITIONS,
       ApiKeys.DELETE_GROUPS, ApiKeys.ELECT_LEADERS, ApiKeys.INCREMENTAL_ALTER_CONFIGS, ApiKeys.OFFSET_DELETE,
-      ApiKeys.DESCRIBE_PRODUCERS, ApiKeys.ADD_PARTITIONS_TO_TXN);
+      ApiKeys.DESCRIBE_PRODUCERS, ApiKeys.ADD_PARTITIONS_TO_TXN, ApiKeys.DESCRIBE_TOPIC_PARTITIONS);
   /** A request of these APIs with more fields is large: see {@link LargeRequests}. */
   static final int MAX_SMALL_FIELDS = 512;
   private static final long MAX_DECODING_MS = 2_000;

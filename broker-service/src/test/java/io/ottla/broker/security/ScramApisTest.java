@@ -100,7 +100,7 @@ class ScramApisTest {
         new UserLimits(100, 2))
         .admit(new Authentication(Caller.user(caller, "127.0.0.1"), true, () -> true), "KAFKA", new FakeTransport());
     KafkaApi api = new ScramApis(new AdminCalls(
-        new ClientGateways(access, new FixedView(1, 1, image), always(GatewayFactory.class, controller))))
+        new ClientGateways(access, new FixedView(1, 1, image), always(GatewayFactory.class, controller)), () -> 0))
         .apis().stream().filter(one -> one.key() == request.apiKey()).findFirst().orElseThrow();
     AbstractResponse response = api.handler()
         .apply(new KafkaCall(context, VERSION, "", HeldMemory.unlimited(), always(KafkaSession.class, "")), request)

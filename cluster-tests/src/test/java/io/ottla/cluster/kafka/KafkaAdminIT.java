@@ -33,6 +33,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -219,6 +220,35 @@ class KafkaAdminIT {
     assertThat(broker.get("log.segment.bytes").isReadOnly()).isFalse();
     assertThat(broker.get("auto.create.topics.enable").type()).isEqualTo(ConfigType.BOOLEAN);
     assertThat(broker.get("default.replication.factor").type()).isEqualTo(ConfigType.INT);
+    assertThat(broker.get("log.retention.hours").value()).isEqualTo("168");
+    assertThat(broker.get("advertised.listeners").value()).contains("://");
+    assertThat(broker.get("log.dirs").value()).isNotEmpty();
+  }
+
+  @Test
+  void aTopicIsCreatedAgainWithItsDescribedSettings() throws Exception {
+    Map<String, String> described = values(topic(Map.of("min.insync.replicas", "3", "compression.zstd.level", "9")));
+    assertThat(described).containsEntry("min.insync.replicas", "3").containsEntry("compression.zstd.level", "9");
+    assertThat(values(topic(described))).isEqualTo(described);
+  }
+
+  private Map<String, String> values(String topic) throws Exception {
+    return configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)).entries().stream()
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+  }
+
+  @Test
+  void topicsAreDescribedInPagesAndListedAsResources() throws Exception {
+    List<String> names = List.of(topic(Map.of()), topic(Map.of()));
+    admin.createPartitions(Map.of(names.getFirst(), NewPartitions.increaseTo(4))).all().get();
+
+    visible(() -> assertThat(admin.describeTopics(names, new DescribeTopicsOptions().partitionSizeLimitPerResponse(2))
+        .allTopicNames().get().values()).extracting(topic -> topic.partitions().size())
+        .containsExactlyInAnyOrder(4, 1));
+    assertThat(describe(names.getLast()).partitions().getFirst().elr()).isEmpty();
+    assertThat(admin.listConfigResources().all().get()).contains(
+        new ConfigResource(ConfigResource.Type.TOPIC, names.getFirst()),
+        new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker())));
   }
 
   @Test

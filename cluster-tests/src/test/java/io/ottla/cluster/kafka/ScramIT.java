@@ -13,6 +13,7 @@ import io.ottla.cluster.kit.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,11 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,10 +73,26 @@ class ScramIT {
   }
 
   private static Admin client(ScramMechanism mechanism, String name, String password) {
-    return Admin.create(Map.of("bootstrap.servers", SHARED.cluster().bootstrapServers(), "security.protocol",
+    return Admin.create(settings(mechanism, name, password));
+  }
+
+  private static Map<String, Object> settings(ScramMechanism mechanism, String name, String password) {
+    return Map.of("bootstrap.servers", SHARED.cluster().bootstrapServers(), "security.protocol",
         "SASL_PLAINTEXT", "sasl.mechanism", mechanism.mechanismName(), "sasl.jaas.config",
         "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + name + "\" password=\""
-            + password + "\";"));
+            + password + "\";");
+  }
+
+  private static KafkaProducer<String, String> producer(String name, String password) {
+    return new KafkaProducer<>(settings(SHA_512, name, password), new StringSerializer(), new StringSerializer());
+  }
+
+  private static long send(KafkaProducer<String, String> producer) throws Exception {
+    return producer.send(new ProducerRecord<>("invoices", "value")).get().offset();
+  }
+
+  private static JsonNode createKey(String user) throws IOException {
+    return new ObjectMapper().readTree(ottla("keys", "create", user, "--json"));
   }
 
   private static void authenticate(ScramMechanism mechanism, String name, String password) throws Exception {
@@ -131,7 +151,7 @@ class ScramIT {
 
   @Test
   void anApiKeyWorksUntilItIsDeletedAndAgainAfterARestore() throws Exception {
-    JsonNode key = new ObjectMapper().readTree(ottla("keys", "create", "root", "--json"));
+    JsonNode key = createKey("root");
     String id = key.path("key").asText();
     String secret = key.path("secret").asText();
     authenticate(SHA_256, id, secret);
@@ -141,6 +161,34 @@ class ScramIT {
     assertRejected(SHA_256, id, secret);
     ottla("restore", backup, "--only-users");
     authenticate(SHA_512, id, secret);
+  }
+
+  /** Follows "Rotating credentials" in docs/reference/security.md. */
+  @Test
+  void twoApiKeysRotateAProducersCredentialWithoutAFailedSend() throws Exception {
+    ottla("topics", "create", "invoices");
+    ottla("users", "create", "billing", "--scram", "--new-password-file", passwordFile(PASSWORD));
+    ottla("acls", "add", "--allow-principal", "User:billing", "--operation", "WRITE", "--topic", "invoices");
+    JsonNode oldKey = createKey("billing");
+    try (var withPassword = producer("billing", PASSWORD);
+        var withOldKey = producer(oldKey.path("key").asText(), oldKey.path("secret").asText())) {
+      assertThat(List.of(send(withPassword), send(withOldKey))).containsExactly(0L, 1L);
+
+      JsonNode newKey = createKey("billing");
+      try (var withNewKey = producer(newKey.path("key").asText(), newKey.path("secret").asText())) {
+        assertThat(List.of(send(withNewKey), send(withOldKey))).containsExactly(2L, 3L);
+
+        ottla("keys", "delete", oldKey.path("key").asText());
+        ottla("users", "password", "billing", "--new-password-file", passwordFile("another phrase"));
+        assertThatThrownBy(() -> send(withOldKey)).hasCauseInstanceOf(SaslAuthenticationException.class);
+        assertThatThrownBy(() -> send(withPassword)).hasCauseInstanceOf(SaslAuthenticationException.class);
+        assertThat(send(withNewKey)).isEqualTo(4);
+      } finally {
+        // A rejected producer would otherwise wait for its last batch until the delivery timeout.
+        withOldKey.close(Duration.ZERO);
+        withPassword.close(Duration.ZERO);
+      }
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -40,12 +41,6 @@ final class TopicConfigControl {
       }
     }
     TopicImage found = TopicControl.require(image, request.topic());
-    if (image.isInternal(found) && names.stream().anyMatch(FIXED_INTERNAL_CONFIGS::contains)) {
-      throw new OttlaException(ErrorCode.INVALID_CONFIG, "Topic '" + request.topic()
-          + "' stores " + image.internalUse(found).orElseThrow().contents() + ", which could be lost if "
-          + String.join(" or ", FIXED_INTERNAL_CONFIGS)
-          + " were changed.");
-    }
     ConfigResource resource = ConfigResource.topic(request.topic());
     SortedMap<String, String> stored = image.configs(resource);
     SortedMap<String, String> wanted = new TreeMap<>(stored);
@@ -58,10 +53,15 @@ final class TopicConfigControl {
         given.add(change.name());
       }
     }
+    if (image.isInternal(found)) {
+      requireFixedUnchanged(image, found, stored, wanted);
+    }
     TopicSettings after = image.settings(wanted);
-    TopicConfigs.conflict(after, given, mostReplicas(found)).ifPresent(conflict -> {
-      throw new OttlaException(ErrorCode.INVALID_CONFIG, conflict);
-    });
+    if (!request.capMinIsr()) {
+      TopicConfigs.conflict(image.settings(found), after, given, mostReplicas(found)).ifPresent(conflict -> {
+        throw new OttlaException(ErrorCode.INVALID_CONFIG, conflict);
+      });
+    }
     List<MetadataRecord> records = new ArrayList<>();
     for (String name : names) {
       if (!Objects.equals(stored.get(name), wanted.get(name))) {
@@ -79,6 +79,19 @@ final class TopicConfigControl {
     return records.isEmpty() || request.validateOnly()
         ? Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index())
         : Decision.accept(records, new AlterTopicConfigsResponse(image.index() + 1), image.index());
+  }
+
+  /** Rejects a change to an internal topic's fixed settings. A client may send back their effective values. */
+  private static void requireFixedUnchanged(MetadataImage image, TopicImage topic, Map<String, String> stored,
+      Map<String, String> wanted) {
+    for (String name : FIXED_INTERNAL_CONFIGS) {
+      String value = wanted.get(name);
+      if (!Objects.equals(value, stored.get(name)) && !image.topicConfig(topic, name).value().equals(value)) {
+        throw new OttlaException(ErrorCode.INVALID_CONFIG, "Topic '" + topic.name() + "' stores "
+            + image.internalUse(topic).orElseThrow().contents() + ", which could be lost if "
+            + String.join(" or ", FIXED_INTERNAL_CONFIGS) + " were changed.");
+      }
+    }
   }
 
   /** Rejects a setting that a node of an older version, which the metadata level still admits, would ignore. */

@@ -136,7 +136,7 @@ final class TopicControl {
     checkName(image, request.name());
     List<List<Integer>> assignments = assignments(image, request);
     int replicationFactor = assignments.getFirst().size();
-    SortedMap<String, String> configs = checkedConfigs(image, new TreeMap<>(request.configs()), replicationFactor);
+    SortedMap<String, String> configs = checkedConfigs(image, request, replicationFactor);
     List<MetadataRecord> records = records(image, request, assignments, configs);
     MissingReplicas.recordOfCreation(image, request.name(), wantedFactor, replicationFactor).ifPresent(records::add);
     checkSize(request.name(), records, replicationFactor);
@@ -299,19 +299,22 @@ final class TopicControl {
   }
 
   /** Validates a new topic's settings and returns them in canonical form. */
-  private static SortedMap<String, String> checkedConfigs(MetadataImage image, SortedMap<String, String> given,
+  private static SortedMap<String, String> checkedConfigs(MetadataImage image, CreateTopicRequest request,
       int replicationFactor) {
     SortedMap<String, String> configs = new TreeMap<>();
-    given.forEach((name, value) -> {
+    new TreeMap<>(request.configs()).forEach((name, value) -> {
       TopicConfigs.problem(name, value).ifPresent(problem -> {
         throw new OttlaException(ErrorCode.INVALID_CONFIG, problem);
       });
       TopicConfigControl.requireSupported(image, name);
       configs.put(name, TopicConfigs.canonical(name, value));
     });
-    TopicConfigs.conflict(image.settings(configs), configs.keySet(), replicationFactor).ifPresent(conflict -> {
-      throw new OttlaException(ErrorCode.INVALID_CONFIG, conflict);
-    });
+    if (!request.capMinIsr()) {
+      TopicConfigs.conflict(image.settings(Map.of()), image.settings(configs), configs.keySet(), replicationFactor)
+          .ifPresent(conflict -> {
+            throw new OttlaException(ErrorCode.INVALID_CONFIG, conflict);
+          });
+    }
     return configs;
   }
 

@@ -8,15 +8,35 @@ export const SETTING_DOCS = {
     values: "one or more of delete, compact, separated by commas",
     choices: ["delete", "compact", "delete,compact"],
   },
+  "compression.gzip.level": {
+    description: "The compression level if `compression.type` is `gzip`. compression.gzip.level has no effect here: brokers compress with a fixed level.",
+    values: "an integer from -1 to 9 (level)",
+    choices: [],
+  },
+  "compression.lz4.level": {
+    description: "The compression level if `compression.type` is `lz4`. compression.lz4.level has no effect here: brokers compress with a fixed level.",
+    values: "an integer from 1 to 17 (level)",
+    choices: [],
+  },
   "compression.type": {
     description: "The compression of stored record batches. `producer` keeps the producer's compression. `none` and `uncompressed` are equivalent.",
     values: "one of producer, uncompressed, none, gzip, snappy, lz4, zstd",
     choices: ["producer", "uncompressed", "none", "gzip", "snappy", "lz4", "zstd"],
   },
+  "compression.zstd.level": {
+    description: "The compression level if `compression.type` is `zstd`. compression.zstd.level has no effect here: brokers compress with a fixed level.",
+    values: "an integer from -131072 to 22 (level)",
+    choices: [],
+  },
   "delete.retention.ms": {
     description: "How long a compacted topic retains a tombstone (a key without a value) for consumers.",
     values: "an integer of at least 0 (milliseconds)",
     choices: [],
+  },
+  "errors.deadletterqueue.group.enable": {
+    description: "Whether share groups may use the topic for dead letters. errors.deadletterqueue.group.enable has no effect here: Ottla has no share groups.",
+    values: "true or false",
+    choices: ["true", "false"],
   },
   "file.delete.delay.ms": {
     description: "How long the files of deleted segments remain on disk, so that reads in progress can finish.",
@@ -33,6 +53,11 @@ export const SETTING_DOCS = {
     values: "an integer of at least 0 (milliseconds)",
     choices: [],
   },
+  "follower.replication.throttled.replicas": {
+    description: "The replicas whose replication is throttled at the follower. follower.replication.throttled.replicas has no effect here: Ottla does not throttle replication.",
+    values: "nothing, because Ottla does not throttle replication",
+    choices: [""],
+  },
   "idempotency.max.keys": {
     description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. Requires metadata level 3.",
     values: "an integer from 1 to 2147483647 (keys)",
@@ -48,15 +73,45 @@ export const SETTING_DOCS = {
     values: "an integer from 0 to 2147483647 (bytes)",
     choices: [],
   },
+  "leader.replication.throttled.replicas": {
+    description: "The replicas whose replication is throttled at the leader. leader.replication.throttled.replicas has no effect here: Ottla does not throttle replication.",
+    values: "nothing, because Ottla does not throttle replication",
+    choices: [""],
+  },
+  "local.retention.bytes": {
+    description: "The size limit of the local segments of a partition with tiered storage. local.retention.bytes has no effect here: Ottla has no tiered storage.",
+    values: "an integer of at least -2 (bytes)",
+    choices: [],
+  },
+  "local.retention.ms": {
+    description: "The retention time of the local segments of a partition with tiered storage. local.retention.ms has no effect here: Ottla has no tiered storage.",
+    values: "an integer of at least -2 (milliseconds)",
+    choices: [],
+  },
   "max.compaction.lag.ms": {
     description: "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted regardless of its dirty ratio.",
     values: "an integer of at least 1 (milliseconds)",
+    choices: [],
+  },
+  "max.decompressed.message.bytes": {
+    description: "The maximum size of a record after decompression. max.decompressed.message.bytes has no effect here: Ottla limits the size of whole batches instead.",
+    values: "2147483639, because Ottla limits the size of whole batches instead",
     choices: [],
   },
   "max.message.bytes": {
     description: "The maximum size of a record batch.",
     values: "an integer from 164 to 2147483647 (bytes; a record without key and value takes 164)",
     choices: [],
+  },
+  "message.downconversion.enable": {
+    description: "Whether Kafka 3 converts records for old consumers. message.downconversion.enable has no effect here: records always have format version 2.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
+  "message.format.version": {
+    description: "The record format that Kafka 3 writes. message.format.version has no effect here: records always have format version 2.",
+    values: "a Kafka version such as 3.0-IV1",
+    choices: ["3.0-IV1"],
   },
   "message.timestamp.after.max.ms": {
     description: "The maximum time by which a record's timestamp may be ahead of the broker's clock.",
@@ -84,7 +139,7 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "min.insync.replicas": {
-    description: "The minimum number of in-sync replicas that an `acks=all` write requires. Must not exceed the replication factor.",
+    description: "The minimum number of in-sync replicas that an `acks=all` write requires. It is capped at the partition's number of replicas.",
     values: "an integer from 1 to 2147483647 (replicas)",
     choices: [],
   },
@@ -92,6 +147,31 @@ export const SETTING_DOCS = {
     description: "Whether a new segment file is preallocated at its full size. preallocate has no effect here: files grow as records are written.",
     values: "true or false",
     choices: ["true", "false"],
+  },
+  "remote.copy.lag.bytes": {
+    description: "The amount of newer data after which a segment is copied to tiered storage. remote.copy.lag.bytes has no effect here: Ottla has no tiered storage.",
+    values: "an integer of at least -1 (bytes)",
+    choices: [],
+  },
+  "remote.copy.lag.ms": {
+    description: "The age at which a segment is copied to tiered storage. remote.copy.lag.ms has no effect here: Ottla has no tiered storage.",
+    values: "an integer of at least -1 (milliseconds)",
+    choices: [],
+  },
+  "remote.log.copy.disable": {
+    description: "Whether copying to tiered storage is suspended. remote.log.copy.disable has no effect here: Ottla has no tiered storage.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
+  "remote.log.delete.on.disable": {
+    description: "Whether disabling tiered storage deletes the remote segments. remote.log.delete.on.disable has no effect here: Ottla has no tiered storage.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
+  "remote.storage.enable": {
+    description: "Whether the topic uses tiered storage. remote.storage.enable has no effect here: Ottla has no tiered storage.",
+    values: "false, because Ottla has no tiered storage",
+    choices: ["false"],
   },
   "retention.bytes": {
     description: "The size limit of a partition. The oldest segment is deleted if the remaining segments total at least this size.",

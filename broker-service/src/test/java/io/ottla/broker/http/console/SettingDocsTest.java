@@ -36,8 +36,7 @@ class SettingDocsTest {
   }
 
   private static String entry(ConfigKey key) {
-    String description = key.meaning() + key.warning().map(warning -> " " + warning).orElse("");
-    return "  " + quoted(key.name()) + ": {\n    description: " + quoted(description) + ",\n    values: "
+    return "  " + quoted(key.name()) + ": {\n    description: " + quoted(key.description()) + ",\n    values: "
         + quoted(key.expected()) + ",\n    choices: " + choices(key).stream().map(SettingDocsTest::quoted).toList()
         + ",\n  },\n";
   }
@@ -50,7 +49,7 @@ class SettingDocsTest {
     List<String> words = Stream.concat(Stream.of(""), Stream.of(key.expected().split("[ ,]+", -1)))
         .filter(word -> key.canonical(word).isPresent()).toList();
     return key.type() == ConfigKey.Type.LIST
-        ? Stream.concat(words.stream(), key.canonical(String.join(",", words)).stream()).toList()
+        ? Stream.concat(words.stream(), key.canonical(String.join(",", words)).stream()).distinct().toList()
         : words;
   }
 

@@ -64,7 +64,7 @@ final class MigrationScenario {
     String group = KafkaTarget.uniqueName("billing");
     String lagging = KafkaTarget.uniqueName("audit");
     var partition = new TopicPartition(topic, 1);
-    // Ottla has no setting for the compression level, but must not reject the topic because of it.
+    // The compression level has no effect in Ottla, which must not reject the topic because of it.
     var settings = Map.of("retention.ms", "-1", "compression.gzip.level", "5");
     source.admin().createTopics(List.of(new NewTopic(topic, 2, (short) 1).configs(settings))).all().get();
     source.awaitTopic(topic);

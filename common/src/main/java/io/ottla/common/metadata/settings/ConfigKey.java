@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,11 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
     return Optional.ofNullable(withoutEffect).map(reason -> name + " has no effect here: " + reason + ".");
   }
 
+  /** Returns the meaning, followed by the warning if there is one. */
+  public String description() {
+    return warning().map(warning -> meaning + " " + warning).orElse(meaning);
+  }
+
   /** Returns the value in canonical form, or empty if the value is invalid. */
   public Optional<String> canonical(String value) {
     return Optional.ofNullable(syntax.canonical(value.strip()));
@@ -104,11 +110,28 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   /** Defines a boolean setting. As in Kafka, the value is case-insensitive. */
   static ConfigKey flag(String name, String clusterName, String meaning) {
+    return flag(name, clusterName, false, meaning);
+  }
+
+  static ConfigKey flag(String name, String clusterName, boolean defaultValue, String meaning) {
     List<String> allowed = List.of("true", "false");
-    return new ConfigKey(name, clusterName, "false", "true or false", meaning, null, Type.BOOLEAN, value -> {
+    return new ConfigKey(name, clusterName, "" + defaultValue, "true or false", meaning, null, Type.BOOLEAN, value -> {
       String lower = value.toLowerCase(Locale.ROOT);
       return allowed.contains(lower) ? lower : null;
     });
+  }
+
+  /** Defines a setting without effect that accepts only one value, for the given reason. */
+  static ConfigKey fixed(String name, Type type, String only, String meaning, String reason) {
+    return new ConfigKey(name, name, only, (only.isEmpty() ? "nothing" : only) + ", because " + reason, meaning, reason,
+        type, value -> value.equalsIgnoreCase(only) ? only : null);
+  }
+
+  static ConfigKey pattern(String name, String clusterName, String defaultValue, String regex, String expected,
+      String meaning) {
+    Pattern valid = Pattern.compile(regex);
+    return new ConfigKey(name, clusterName, defaultValue, expected, meaning, null, Type.STRING,
+        value -> valid.matcher(value).matches() ? value : null);
   }
 
   static ConfigKey choice(String name, String clusterName, String defaultValue, String meaning, String... choices) {

@@ -68,12 +68,6 @@ public final class TopicConfigs {
   private static final SortedMap<String, ConfigKey> KEYS = catalogue();
   /** Maps aliases to topic-level names. Aliases are Kafka's alternative or former names and the cluster-wide names. */
   private static final Map<String, String> ALIASES = aliases();
-  /** Kafka topic settings for features that Ottla does not have. */
-  private static final Set<String> UNSUPPORTED_KAFKA_CONFIGS = Set.of("leader.replication.throttled.replicas",
-      "follower.replication.throttled.replicas", "remote.storage.enable", "remote.log.copy.disable",
-      "remote.log.delete.on.disable", "local.retention.ms", "local.retention.bytes", "message.format.version",
-      "message.downconversion.enable");
-
   private static final Set<String> COUNTS = Set.of("num.partitions", "partitions", "default.replication.factor",
       "replication.factor");
 
@@ -114,9 +108,6 @@ public final class TopicConfigs {
   public static String unknown(String name) {
     String unknown = "Unknown topic configuration " + ConfigKey.shown(name) + ".";
     String plain = name.strip().toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
-    if (UNSUPPORTED_KAFKA_CONFIGS.contains(plain)) {
-      return unknown + " This Kafka setting configures a feature that Ottla does not have; remove it.";
-    }
     if (COUNTS.contains(plain)) {
       return unknown
           + " The partition count and replication factor are not topic settings: specify them when you create the "
@@ -144,17 +135,22 @@ public final class TopicConfigs {
   }
 
   /**
-   * Returns an error message if a topic's settings conflict with its replication factor, or empty if they do not.
+   * Returns an error message if a change sets the min ISR to a new value above the replication factor. The value that
+   * is already reported is always accepted, so that a client can send back the settings that it has read.
    *
+   * @param before the effective settings before the change; for a new topic, the defaults
    * @param settings the effective settings after the change
-   * @param given the names of the settings being changed; existing values of other settings are not rejected
+   * @param given the names of the settings being set; a reset is never rejected
    * @param replicationFactor the largest number of replicas that a partition of the topic has or is about to have
    */
-  public static Optional<String> conflict(TopicSettings settings, Set<String> given, int replicationFactor) {
+  public static Optional<String> conflict(TopicSettings before, TopicSettings settings, Set<String> given,
+      int replicationFactor) {
     return given.contains(MIN_INSYNC_REPLICAS) && settings.minInsyncReplicas() > replicationFactor
-        ? Optional.of(MIN_INSYNC_REPLICAS + "=" + settings.minInsyncReplicas() + " is more than the replication factor "
-            + replicationFactor + "; lower the setting or increase the replication factor.")
-        : Optional.empty();
+        && settings.minInsyncReplicas() != before.minInsyncReplicas()
+            ? Optional
+                .of(MIN_INSYNC_REPLICAS + "=" + settings.minInsyncReplicas() + " is more than the replication factor "
+                    + replicationFactor + "; lower the setting or increase the replication factor.")
+            : Optional.empty();
   }
 
   private static Map<String, String> aliases() {
@@ -221,8 +217,8 @@ public final class TopicConfigs {
         ConfigKey.number(MIN_COMPACTION_LAG_MS, "log.cleaner.min.compaction.lag.ms", 0, 0, MAX, MILLIS,
             "The minimum age of a record before it can be compacted. Takes precedence over `max.compaction.lag.ms`."),
         ConfigKey.number(MIN_INSYNC_REPLICAS, ClusterConfigs.MIN_INSYNC_REPLICAS, 2, 1, MAX_INT,
-            "replicas", "The minimum number of in-sync replicas that an `acks=all` write requires. Must not exceed "
-                + "the replication factor."),
+            "replicas", "The minimum number of in-sync replicas that an `acks=all` write requires. It is capped at "
+                + "the partition's number of replicas."),
         ConfigKey.flag(PREALLOCATE, "log.preallocate", "Whether a new segment file is preallocated at its full size.")
             .withoutEffect("files grow as records are written"),
         ConfigKey.number(RETENTION_BYTES, "log.retention.bytes", -1, -1, MAX, "bytes; -1 for no limit",
@@ -245,6 +241,7 @@ public final class TopicConfigs {
                 + "empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
             "", UNCLEAN_RECOVERY_NONE, UNCLEAN_RECOVERY_LAST_KNOWN_LEADER))
         .forEach(key -> keys.put(key.name(), key));
+    CompatibilityConfigs.all().forEach(key -> keys.put(key.name(), key));
     return Collections.unmodifiableSortedMap(keys);
   }
 }

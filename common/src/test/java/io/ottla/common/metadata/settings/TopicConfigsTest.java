@@ -27,7 +27,8 @@ class TopicConfigsTest {
   @ParameterizedTest
   @CsvSource({"retention.ms,-2", "retention.ms,1h", "retention.ms,''", "retention.ms,9223372036854775808",
       "min.insync.replicas,0", "cleanup.policy,shred", "cleanup.policy,''", "compression.type,rar",
-      "message.timestamp.type,createtime", "min.cleanable.dirty.ratio,NaN", "segment.bytes,1", "no.such.key,1"})
+      "message.timestamp.type,createtime", "min.cleanable.dirty.ratio,NaN", "segment.bytes,1", "no.such.key,1",
+      "remote.storage.enable,true", "max.decompressed.message.bytes,1000", "leader.replication.throttled.replicas,*"})
   void otherValuesAreRefusedWithTheNameInTheMessage(String name, String value) {
     assertThat(TopicConfigs.problem(name, value)).hasValueSatisfying(problem -> assertThat(problem).contains(name));
   }
@@ -57,7 +58,7 @@ class TopicConfigsTest {
       "message.max.bytes,max.message.bytes", "log.roll.hours,segment.ms", "log.segment.bytes,segment.bytes",
       "log.flush.interval.ms,flush.ms", "retention_ms,retention.ms", "Cleanup.Policy,cleanup.policy",
       "retentoin.ms,retention.ms", "min.insync.replica,min.insync.replicas", "log.cleanup.policy,cleanup.policy",
-      "num.partitions,partition count and replication factor", "remote.storage.enable,remove it"})
+      "num.partitions,partition count and replication factor"})
   void anUnknownNameIsRefusedWithTheOneThatIsMeant(String name, String meant) {
     assertThat(TopicConfigs.problem(name, "1")).hasValueSatisfying(problem -> assertThat(problem).contains(meant));
   }

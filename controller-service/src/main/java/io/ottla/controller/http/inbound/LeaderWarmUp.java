@@ -81,7 +81,7 @@ public final class LeaderWarmUp {
 
   private void createTopic() throws IOException {
     byte[] body = WireJson.write(
-        new CreateTopicRequest(NAME, 1, 1, null, Map.of(), false, new UUID(1, 3), control.committed().index()));
+        new CreateTopicRequest(NAME, 1, 1, null, Map.of(), false).withId(new UUID(1, 3), control.committed().index()));
     WireJson.read(body, AdminClients.class);
     WireJson.write(commit(control.administer(WireJson.read(body, CreateTopicRequest.class))));
   }

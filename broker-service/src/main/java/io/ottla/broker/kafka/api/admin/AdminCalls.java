@@ -8,6 +8,7 @@ import io.ottla.broker.security.AutoTopicCreation;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -35,11 +36,13 @@ import org.apache.kafka.common.requests.AbstractResponse;
 public final class AdminCalls {
   static final int ITEMS_PER_REQUEST = 8;
   private static final int ITEMS_PER_BROKER = 16;
+  private static final int NO_TIMEOUT = 0;
   /** The estimated heap size of one item's result, including an error message. */
   private static final int RESULT_BYTES = 512;
   private static final int MAX_REQUEST_BYTES_FOR_MESSAGE = 16 * 1024;
 
   private final ClientGateways gateways;
+  private final MonotonicClock clock;
   private final Semaphore permits = new Semaphore(ITEMS_PER_BROKER, true);
 
   /** Handles a request with the caller's access to the cluster. */
@@ -47,8 +50,9 @@ public final class AdminCalls {
     AbstractResponse handle(KafkaCall call, AuthorizedAdmin cluster, R request);
   }
 
-  public AdminCalls(ClientGateways gateways) {
+  public AdminCalls(ClientGateways gateways, MonotonicClock clock) {
     this.gateways = gateways;
+    this.clock = clock;
   }
 
   /** Creates an API whose handler can fail the whole request by throwing an {@link OttlaException}. */
@@ -71,11 +75,25 @@ public final class AdminCalls {
 
   /** Runs an action that sends one request to the controller. */
   <R> R one(Supplier<R> action) {
+    return one(NO_TIMEOUT, action);
+  }
+
+  /** @param timeoutMs the request's timeout, after which the action is not started; zero or less for none */
+  <R> R one(int timeoutMs, Supplier<R> action) {
+    long startMs = clock.millis();
     permits.acquireUninterruptibly();
     try {
+      requireTimeLeft(startMs, timeoutMs);
       return action.get();
     } finally {
       permits.release();
+    }
+  }
+
+  private void requireTimeLeft(long startMs, int timeoutMs) {
+    if (timeoutMs > 0 && clock.millis() - startMs > timeoutMs) {
+      throw ErrorCode.REQUEST_TIMED_OUT.exception("The change was not attempted because the request's timeout of "
+          + timeoutMs + " ms had passed. Retry the request, or raise its timeout.");
     }
   }
 
@@ -93,6 +111,13 @@ public final class AdminCalls {
    */
   <T, R> List<R> each(KafkaCall call, Collection<T> items, Function<T, ?> key, Function<T, R> action,
       BiFunction<T, OttlaException, R> failed) {
+    return each(call, NO_TIMEOUT, items, key, action, failed);
+  }
+
+  /** @param timeoutMs the request's timeout, after which no further item is started; zero or less for none */
+  <T, R> List<R> each(KafkaCall call, int timeoutMs, Collection<T> items, Function<T, ?> key, Function<T, R> action,
+      BiFunction<T, OttlaException, R> failed) {
+    long startMs = clock.millis();
     ResponseMemory.charge(call, (long) items.size() * RESULT_BYTES);
     Collection<List<T>> byKey =
         items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList())).values();
@@ -107,6 +132,7 @@ public final class AdminCalls {
           throw ErrorCode.CONTROLLER_NOT_AVAILABLE
               .exception("The change was not attempted because no controller responds. Retry the request.");
         }
+        requireTimeLeft(startMs, timeoutMs);
         return action.apply(same.getFirst());
       } catch (OttlaException e) {
         if (e.code() == ErrorCode.CONTROLLER_NOT_AVAILABLE) {

@@ -1,6 +1,5 @@
 package io.ottla.broker.kafka.api.admin;
 
-import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.admin.ResourceConfigs;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
@@ -8,15 +7,16 @@ import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.settings.ClusterConfigs;
-import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.ListOperation;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves DescribeConfigs, AlterConfigs and IncrementalAlterConfigs for topics, brokers and the cluster-wide defaults.
- * All values come from the metadata, which holds no secret settings.
+ * {@link ReportedConfigs} decides what is described, and every value that is described can be sent back.
  */
 public final class ConfigApis implements KafkaApi.Family {
   // Estimated heap sizes of one described setting, including its serialized form.
@@ -50,19 +50,21 @@ public final class ConfigApis implements KafkaApi.Family {
   private static final byte BROKER = org.apache.kafka.common.config.ConfigResource.Type.BROKER.id();
 
   private final AdminCalls calls;
+  private final ReportedConfigs reported;
 
-  public ConfigApis(AdminCalls calls) {
+  public ConfigApis(AdminCalls calls, ReportedConfigs reported) {
     this.calls = calls;
+    this.reported = reported;
   }
 
   @Override
   public List<KafkaApi> apis() {
-    return List.of(calls.api(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequest.class, ConfigApis::describe),
+    return List.of(calls.api(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequest.class, this::describe),
         calls.api(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequest.class, this::replace),
         calls.api(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, IncrementalAlterConfigsRequest.class, this::alter));
   }
 
-  private static DescribeConfigsResponse describe(KafkaCall call, AuthorizedAdmin cluster,
+  private DescribeConfigsResponse describe(KafkaCall call, AuthorizedAdmin cluster,
       DescribeConfigsRequest request) {
     DescribeConfigsRequestData data = request.data();
     ResourceConfigs configs = new ResourceConfigs(cluster);
@@ -82,24 +84,21 @@ public final class ConfigApis implements KafkaApi.Family {
     return new DescribeConfigsResponse(new DescribeConfigsResponseData().setResults(results));
   }
 
-  private static List<DescribeConfigsResourceResult> describe(ResourceConfigs configs, DescribeConfigsResource wanted,
+  private List<DescribeConfigsResourceResult> describe(ResourceConfigs configs, DescribeConfigsResource wanted,
       DescribeConfigsRequestData request) {
     ConfigResource resource = resource(wanted.resourceType(), wanted.resourceName());
-    List<String> names = wanted.configurationKeys();
-    boolean ofTopic = resource.type() == ConfigResource.Type.TOPIC;
-    return Stream.concat(configs.describe(resource).stream(), KafkaConfigs.constants(resource).stream())
-        .filter(entry -> names == null || names.isEmpty() || names.contains(entry.name())).map(entry -> {
-          Optional<ConfigKey> key = ofTopic ? TopicConfigs.key(entry.name()) : TopicConfigs.keyOfDefault(entry.name());
-          return new DescribeConfigsResourceResult().setName(entry.name()).setValue(entry.value())
-              .setReadOnly(!ofTopic && !ClusterConfigs.isDynamic(entry.name()))
-              .setConfigSource(KafkaConfigs.source(entry.source()))
-              .setConfigType(KafkaConfigs.type(key, entry.name()))
-              .setSynonyms(request.includeSynonyms() ? synonyms(entry) : List.of())
-              .setDocumentation(request.includeDocumentation() ? key.map(ConfigKey::meaning).orElse(null) : null);
-        }).toList();
+    Set<String> names = wanted.configurationKeys() == null ? Set.of() : new HashSet<>(wanted.configurationKeys());
+    return reported.of(resource, configs.describe(resource)).stream()
+        .filter(entry -> names.isEmpty() || names.contains(entry.name()))
+        .map(entry -> new DescribeConfigsResourceResult().setName(entry.name()).setValue(entry.value())
+            .setReadOnly(entry.readOnly()).setIsSensitive(entry.sensitive())
+            .setConfigSource(KafkaConfigs.source(entry.source())).setConfigType(entry.type().id())
+            .setSynonyms(request.includeSynonyms() ? synonyms(entry) : List.of())
+            .setDocumentation(request.includeDocumentation() ? entry.documentation() : null))
+        .toList();
   }
 
-  private static List<DescribeConfigsSynonym> synonyms(ConfigEntry entry) {
+  private static List<DescribeConfigsSynonym> synonyms(ReportedConfigs.Reported entry) {
     return entry.synonyms().stream().map(synonym -> new DescribeConfigsSynonym().setName(synonym.name())
         .setValue(synonym.value()).setSource(KafkaConfigs.source(synonym.source()))).toList();
   }
@@ -108,10 +107,11 @@ public final class ConfigApis implements KafkaApi.Family {
     ResourceConfigs configs = new ResourceConfigs(cluster);
     return new AlterConfigsResponse(new AlterConfigsResponseData().setResponses(calls.each(call,
         request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
+          ConfigResource resource = resource(one.resourceType(), one.resourceName());
           List<Change> settings =
-              one.configs().stream().map(config -> change(config.name(), OpType.SET, config.value())).toList();
-          configs.replace(resource(one.resourceType(), one.resourceName()), withoutIgnored(settings),
-              request.data().validateOnly());
+              one.configs().stream().map(config -> change(resource, config.name(), OpType.SET, config.value()))
+                  .toList();
+          configs.replace(resource, toStore(cluster, resource, settings), request.data().validateOnly());
           return replaced(one).setErrorMessage(null);
         }, (one, failure) -> replaced(one).setErrorCode(error(one.resourceType(), failure))
             .setErrorMessage(AdminCalls.message(failure)))));
@@ -128,10 +128,11 @@ public final class ConfigApis implements KafkaApi.Family {
     ResourceConfigs configs = new ResourceConfigs(cluster);
     return new IncrementalAlterConfigsResponse(new IncrementalAlterConfigsResponseData().setResponses(calls.each(call,
         request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
+          ConfigResource resource = resource(one.resourceType(), one.resourceName());
           List<Change> changes = one.configs().stream()
-              .map(config -> change(config.name(), OpType.forId(config.configOperation()), config.value())).toList();
-          configs.alter(resource(one.resourceType(), one.resourceName()), withoutIgnored(changes),
-              request.data().validateOnly());
+              .map(config -> change(resource, config.name(), OpType.forId(config.configOperation()), config.value()))
+              .toList();
+          configs.alter(resource, toStore(cluster, resource, changes), request.data().validateOnly());
           return altered(one).setErrorMessage(null);
         }, (one, failure) -> altered(one).setErrorCode(error(one.resourceType(), failure))
             .setErrorMessage(AdminCalls.message(failure)))));
@@ -143,8 +144,12 @@ public final class ConfigApis implements KafkaApi.Family {
         .setResourceType(resource.resourceType()).setResourceName(resource.resourceName());
   }
 
-  private static Change change(String name, @Nullable OpType operation, @Nullable String value) {
-    if (operation == null || (value == null && operation != OpType.DELETE)) {
+  private static Change change(ConfigResource resource, String name, @Nullable OpType operation,
+      @Nullable String value) {
+    // A broker's unset and secret settings are reported as null.
+    boolean nullable =
+        operation == OpType.DELETE || (operation == OpType.SET && resource.type() == ConfigResource.Type.BROKER);
+    if (operation == null || (value == null && !nullable)) {
       throw ErrorCode.INVALID_REQUEST.exception("Configuration " + name + " has a null value or an unknown operation.");
     }
     if (operation != OpType.DELETE && value != null && KafkaConfigs.isThrottle(name, value)) {
@@ -159,10 +164,26 @@ public final class ConfigApis implements KafkaApi.Family {
     };
   }
 
-  private static List<Change> withoutIgnored(List<Change> changes) {
-    return changes.stream()
-        .filter(change -> change.value() == null || !KafkaConfigs.isIgnored(change.name(), change.value()))
-        .toList();
+  /** Omits the values that are accepted without being stored. */
+  private List<Change> toStore(AuthorizedAdmin cluster, ConfigResource resource, List<Change> changes) {
+    int level = cluster.image().level();
+    BiPredicate<String, String> omitted = switch (resource.type()) {
+      case TOPIC -> (name, value) -> KafkaConfigs.isDropped(TopicConfigs.key(name), value, level);
+      case CLUSTER -> (name, value) -> KafkaConfigs.isDropped(TopicConfigs.keyOfDefault(name), value, level);
+      case BROKER -> changes.stream().allMatch(change -> change.value() == null)
+          ? (_, _) -> false
+          : isCurrentValue(cluster, resource);
+    };
+    return changes.stream().filter(change -> change.value() == null || change.operation() != null
+        || !omitted.test(change.name(), change.value())).toList();
+  }
+
+  /** The settings of a single broker cannot change, but a client may send back the values that it has read. */
+  private BiPredicate<String, String> isCurrentValue(AuthorizedAdmin cluster, ConfigResource broker) {
+    Map<String, @Nullable String> current = new HashMap<>();
+    reported.of(broker, new ResourceConfigs(cluster).describe(broker))
+        .forEach(setting -> current.put(setting.name(), setting.value()));
+    return (name, value) -> value.equals(current.get(name));
   }
 
   private static ConfigResource resource(byte type, String name) {

@@ -150,7 +150,8 @@ public final class MetadataApis implements KafkaApi.Family {
         response.setClusterId(cluster.clusterId()).setControllerId(controllerId(cluster, nodes(call, image))));
   }
 
-  private static Map<Integer, Node> nodes(KafkaCall call, MetadataImage image) {
+  /** Returns the brokers that the client can use, by id. */
+  static Map<Integer, Node> nodes(KafkaCall call, MetadataImage image) {
     Map<Integer, Node> nodes = new LinkedHashMap<>();
     image.brokers().forEach(
         (id, broker) -> KafkaNodes.of(broker, call.context().listener()).ifPresent(node -> nodes.put(id, node)));

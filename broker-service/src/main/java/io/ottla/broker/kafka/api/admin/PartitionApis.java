@@ -74,7 +74,7 @@ public final class PartitionApis implements KafkaApi.Family {
     ResponseMemory.charge(call,
         targets.stream().mapToLong(target -> PARTITION_BYTES + 8L * target.topic().length()).sum());
     List<ReassignPartitionsResponse.PartitionResult> results =
-        calls.one(() -> new TopicAdmin(cluster).reassign(targets));
+        calls.one(request.data().timeoutMs(), () -> new TopicAdmin(cluster).reassign(targets));
     return new AlterPartitionReassignmentsResponse(new AlterPartitionReassignmentsResponseData().setErrorMessage(null)
         .setResponses(byTopic(results, result -> result.topic(), PartitionApis::reassigned,
             (topic, partitions) -> new ReassignableTopicResponse().setName(topic).setPartitions(partitions))));
@@ -92,8 +92,7 @@ public final class PartitionApis implements KafkaApi.Family {
 
   private static ListPartitionReassignmentsResponse list(KafkaCall call, AuthorizedAdmin cluster,
       ListPartitionReassignmentsRequest request) {
-    cluster.requireOnCluster(AclOperation.DESCRIBE);
-    List<TopicAdmin.Reassignment> ongoing = new TopicAdmin(cluster).reassignments();
+    List<TopicAdmin.Reassignment> ongoing = new TopicAdmin(cluster).reassignmentsOfCluster();
     if (request.data().topics() != null) {
       Map<String, Set<Integer>> wanted = new HashMap<>();
       request.data().topics()
@@ -126,7 +125,7 @@ public final class PartitionApis implements KafkaApi.Family {
   private ElectLeadersResponseData elect(KafkaCall call, AuthorizedAdmin cluster, ElectLeadersRequestData request) {
     LeaderElections elections = new LeaderElections(cluster, type(request.electionType()));
     List<Election> results = request.topicPartitions() == null
-        ? electAll(call, elections)
+        ? electAll(call, elections, request.timeoutMs())
         : electListed(call, elections, request);
     return new ElectLeadersResponseData().setReplicaElectionResults(byTopic(results, Election::topic, Election::result,
         (topic, partitions) -> new ReplicaElectionResult().setTopic(topic).setPartitionResult(partitions)));
@@ -140,10 +139,11 @@ public final class PartitionApis implements KafkaApi.Family {
   }
 
   /** As in Kafka, the result omits the partitions that needed no election. */
-  private List<Election> electAll(KafkaCall call, LeaderElections elections) {
+  private List<Election> electAll(KafkaCall call, LeaderElections elections, int timeoutMs) {
     SortedMap<String, List<Integer>> needed = elections.needed();
     ResponseMemory.chargeUpToAll(call, needed.values().stream().mapToLong(List::size).sum() * PARTITION_BYTES);
-    return calls.each(call, needed.entrySet(), Map.Entry::getKey, topic -> results(elections.elect(topic.getKey())),
+    return calls.each(call, timeoutMs, needed.entrySet(), Map.Entry::getKey,
+        topic -> results(elections.elect(topic.getKey())),
         (topic, failure) -> topic.getValue().stream().map(number -> Election.failed(topic.getKey(), number, failure))
             .toList())
         .stream().flatMap(List::stream).toList();
@@ -161,7 +161,7 @@ public final class PartitionApis implements KafkaApi.Family {
     List<TopicPartition> partitions = request.topicPartitions().stream()
         .flatMap(topic -> topic.partitions().stream().map(number -> new TopicPartition(topic.topic(), number)))
         .distinct().toList();
-    return calls.each(call, partitions, partition -> partition,
+    return calls.each(call, request.timeoutMs(), partitions, partition -> partition,
         one -> new Election(one.topic(), one.partition(),
             elections.elect(one.topic(), one.partition()) ? Errors.NONE : Errors.ELECTION_NOT_NEEDED, null),
         (one, failure) -> Election.failed(one.topic(), one.partition(), failure));

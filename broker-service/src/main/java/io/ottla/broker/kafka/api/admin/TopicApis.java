@@ -6,6 +6,7 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
@@ -39,12 +40,14 @@ import org.jspecify.annotations.Nullable;
 /** Serves CreateTopics, DeleteTopics and CreatePartitions. A response is sent after all brokers see the changes. */
 public final class TopicApis implements KafkaApi.Family {
   /** The estimated heap size of the settings that are returned for a new topic. */
-  private static final int SETTINGS_BYTES = 3_000;
+  private static final int SETTINGS_BYTES = 6_000;
 
   private final AdminCalls calls;
+  private final ReportedConfigs reported;
 
-  public TopicApis(AdminCalls calls) {
+  public TopicApis(AdminCalls calls, ReportedConfigs reported) {
     this.calls = calls;
+    this.reported = reported;
   }
 
   @Override
@@ -57,18 +60,18 @@ public final class TopicApis implements KafkaApi.Family {
   private CreateTopicsResponse createTopics(KafkaCall call, AuthorizedAdmin cluster, CreateTopicsRequest request) {
     ResponseMemory.charge(call, (long) request.data().topics().size() * SETTINGS_BYTES);
     CreateTopicsResponseData response = new CreateTopicsResponseData();
-    response.topics().addAll(calls.each(call, request.data().topics(), CreatableTopic::name,
+    response.topics().addAll(calls.each(call, request.data().timeoutMs(), request.data().topics(), CreatableTopic::name,
         topic -> create(cluster, topic, request.data().validateOnly()),
         (topic, failure) -> new CreatableTopicResult().setName(topic.name())
             .setErrorCode(AdminCalls.topicError(failure)).setErrorMessage(AdminCalls.message(failure))));
     return new CreateTopicsResponse(response);
   }
 
-  private static CreatableTopicResult create(AuthorizedAdmin cluster, CreatableTopic topic, boolean validateOnly) {
-    Map<String, String> settings = settings(topic);
+  private CreatableTopicResult create(AuthorizedAdmin cluster, CreatableTopic topic, boolean validateOnly) {
+    Map<String, String> settings = settings(topic, cluster.image().level());
     CreateTopicResponse created = new TopicAdmin(cluster).create(new CreateTopicRequest(topic.name(),
         orDefault(topic.numPartitions()), orDefault(topic.replicationFactor()), assignments(topic), settings,
-        validateOnly));
+        validateOnly, null, 0, true));
     UUID id = created.topicId();
     CreatableTopicResult result = new CreatableTopicResult().setName(topic.name()).setErrorMessage(null)
         .setTopicId(id == null ? Uuid.ZERO_UUID : AdminCalls.toKafka(id));
@@ -76,7 +79,7 @@ public final class TopicApis implements KafkaApi.Family {
       return result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
     return result.setNumPartitions(created.partitions()).setReplicationFactor((short) created.replicationFactor())
-        .setConfigs(new ConfigAdmin(cluster).ofNewTopic(topic.name(), settings).stream()
+        .setConfigs(new ConfigAdmin(cluster).ofNewTopic(topic.name(), settings).stream().map(reported::ofNewTopic)
             .map(setting -> new CreatableTopicConfigs().setName(setting.name()).setValue(setting.value())
                 .setConfigSource(KafkaConfigs.source(setting.source())))
             .toList());
@@ -86,13 +89,13 @@ public final class TopicApis implements KafkaApi.Family {
     return count == -1 ? null : count;
   }
 
-  private static Map<String, String> settings(CreatableTopic topic) {
+  private static Map<String, String> settings(CreatableTopic topic, int level) {
     Map<String, String> settings = new TreeMap<>();
     for (CreatableTopicConfig setting : topic.configs()) {
       if (setting.value() == null) {
         throw ErrorCode.INVALID_CONFIG.exception("Topic configuration " + setting.name() + " has a null value.");
       }
-      if (!KafkaConfigs.isIgnored(setting.name(), setting.value())) {
+      if (!KafkaConfigs.isDropped(TopicConfigs.key(setting.name()), setting.value(), level)) {
         settings.put(setting.name(), setting.value());
       }
     }
@@ -113,7 +116,8 @@ public final class TopicApis implements KafkaApi.Family {
   private DeleteTopicsResponse deleteTopics(KafkaCall call, AuthorizedAdmin cluster, DeleteTopicsRequest request) {
     TopicAdmin topics = new TopicAdmin(cluster);
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
-    response.responses().addAll(calls.each(call, request.topics(), topic -> topic, topic -> delete(topics, topic),
+    response.responses().addAll(calls.each(call, request.data().timeoutMs(), request.topics(), topic -> topic,
+        topic -> delete(topics, topic),
         (topic, failure) -> new DeletableTopicResult().setName(topic.name()).setTopicId(topic.topicId())
             .setErrorCode(AdminCalls.topicError(failure)).setErrorMessage(AdminCalls.message(failure))));
     return new DeleteTopicsResponse(response);
@@ -134,13 +138,14 @@ public final class TopicApis implements KafkaApi.Family {
       CreatePartitionsRequest request) {
     TopicAdmin topics = new TopicAdmin(cluster);
     return new CreatePartitionsResponse(new CreatePartitionsResponseData()
-        .setResults(calls.each(call, request.data().topics(), topic -> topic.name(), topic -> {
-          topics.addPartitions(topic.name(), topic.count(), topic.assignments() == null
-              ? null
-              : topic.assignments().stream().map(CreatePartitionsAssignment::brokerIds).toList(),
-              request.data().validateOnly());
-          return new CreatePartitionsTopicResult().setName(topic.name());
-        }, (topic, failure) -> new CreatePartitionsTopicResult().setName(topic.name())
-            .setErrorCode(AdminCalls.topicError(failure)).setErrorMessage(AdminCalls.message(failure)))));
+        .setResults(
+            calls.each(call, request.data().timeoutMs(), request.data().topics(), topic -> topic.name(), topic -> {
+              topics.addPartitions(topic.name(), topic.count(), topic.assignments() == null
+                  ? null
+                  : topic.assignments().stream().map(CreatePartitionsAssignment::brokerIds).toList(),
+                  request.data().validateOnly());
+              return new CreatePartitionsTopicResult().setName(topic.name());
+            }, (topic, failure) -> new CreatePartitionsTopicResult().setName(topic.name())
+                .setErrorCode(AdminCalls.topicError(failure)).setErrorMessage(AdminCalls.message(failure)))));
   }
 }

@@ -7,8 +7,10 @@ import static org.apache.kafka.clients.admin.AlterConfigOp.OpType.DELETE;
 import static org.apache.kafka.clients.admin.AlterConfigOp.OpType.SET;
 import static org.apache.kafka.clients.admin.AlterConfigOp.OpType.SUBTRACT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryBudget;
@@ -16,6 +18,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.time.Duration;
@@ -27,8 +30,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
@@ -43,6 +51,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -60,6 +69,8 @@ class AdminApisTest {
   private static ApiMessage sample(ApiKeys key) {
     return switch (key) {
       case METADATA -> Requests.metadata("orders");
+      case DESCRIBE_TOPIC_PARTITIONS -> Requests.describePartitions("orders");
+      case LIST_CONFIG_RESOURCES -> new ListConfigResourcesRequestData();
       case DESCRIBE_CLUSTER -> new DescribeClusterRequestData();
       case CREATE_TOPICS -> Requests.createTopics("new");
       case DELETE_TOPICS -> new DeleteTopicsRequestData().setTopicNames(List.of("orders"));
@@ -111,11 +122,7 @@ class AdminApisTest {
   }
 
   private Set<Errors> errors(ApiMessage request) {
-    short version = cluster.apis().stream().filter(api -> api.key().id == request.apiKey()).findFirst().orElseThrow()
-        .maxVersion();
-    Set<Errors> errors = new HashSet<>(cluster.send(request, version).errorCounts().keySet());
-    errors.remove(Errors.NONE);
-    return errors;
+    return cluster.errors(request);
   }
 
   private Map<String, String> stored(ConfigResource resource) {
@@ -133,7 +140,7 @@ class AdminApisTest {
   @Test
   void aUserWithoutPermissionsIsDeniedBeforeAnyRequestReachesTheController() {
     Set<ApiKeys> onTopic = Set.of(ApiKeys.METADATA, ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS,
-        ApiKeys.CREATE_PARTITIONS, ApiKeys.DESCRIBE_CONFIGS, ApiKeys.ALTER_CONFIGS);
+        ApiKeys.CREATE_PARTITIONS, ApiKeys.DESCRIBE_CONFIGS, ApiKeys.ALTER_CONFIGS, ApiKeys.DESCRIBE_TOPIC_PARTITIONS);
     forEachApi("mallory", (key, errors) -> {
       assertThat(cluster.requests).as(key.name).isEmpty();
       if (key != ApiKeys.DESCRIBE_CLUSTER && !(key == ApiKeys.DESCRIBE_LOG_DIRS && errors.isEmpty())) {
@@ -174,6 +181,19 @@ class AdminApisTest {
     cluster.disconnected.complete(null);
     assertThat(errors(Requests.createTopics(names))).containsExactly(Errors.REQUEST_TIMED_OUT);
     assertThat(cluster.requests).isEmpty();
+  }
+
+  @Test
+  void noItemIsStartedAfterTheRequestsTimeout() {
+    String[] names = IntStream.range(0, 30).mapToObj(i -> "t" + i).toArray(String[]::new);
+    cluster.msPerRequest = 1_000;
+    var results =
+        cluster.send(Requests.createTopics(names).setTimeoutMs(1_500), CreateTopicsResponseData.class).topics();
+
+    assertThat(cluster.requests).hasSizeBetween(2, 1 + AdminCalls.ITEMS_PER_REQUEST);
+    assertThat(results).hasSize(names.length).allSatisfy(result -> assertThat(Errors.forCode(result.errorCode()))
+        .isEqualTo(cluster.image().topic(result.name()).isPresent() ? Errors.NONE : Errors.REQUEST_TIMED_OUT));
+    assertThat(errors(Requests.createTopics(names).setTimeoutMs(0))).containsExactly(Errors.TOPIC_ALREADY_EXISTS);
   }
 
   @Test
@@ -267,7 +287,7 @@ class AdminApisTest {
     assertThat(errors(Requests.alterConfig(TOPIC, "orders", SET, "remote.storage.enable", "false"))).isEmpty();
     assertThat(errors(Requests.alterConfig(TOPIC, "orders", SET, "remote.storage.enable", "true")))
         .containsExactly(Errors.INVALID_CONFIG);
-    assertThat(stored(ConfigResource.topic("orders"))).isEmpty();
+    assertThat(stored(ConfigResource.topic("orders"))).isEqualTo(Map.of("remote.storage.enable", "false"));
   }
 
   @Test
@@ -291,6 +311,39 @@ class AdminApisTest {
         .containsExactly(Errors.NONE, Errors.INVALID_REQUEST, Errors.NONE);
     assertThat(cluster.send(Requests.describeAcls("orders"), DescribeAclsResponseData.class).resources())
         .extracting(resource -> resource.resourceName()).containsExactly("or");
+  }
+
+  @Test
+  void anOperationThatTheResourceLacksCanBeAllowedOnlyOverTheKafkaProtocolAndNeverDenied() {
+    CreateAclsRequestData request = Requests.createAcls("or");
+    var entry =
+        request.creations().getFirst().setOperation(org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE.code());
+    assertThat(errors(request)).isEmpty();
+    List<Acl> stored = List.copyOf(cluster.image().security().acls());
+    assertThat(stored).singleElement().satisfies(acl -> assertThat(AclMistakes.of(acl)).as("the warning").isPresent());
+
+    assertThatThrownBy(() -> new SecurityAdmin(cluster.gateways.admin(cluster.context())).createAcls(stored))
+        .hasMessageContaining("IDEMPOTENT_WRITE is not a valid operation for resource type TOPIC");
+    entry.setPermissionType(AclPermissionType.DENY.code());
+    assertThat(errors(request)).containsExactly(Errors.INVALID_REQUEST);
+  }
+
+  @Test
+  void removingAQuotaThatIsNotSetSucceeds() {
+    AlterClientQuotasRequestData request = Requests.alterQuota("user", "bob", "producer_byte_rate", 9);
+    var entry = request.entries().getFirst();
+    List<OpData> removals = Stream.of("consumer_byte_rate", "request_percentage", "controller_mutation_rate")
+        .map(key -> new OpData().setKey(key).setRemove(true)).toList();
+    entry.setOps(Stream.concat(entry.ops().stream(), removals.stream()).toList());
+    assertThat(errors(request)).isEmpty();
+
+    entry.setOps(List.of(new OpData().setKey("producer_byte_rate").setRemove(true)));
+    entry.entity().getFirst().setEntityType("client-id");
+    assertThat(errors(request)).isEmpty();
+    entry.entity().getFirst().setEntityType("users");
+    assertThat(errors(request)).containsExactly(Errors.INVALID_REQUEST);
+    assertThat(cluster.image().security().quotas().values()).singleElement()
+        .isEqualTo(Map.of("producer_byte_rate", 9.0));
   }
 
   @Test
@@ -355,11 +408,14 @@ class AdminApisTest {
   }
 
   @Test
-  void logDirectoriesListOnlyTheTopicsThatTheCallerMayDescribe() {
+  void describeOnTheClusterShowsTheReplicasAndReassignmentsOfAllTopics() {
+    assertThat(errors(Requests.reassign("orders", 0, List.of(1, 3)))).isEmpty();
     cluster.asAliceWith(AclOperation.DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+    assertThat(cluster.send(new ListPartitionReassignmentsRequestData(), ListPartitionReassignmentsResponseData.class)
+        .topics()).extracting(topic -> topic.name()).containsExactly("orders");
     assertThat(cluster.send(sample(ApiKeys.DESCRIBE_LOG_DIRS), DescribeLogDirsResponseData.class).results())
         .extracting(dir -> Errors.forCode(dir.errorCode()), dir -> dir.usableBytes(), dir -> dir.topics().size())
-        .containsExactly(tuple(Errors.NONE, 400L, 0), tuple(Errors.KAFKA_STORAGE_ERROR, -1L, 0));
+        .containsExactly(tuple(Errors.NONE, 400L, 1), tuple(Errors.KAFKA_STORAGE_ERROR, -1L, 0));
   }
 
   @Test

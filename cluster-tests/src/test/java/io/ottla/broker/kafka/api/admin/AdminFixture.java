@@ -22,6 +22,7 @@ import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.Throttle;
 import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
@@ -48,6 +49,7 @@ import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse.VoterWire;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
+import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.control.ControlSettings;
@@ -57,9 +59,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +72,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -78,6 +83,7 @@ import org.jspecify.annotations.Nullable;
  * on both hops. Brokers 1 and 2 have a Kafka listener, broker 3 has none, and broker 4 is fenced. ACLs are enabled.
  */
 final class AdminFixture implements BrokerView, AdminGateway {
+  static final String SECRET_FILE = "/run/secrets/broker";
   private static final UUID LEADER = new UUID(9, 1);
   private static final UUID FOLLOWER = new UUID(9, 2);
 
@@ -91,6 +97,8 @@ final class AdminFixture implements BrokerView, AdminGateway {
   MemoryBudget budget = MemoryBudget.unlimited();
   /** The failure of every request to the controllers, or null if they respond. */
   volatile @Nullable ErrorCode outage;
+  /** The time by which each request to the controllers advances the clock. */
+  volatile long msPerRequest;
   volatile boolean outdated;
   volatile boolean aclsOutdated;
   private volatile @Nullable MetadataImage stale;
@@ -102,18 +110,21 @@ final class AdminFixture implements BrokerView, AdminGateway {
       new Throttle(() -> SecurityImage.EMPTY, () -> 0, new SimpleMeterRegistry()), new UserLimits(100, 100));
 
   AdminFixture() {
-    this(MetadataLevel.KAFKA_PROTOCOL, true);
+    this(MetadataLevel.SUPPORTED.max(), true);
   }
 
   AdminFixture(int level, boolean acls) {
-    ClientSecurity security = acls ? Settings.WITH_ACLS : Settings.WITHOUT_ACLS;
+    NodeConfig node = acls ? Settings.WITH_ACLS : Settings.WITHOUT_ACLS;
+    ClientSecurity security = node.security();
     controllerAcls = new AclEnforcer(security, _ -> {});
     when(factory.admin(any())).thenReturn(this);
     gateways =
         new ClientGateways(new Access(security, this::security, new SimpleMeterRegistry()), this, factory);
-    AdminCalls calls = new AdminCalls(gateways);
+    AdminCalls calls = new AdminCalls(gateways, () -> msPerRequest * requests.size());
+    ReportedConfigs reported = new ReportedConfigs(node);
     StatusAdmin.Sources sources = new StatusAdmin.Sources(AdminFixture::logDirs, AdminFixture::quorum);
-    Stream.of(new MetadataApis(calls), new TopicApis(calls), new ConfigApis(calls), new AclApis(calls),
+    Stream.of(new MetadataApis(calls), new TopicApis(calls, reported), new ConfigApis(calls, reported),
+        new TopicPartitionsApi(calls), new ConfigResourcesApi(calls), new AclApis(calls),
         new QuotaApis(calls), new PartitionApis(calls), new LogDirApis(calls, sources), new ClusterApis(calls, sources))
         .flatMap(family -> family.apis().stream()).forEach(api -> apis.put(api.key(), api));
 
@@ -131,13 +142,17 @@ final class AdminFixture implements BrokerView, AdminGateway {
   }
 
   private static final class Settings {
-    static final ClientSecurity WITH_ACLS = read("acl");
-    static final ClientSecurity WITHOUT_ACLS = read("none");
+    static final NodeConfig WITH_ACLS = read("acl");
+    static final NodeConfig WITHOUT_ACLS = read("none");
 
-    private static ClientSecurity read(String authorizer) {
-      return NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
-          "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
-          "basic", "super.users", "User:admin", "authorizer", authorizer)).security();
+    private static NodeConfig read(String authorizer) {
+      Map<String, String> settings = new HashMap<>(Map.of("process.roles", "broker", "node.id", "1",
+          "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners",
+          "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2,KAFKA://127.0.0.1:3", "advertised.listeners",
+          "KAFKA://broker-1:9092", "log.dirs", "/a,/b", "log.segment.bytes", "5000000"));
+      settings.putAll(Map.of("authentication.mechanisms", "basic", "super.users", "User:admin", "authorizer",
+          authorizer, "broker.secret.file", SECRET_FILE));
+      return NodeSettings.read(settings);
     }
   }
 
@@ -170,6 +185,11 @@ final class AdminFixture implements BrokerView, AdminGateway {
     replicas.forEach(partition -> assignments.put(assignments.size(), partition));
     return Objects
         .requireNonNull(decide(new CreateTopicRequest(name, null, null, assignments, Map.of(), false)).topicId());
+  }
+
+  /** Creates the offsets topic and returns its name. */
+  String createOffsetsTopic() {
+    return decide(new CreateOffsetsTopicRequest()).name();
   }
 
   void enableAutoCreation() {
@@ -206,6 +226,14 @@ final class AdminFixture implements BrokerView, AdminGateway {
   <T extends ApiMessage> T send(ApiMessage request, Class<T> type) {
     return type
         .cast(send(request, Objects.requireNonNull(apis.get(ApiKeys.forId(request.apiKey()))).maxVersion()).data());
+  }
+
+  /** Sends a request at the highest version, and returns the errors in the response. */
+  Set<Errors> errors(ApiMessage request) {
+    short version = Objects.requireNonNull(apis.get(ApiKeys.forId(request.apiKey()))).maxVersion();
+    Set<Errors> errors = new HashSet<>(send(request, version).errorCounts().keySet());
+    errors.remove(Errors.NONE);
+    return errors;
   }
 
   AbstractResponse send(ApiMessage request, short version) {

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -41,6 +42,11 @@ final class Requests {
   static MetadataRequestData metadata(String... topics) {
     return new MetadataRequestData()
         .setTopics(Stream.of(topics).map(name -> new MetadataRequestTopic().setName(name)).toList());
+  }
+
+  static DescribeTopicPartitionsRequestData describePartitions(String... topics) {
+    return new DescribeTopicPartitionsRequestData().setTopics(
+        Stream.of(topics).map(name -> new DescribeTopicPartitionsRequestData.TopicRequest().setName(name)).toList());
   }
 
   static CreateTopicsRequestData createTopics(String... names) {

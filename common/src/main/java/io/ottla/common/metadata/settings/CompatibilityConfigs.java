@@ -1,0 +1,64 @@
+package io.ottla.common.metadata.settings;
+
+import io.ottla.common.metadata.MetadataLevel;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Defines Kafka's topic settings for features that Ottla lacks. Tools that copy or reconcile topics send them and
+ * expect to read them back. A setting accepts only Kafka's default if any other value would promise a behavior.
+ */
+final class CompatibilityConfigs {
+  private static final long MAX = Long.MAX_VALUE;
+  private static final String NO_TIERS = "Ottla has no tiered storage";
+  private static final String NO_THROTTLES = "Ottla does not throttle replication";
+  private static final String FIXED_LEVEL = "brokers compress with a fixed level";
+  private static final String ONE_FORMAT = "records always have format version 2";
+
+  private CompatibilityConfigs() {
+  }
+
+  static List<ConfigKey> all() {
+    return Stream.of(compressionLevel("gzip", -1, -1, 9), compressionLevel("lz4", 9, 1, 17),
+        compressionLevel("zstd", 3, -131_072, 22),
+        flag("errors.deadletterqueue.group.enable", "Whether share groups may use the topic for dead letters.")
+            .withoutEffect("Ottla has no share groups"),
+        throttle("follower"), throttle("leader"),
+        ConfigKey.number("local.retention.bytes", "log.local.retention.bytes", -2, -2, MAX, "bytes",
+            "The size limit of the local segments of a partition with tiered storage.").withoutEffect(NO_TIERS),
+        ConfigKey.number("local.retention.ms", "log.local.retention.ms", -2, -2, MAX, "milliseconds",
+            "The retention time of the local segments of a partition with tiered storage.").withoutEffect(NO_TIERS),
+        ConfigKey.fixed("max.decompressed.message.bytes", ConfigKey.Type.INT, "2147483639",
+            "The maximum size of a record after decompression.", "Ottla limits the size of whole batches instead"),
+        ConfigKey.flag("message.downconversion.enable", "log.message.downconversion.enable", true,
+            "Whether Kafka 3 converts records for old consumers.").withoutEffect(ONE_FORMAT),
+        ConfigKey.pattern("message.format.version", "log.message.format.version", "3.0-IV1",
+            "\\d{1,2}(\\.\\d{1,2}){1,3}(-IV\\d)?", "a Kafka version such as 3.0-IV1",
+            "The record format that Kafka 3 writes.").withoutEffect(ONE_FORMAT),
+        ConfigKey.number("remote.copy.lag.bytes", "log.remote.copy.lag.bytes", -1, -1, MAX, "bytes",
+            "The amount of newer data after which a segment is copied to tiered storage.").withoutEffect(NO_TIERS),
+        ConfigKey.number("remote.copy.lag.ms", "log.remote.copy.lag.ms", 0, -1, MAX, "milliseconds",
+            "The age at which a segment is copied to tiered storage.").withoutEffect(NO_TIERS),
+        flag("remote.log.copy.disable", "Whether copying to tiered storage is suspended.").withoutEffect(NO_TIERS),
+        flag("remote.log.delete.on.disable", "Whether disabling tiered storage deletes the remote segments.")
+            .withoutEffect(NO_TIERS),
+        ConfigKey.fixed("remote.storage.enable", ConfigKey.Type.BOOLEAN, "false",
+            "Whether the topic uses tiered storage.", NO_TIERS))
+        .map(key -> key.since(MetadataLevel.RELEASE_0_3)).toList();
+  }
+
+  private static ConfigKey compressionLevel(String codec, int defaultLevel, int min, int max) {
+    String name = "compression." + codec + ".level";
+    return ConfigKey.number(name, name, defaultLevel, min, max, "level",
+        "The compression level if `compression.type` is `" + codec + "`.").withoutEffect(FIXED_LEVEL);
+  }
+
+  private static ConfigKey throttle(String role) {
+    return ConfigKey.fixed(role + ".replication.throttled.replicas", ConfigKey.Type.LIST, "",
+        "The replicas whose replication is throttled at the " + role + ".", NO_THROTTLES);
+  }
+
+  private static ConfigKey flag(String name, String meaning) {
+    return ConfigKey.flag(name, name, meaning);
+  }
+}
