@@ -229,6 +229,7 @@ public final class DirectPartition {
           .of(new OffsetAtTimestamp(committed.logStart(), TimestampRules.NONE, log.epochOf(committed.logStart())));
       case OffsetQuery.Latest _ ->
           Optional.of(new OffsetAtTimestamp(end.getAsLong(), TimestampRules.NONE, committed.leaderEpoch()));
+      case OffsetQuery.InRemoteStorage _ -> Optional.empty();
       case OffsetQuery.MaxTimestamp _ -> search(decompression, () -> log.offsetOfMaxTimestamp(end.getAsLong()));
       case OffsetQuery.AtTime(long timestamp) ->
           search(decompression, () -> log.offsetForTimestamp(timestamp, end.getAsLong()));
@@ -254,8 +255,8 @@ public final class DirectPartition {
   }
 
   /** See {@link Partition#deleteRecords}. */
-  public long deleteRecords(long offset) {
-    return partition.deleteRecords(offset);
+  public CompletableFuture<Long> deleteRecords(long offset, long timeoutMs) {
+    return partition.deleteRecords(offset, timeoutMs);
   }
 
   /** Returns the committed part of the log, after comparing the client's leader epoch with the leader's. */

@@ -8,6 +8,9 @@ public sealed interface OffsetQuery {
   /** The high watermark. */
   record Latest() implements OffsetQuery {}
 
+  /** An offset that only a topic with tiered storage has. No record matches. */
+  record InRemoteStorage() implements OffsetQuery {}
+
   /** The first of the records that have the largest timestamp. */
   record MaxTimestamp() implements OffsetQuery {}
 

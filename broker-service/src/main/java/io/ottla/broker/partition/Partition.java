@@ -367,34 +367,51 @@ public final class Partition {
   }
 
   /**
-   * Deletes the records below an offset.
+   * Deletes the records below an offset. The future completes with the new log start offset once that offset is durable
+   * on every replica that can be elected cleanly. After the timeout or a leader change, the outcome is unknown.
    *
    * @param wanted the first offset to keep, or {@link ForwardReadRequest#LATEST} for the high watermark
-   * @return the leader's new log start offset; the followers adopt it asynchronously
    * @throws OttlaException if this replica is not the leader, the offset is out of range, or the storage is full or
    *     fails
    */
-  public long deleteRecords(long wanted) {
-    return forClient(() -> {
-      long end = committed().end();
-      long offset = wanted == ForwardReadRequest.LATEST ? end : wanted;
-      if (offset < 0 || offset > end) {
-        throw new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE,
-            "offset " + offset + " is not between 0 and the high watermark " + end);
-      }
-      try {
-        long start = log.raiseLogStart(offset, end);
-        replica.settle();
-        LOG.info("event=records_deleted partition={} topic={} asked={} logStart={}", id, replica.topic(), offset,
-            start);
-        return start;
-      } catch (LogFailedException e) {
-        replica.failed(e);
-        throw new OttlaException(ErrorCode.STORAGE_ERROR, "the log failed");
-      } catch (LogClosedException e) {
-        throw new OttlaException(ErrorCode.INDETERMINATE, "the partition was closed during the deletion");
-      }
-    });
+  public CompletableFuture<Long> deleteRecords(long wanted, long timeoutMs) {
+    if (!context.purgatory().admit()) {
+      throw new OttlaException(ErrorCode.BUSY, "too many requests are waiting on this broker");
+    }
+    DelayedDeletion deletion;
+    try {
+      deletion = forClient(() -> deleteLocked(wanted));
+    } catch (RuntimeException e) {
+      context.purgatory().release();
+      throw e;
+    }
+    if (!deletion.isCompleted()) {
+      deletion.expireAfter(timeoutMs, () -> {
+        deletion.fail(ErrorCode.REQUEST_TIMED_OUT, "not every replica that could become the leader has confirmed that");
+        replica.lock().runOrDefer(() -> replica.waiters().remove(deletion));
+      });
+    }
+    return deletion.confirmed();
+  }
+
+  private DelayedDeletion deleteLocked(long wanted) {
+    long end = committed().end();
+    long offset = wanted == ForwardReadRequest.LATEST ? end : wanted;
+    if (offset < 0 || offset > end) {
+      throw new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE,
+          "offset " + offset + " is not between 0 and the high watermark " + end);
+    }
+    try {
+      long start = log.raiseLogStart(offset, end);
+      LOG.info("event=records_deleted partition={} topic={} asked={} logStart={}", id, replica.topic(), offset, start);
+      DelayedDeletion deletion = new DelayedDeletion(context.purgatory(), start);
+      replica.waiters().add(deletion);
+      replica.settle();
+      return deletion;
+    } catch (LogFailedException e) {
+      replica.failed(e);
+      throw new OttlaException(ErrorCode.STORAGE_ERROR, "the log failed");
+    }
   }
 
   // ---- followers of this leader
@@ -414,7 +431,8 @@ public final class Partition {
       }
       FetchDecision decision = leader.onFetch(new FollowerFetch(request.brokerId(), request.brokerEpoch(),
           request.requestSeq(), requested.replicaIncarnation(), requested.currentLeaderEpoch(), requested.fetchOffset(),
-          requested.lastFetchedEpoch(), requested.durableOffset()), context.brokers(), context.clock().millis());
+          requested.lastFetchedEpoch(), requested.durableOffset(), requested.logStartOffset()), context.brokers(),
+          context.clock().millis());
       replica.settle();
       return switch (decision) {
         case FetchDecision.Rejected(ErrorCode code, String message) -> {

@@ -19,6 +19,9 @@ import java.util.concurrent.TimeUnit;
  * another executor.
  */
 public interface PartitionService {
+  /** Shorter than the time for which a broker waits for the response to a deletion that it has forwarded. */
+  long DELETION_TIMEOUT_MS = 8_000;
+
   /** The polling interval for cases in which no notification of new records is available. */
   long POLL_INTERVAL_MS = 50;
 
@@ -106,7 +109,8 @@ public interface PartitionService {
   }
 
   /**
-   * Deletes the records of a partition below an offset. Blocks until the leader has responded. The operation is
+   * Deletes the records of a partition below an offset. Blocks until the deletion is durable on every replica that can
+   * be elected cleanly, or fails with REQUEST_TIMED_OUT after {@link #DELETION_TIMEOUT_MS}. The operation is
    * idempotent.
    *
    * @param offset the first offset to keep, or

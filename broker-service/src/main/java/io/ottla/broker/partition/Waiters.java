@@ -1,6 +1,7 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.replica.AckState;
+import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.process.NodeThreads;
@@ -12,9 +13,9 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * The delayed operations of one partition: appends that wait for acknowledgement, and follower fetches and consumer
- * reads that wait for new records. Guarded by the partition's lock. Completions are collected here and run after the
- * lock is released.
+ * The delayed operations of one partition: appends and deletions that wait for acknowledgement, and follower fetches
+ * and consumer reads that wait for new records. Guarded by the partition's lock. Completions are collected here and run
+ * after the lock is released.
  */
 final class Waiters {
   private final PartitionReplica replica;
@@ -22,6 +23,7 @@ final class Waiters {
   /** Appends with acks=all, ordered by end offset, not arrival: a duplicate waits for its original's earlier offset. */
   private final Queue<DelayedProduce> allAcks = new PriorityQueue<>(
       Comparator.comparingLong(DelayedProduce::endOffset));
+  private final List<DelayedDeletion> deletions = new ArrayList<>();
   private final List<DelayedFetch> fetches = new ArrayList<>();
   /** The consumers that wait for the last stable offset, which an open transaction holds back. */
   private final Consumers stable = new Consumers();
@@ -53,6 +55,14 @@ final class Waiters {
 
   private Queue<DelayedProduce> queueOf(DelayedProduce produce) {
     return produce.acks() == -1 ? allAcks : leaderAcks;
+  }
+
+  void add(DelayedDeletion deletion) {
+    deletions.add(deletion);
+  }
+
+  void remove(DelayedDeletion deletion) {
+    deletions.remove(deletion);
   }
 
   void add(DelayedFetch fetch) {
@@ -98,6 +108,7 @@ final class Waiters {
   void settle(long newLogStartOffset, long newLogEndOffset, long lastStableOffset) {
     settle(leaderAcks);
     settle(allAcks);
+    settleDeletions();
     boolean committed = replica.highWatermark() > highWatermark;
     if (newLogEndOffset > logEndOffset) {
       fetches.forEach(DelayedFetch::wake);
@@ -109,6 +120,20 @@ final class Waiters {
     logStartOffset = newLogStartOffset;
     logEndOffset = newLogEndOffset;
     highWatermark = replica.highWatermark();
+  }
+
+  private void settleDeletions() {
+    LeaderReplica leader = deletions.isEmpty() ? null : replica.leader();
+    if (leader != null) {
+      long lowWatermark = leader.lowWatermark();
+      deletions.removeIf(deletion -> {
+        boolean confirmed = deletion.logStartOffset() <= lowWatermark;
+        if (confirmed) {
+          completeAfterUnlock(deletion::succeed);
+        }
+        return confirmed;
+      });
+    }
   }
 
   private void settle(Consumers consumers, long end) {
@@ -148,8 +173,8 @@ final class Waiters {
   }
 
   /**
-   * Completes all delayed operations. Appends fail with an unknown outcome, and consumers and followers must find the
-   * new leader.
+   * Completes all delayed operations. Appends and deletions fail with an unknown outcome, and consumers and followers
+   * must find the new leader.
    */
   void abandon(String message) {
     AppendOutcome.Failed unknown = new AppendOutcome.Failed(ErrorCode.INDETERMINATE, message);
@@ -157,6 +182,9 @@ final class Waiters {
     allAcks.forEach(produce -> completeAfterUnlock(produce, unknown));
     leaderAcks.clear();
     allAcks.clear();
+    deletions.forEach(deletion -> completeAfterUnlock(
+        () -> deletion.fail(ErrorCode.INDETERMINATE, "its leadership ended before the followers confirmed that")));
+    deletions.clear();
     fetches.forEach(DelayedFetch::wake);
     ReadOutcome.Failed moved = new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leadership ended");
     for (Consumers consumers : List.of(stable, uncommitted)) {

@@ -12,6 +12,7 @@ import java.util.UUID;
  * @param fetchOffset the follower's log end offset
  * @param lastFetchedEpoch the epoch of the follower's last record, or -1 for a new log
  * @param durableOffset the end offset of the records that the follower has flushed
+ * @param logStartOffset the follower's log start offset, which is durable
  */
 public record FollowerFetch(int brokerId, long brokerEpoch, long requestSeq, UUID incarnation, int leaderEpoch,
-    long fetchOffset, int lastFetchedEpoch, long durableOffset) {}
+    long fetchOffset, int lastFetchedEpoch, long durableOffset, long logStartOffset) {}

@@ -13,6 +13,7 @@ final class FollowerProgress {
   private long requestSeq = Long.MIN_VALUE;
   private long fetchOffset;
   private long durableOffset;
+  private long logStartOffset;
   private long caughtUpAtMs;
   private long fetchedAtMs;
   private long leaderEndAtFetch = Long.MAX_VALUE;
@@ -38,6 +39,7 @@ final class FollowerProgress {
     requestSeq = fetch.requestSeq();
     fetchOffset = fetch.fetchOffset();
     durableOffset = Math.min(fetch.durableOffset(), fetch.fetchOffset());
+    logStartOffset = fetch.logStartOffset();
     if (fetchOffset >= leaderEndOffset) {
       caughtUpAtMs = Math.max(caughtUpAtMs, nowMs);
     } else if (fetchOffset >= leaderEndAtFetch) {
@@ -67,5 +69,9 @@ final class FollowerProgress {
 
   long durableOffset() {
     return durableOffset;
+  }
+
+  long logStartOffset() {
+    return logStartOffset;
   }
 }

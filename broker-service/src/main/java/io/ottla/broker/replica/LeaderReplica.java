@@ -78,6 +78,23 @@ public non-sealed class LeaderReplica implements ReplicaRole {
         && isr.maximal().stream().allMatch(member -> member == context.brokerId() || followers.containsKey(member));
   }
 
+  /**
+   * Returns the lowest log start offset of the replicas that can be elected cleanly: the maximal ISR and the eligible
+   * leader replicas. No such election brings back a record below it. A follower that has not fetched counts as 0.
+   */
+  public long lowWatermark() {
+    long lowest = context.log().logStartOffset();
+    for (Collection<Integer> replicas : List.of(isr.maximal(), view.state().elr())) {
+      for (int replica : replicas) {
+        if (replica != context.brokerId()) {
+          FollowerProgress progress = followers.get(replica);
+          lowest = Math.min(lowest, progress == null ? 0 : progress.logStartOffset());
+        }
+      }
+    }
+    return lowest;
+  }
+
   /** Returns the committed ISR plus any replicas that a pending proposal may have added. */
   public SortedSet<Integer> maximalIsr() {
     return isr.maximal();
@@ -314,12 +331,14 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   /**
    * Returns whether a follower may join the ISR. It must have reached both the high watermark and the start of this
    * leader epoch. The second condition replaces waiting for the high watermark to reach the epoch's start, which would
-   * never happen while the ISR is below its minimum size.
+   * never happen while the ISR is below its minimum size. It must also have adopted the log start offset, or it could
+   * become the leader and bring deleted records back.
    */
   boolean mayJoin(int replica, BrokerStates brokers) {
     FollowerProgress progress = followers.get(replica);
     return progress != null && replicationOffset(progress) >= context.highWatermark().value()
-        && replicationOffset(progress) >= leaderEpochStart && brokers.active(replica)
+        && replicationOffset(progress) >= leaderEpochStart
+        && progress.logStartOffset() >= context.log().logStartOffset() && brokers.active(replica)
         && brokers.brokerEpoch(replica) == progress.brokerEpoch();
   }
 

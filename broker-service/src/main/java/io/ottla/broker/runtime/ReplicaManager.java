@@ -68,6 +68,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -278,7 +279,11 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     if (hosted == null) {
       throw new OttlaException(ErrorCode.NOT_LEADER, notHere(partition));
     }
-    return hosted.deleteRecords(offset);
+    try {
+      return hosted.deleteRecords(offset, DELETION_TIMEOUT_MS).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof OttlaException failure ? failure : e;
+    }
   }
 
   /** Returns a handle to this broker's current leadership of the partition, or null if the broker is not the leader. */

@@ -141,11 +141,11 @@ public final class AuthorizedPartitions {
     return direct.producers(topic, partition);
   }
 
-  public long deleteRecords(String topic, int partition, long offset) {
+  public CompletableFuture<Long> deleteRecords(String topic, int partition, long offset, long timeoutMs) {
     require(DELETE, topic);
     return AuditedChanges.run(context.caller(),
         List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
-        () -> direct.deleteRecords(topic, partition, offset));
+        () -> direct.deleteRecords(topic, partition, offset, timeoutMs));
   }
 
   /** See {@link DirectGateway#abortTransaction}. As in Kafka, it requires ALTER on the cluster. */

@@ -221,7 +221,7 @@ class TransactionalReadTest {
   @Test
   void deletingTheStartOfAnAbortedTransactionDoesNotRevealItsRest() {
     log.send(1, 3).send(1, 3).plain(1);
-    log.direct().deleteRecords(4);
+    log.direct().deleteRecords(4, 0).join();
     assertThat(read(command(OffsetSpec.earliest(), 1_000, ALL, 0, READ_COMMITTED))).isEqualTo(new Page(List.of(), 4));
     log.abort(1);
     assertThat(read(command(OffsetSpec.earliest(), 1_000, ALL, 0, READ_COMMITTED))).isEqualTo(new Page(List.of(6L), 8));

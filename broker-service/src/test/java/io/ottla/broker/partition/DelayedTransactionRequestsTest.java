@@ -55,7 +55,7 @@ class DelayedTransactionRequestsTest {
 
   /** Deletes all records, and elects a replica that has lost its disk since. */
   private void electLeaderWithoutMarkers() {
-    cluster.leader().partition.deleteRecords(cluster.leader().log.logEndOffset());
+    cluster.leader().partition.deleteRecords(cluster.leader().log.logEndOffset(), 600_000);
     cluster.replicate();
     cluster.replaceDisk(3);
     cluster.elect(3);

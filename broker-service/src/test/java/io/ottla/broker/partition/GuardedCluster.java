@@ -195,7 +195,7 @@ final class GuardedCluster {
       }
       FollowerReplica.Position at = follower.position();
       FetchDecision decision = source.onFetch(new FollowerFetch(broker, 1, ++sequence, at.incarnation(),
-          at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset()), this, 0);
+          at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset()), this, 0);
       from.replica.lock().run(from.replica::settle);
       boolean trimmed =
           decision instanceof FetchDecision.Rejected(ErrorCode code, String _) && code == ErrorCode.OFFSET_TRIMMED;

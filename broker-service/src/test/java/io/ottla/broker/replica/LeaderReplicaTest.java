@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -91,7 +92,7 @@ class LeaderReplicaTest {
         .isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
     assertThat(refused(leader.onFetch(fixture.fetch(9, 5, 0, -1, 0), fixture.brokers, 0)).code())
         .isEqualTo(ErrorCode.INELIGIBLE_REPLICA);
-    FollowerFetch old = new FollowerFetch(2, 19, 1, new UUID(2, 0), 5, 0, -1, 0);
+    FollowerFetch old = new FollowerFetch(2, 19, 1, new UUID(2, 0), 5, 0, -1, 0, 0);
     assertThat(refused(leader.onFetch(old, fixture.brokers, 0)).code()).isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
   }
 
@@ -132,6 +133,35 @@ class LeaderReplicaTest {
         .isEqualTo(new FetchDecision.Serve(5));
   }
 
+  @Test
+  void aFollowerJoinsTheIsrOnlyWithoutTheDeletedRecords() {
+    LeaderReplica leader = fixture.lead(1, 1, 1, 2);
+    fixture.write(leader, 4);
+    fixture.fetched(leader, 2, 4, 4);
+    fixture.log.raiseLogStart(3, 4);
+    assertThat(leader.lowWatermark()).isZero();
+    leader.onFetch(fixture.fetch(2, 1, 4, 1, 4, 3), fixture.brokers, 0);
+    leader.onFetch(fixture.fetch(3, 1, 4, 1, 4, 0), fixture.brokers, 0);
+    assertThat(leader.lowWatermark()).as("broker 3 is not in the ISR").isEqualTo(3);
+    assertThat(leader.propose(fixture.brokers, 0)).isEmpty();
+    leader.onFetch(fixture.fetch(3, 1, 4, 1, 4, 3), fixture.brokers, 0);
+    assertThat(leader.propose(fixture.brokers, 0)).isPresent();
+  }
+
+  @Test
+  void theLowWatermarkWaitsForAnEligibleLeaderReplicaOutsideTheIsr() {
+    LeaderReplica leader = fixture.lead(1, 1, 1, 2);
+    fixture.write(leader, 4);
+    fixture.fetched(leader, 2, 4, 4);
+    PartitionState before = leader.view().state();
+    fixture.replica.apply(new PartitionView(new PartitionState(before.replicas(), List.of(1), List.of(2), -1, List.of(),
+        List.of(), 1, before.leaderRecoveryState(), 1, 2, before.directories()), 2), 0);
+    fixture.log.raiseLogStart(3, 4);
+    assertThat(leader.lowWatermark()).isZero();
+    fixture.fetched(leader, 2, 4, 4);
+    assertThat(leader.lowWatermark()).isEqualTo(3);
+  }
+
   /** P12, low. */
   @Test
   void aFollowerBelowTheLogStartIsToldSo() {
@@ -161,7 +191,7 @@ class LeaderReplicaTest {
     fixture.fetched(leader, 2, 2, 2);
     leader.onFetch(early, fixture.brokers, 0);
     assertThat(fixture.alarms).isEmpty();
-    FollowerFetch rebuilt = new FollowerFetch(2, 20, 99, new UUID(2, 7), 1, 0, -1, 0);
+    FollowerFetch rebuilt = new FollowerFetch(2, 20, 99, new UUID(2, 7), 1, 0, -1, 0, 0);
     leader.onFetch(rebuilt, fixture.brokers, 0);
     fixture.write(leader, 1);
     assertThat(fixture.alarms).isEmpty();

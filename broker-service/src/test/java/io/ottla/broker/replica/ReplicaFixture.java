@@ -63,7 +63,12 @@ final class ReplicaFixture {
   }
 
   FollowerFetch fetch(int broker, int leaderEpoch, long offset, int lastEpoch, long durable) {
-    return new FollowerFetch(broker, 10L * broker, ++seq, new UUID(broker, 0), leaderEpoch, offset, lastEpoch, durable);
+    return fetch(broker, leaderEpoch, offset, lastEpoch, durable, log.logStartOffset());
+  }
+
+  FollowerFetch fetch(int broker, int leaderEpoch, long offset, int lastEpoch, long durable, long logStart) {
+    return new FollowerFetch(broker, 10L * broker, ++seq, new UUID(broker, 0), leaderEpoch, offset, lastEpoch, durable,
+        logStart);
   }
 
   FetchDecision fetched(LeaderReplica leader, int broker, long offset, long durable) {

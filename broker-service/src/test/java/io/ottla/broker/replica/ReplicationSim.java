@@ -623,7 +623,7 @@ final class ReplicationSim {
       }
       Position at = follower.position();
       FollowerFetch request = new FollowerFetch(id, brokerEpoch, ++requestSeq, at.incarnation(), at.leaderEpoch(),
-          at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset());
+          at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset());
       Node leader = node(follower.leader());
       int now = life;
       send(() -> leader.serve(request, answer -> {

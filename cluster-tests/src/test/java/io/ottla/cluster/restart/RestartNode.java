@@ -206,7 +206,8 @@ final class RestartNode {
     FollowerReplica.Position at = follower.position();
     requestSeq++;
     FetchDecision decision = leader.onFetch(new FollowerFetch(id, brokerEpoch(), requestSeq, at.incarnation(),
-        at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset()), world, nowMs);
+        at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset()), world,
+        nowMs);
     switch (decision) {
       case FetchDecision.Rejected(ErrorCode _, String _) -> {
       }

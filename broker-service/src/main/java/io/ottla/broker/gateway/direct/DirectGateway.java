@@ -208,12 +208,12 @@ public final class DirectGateway {
   }
 
   /**
-   * Deletes the records below an offset, or below the high watermark if the offset is -1, and returns the new log start
-   * offset.
+   * Deletes the records below an offset, or below the high watermark if the offset is -1. See {@link
+   * DirectPartition#deleteRecords}.
    *
    * @throws OttlaException WOULD_LOSE_DATA if the topic's cleanup policy does not include deletion
    */
-  public long deleteRecords(String topicName, int partition, long offset) {
+  public CompletableFuture<Long> deleteRecords(String topicName, int partition, long offset, long timeoutMs) {
     MetadataImage image = view.image();
     TopicImage topic = writableTopic(image, topicName);
     DirectPartition target = partition(topic, partition);
@@ -221,7 +221,7 @@ public final class DirectGateway {
       throw new OttlaException(ErrorCode.WOULD_LOSE_DATA,
           "The cleanup.policy of topic " + topicName + " does not allow deleting records.");
     }
-    return target.deleteRecords(offset);
+    return target.deleteRecords(offset, timeoutMs);
   }
 
   /**

@@ -166,7 +166,7 @@ final class SimReplica implements BrokerStates {
       return;
     }
     FollowerFetch fetch = new FollowerFetch(broker, 1, ++fetches, at.incarnation(), at.leaderEpoch(), at.fetchOffset(),
-        at.lastFetchedEpoch(), at.durableOffset());
+        at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset());
     source.asLeader(leader -> {
       FetchDecision decision = leader.onFetch(fetch, this, world.nowMs());
       boolean trimmed = decision instanceof FetchDecision.Rejected(ErrorCode code, String _)

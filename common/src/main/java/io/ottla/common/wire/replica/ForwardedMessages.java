@@ -156,6 +156,6 @@ public final class ForwardedMessages {
   public record DeleteRecordsRequest(String clusterId, UUID topicId, int partition, long offset,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {}
 
-  /** The leader's log start offset after a {@link DeleteRecordsRequest}. The followers advance theirs later. */
+  /** The leader's log start offset after a {@link DeleteRecordsRequest}. */
   public record DeleteRecordsResponse(long logStartOffset) {}
 }

@@ -8,9 +8,12 @@ import io.ottla.broker.security.AuthorizedPartitions;
 import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -49,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogApis implements KafkaApi.Family {
   /** The memory for one producer in a DescribeProducers response, as objects and serialized. */
   private static final long PRODUCER_BYTES = 160;
+  private static final long MAX_DELETION_WAIT_MS = 60_000;
 
   private final ClientGateways gateways;
 
@@ -58,7 +62,7 @@ public final class LogApis implements KafkaApi.Family {
 
   @Override
   public List<KafkaApi> apis() {
-    return List.of(KafkaApi.blocking(ApiKeys.LIST_OFFSETS, 1, 7, ListOffsetsRequest.class, this::listOffsets),
+    return List.of(KafkaApi.blocking(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequest.class, this::listOffsets),
         KafkaApi.blocking(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, OffsetsForLeaderEpochRequest.class, this::epochEnds),
         KafkaApi.blocking(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequest.class, this::deleteRecords),
         KafkaApi.blocking(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequest.class, this::describeProducers));
@@ -105,7 +109,9 @@ public final class LogApis implements KafkaApi.Family {
 
   /** Returns the query for a timestamp, or null if the timestamp is a special value that the version does not have. */
   private static @Nullable OffsetQuery query(long timestamp, short version) {
-    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+    // Without tiered storage, all records are local.
+    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
+        || (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP && version >= 8)) {
       return new OffsetQuery.Earliest();
     }
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
@@ -113,6 +119,10 @@ public final class LogApis implements KafkaApi.Family {
     }
     if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP && version >= 7) {
       return new OffsetQuery.MaxTimestamp();
+    }
+    if ((timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP && version >= 9)
+        || (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP && version >= 11)) {
+      return new OffsetQuery.InRemoteStorage();
     }
     return timestamp < 0 ? null : new OffsetQuery.AtTime(timestamp);
   }
@@ -140,6 +150,8 @@ public final class LogApis implements KafkaApi.Family {
   private DeleteRecordsResponse deleteRecords(KafkaCall call, DeleteRecordsRequest request) {
     AuthorizedPartitions partitions = gateways.partitions(call.context());
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+    long timeoutMs = Math.clamp(request.data().timeoutMs(), 0, MAX_DELETION_WAIT_MS);
+    List<Runnable> waits = new ArrayList<>();
     for (DeleteRecordsTopic topic : request.data().topics()) {
       DeleteRecordsTopicResult ofTopic = new DeleteRecordsTopicResult().setName(topic.name());
       // As in Kafka, the last entry of a partition applies. The response's hash table is very slow for equal keys.
@@ -149,16 +161,34 @@ public final class LogApis implements KafkaApi.Family {
         DeleteRecordsPartitionResult result =
             new DeleteRecordsPartitionResult().setPartitionIndex(one.partitionIndex());
         try {
-          result.setLowWatermark(partitions.deleteRecords(topic.name(), one.partitionIndex(), one.offset()));
+          CompletableFuture<Long> deleted =
+              partitions.deleteRecords(topic.name(), one.partitionIndex(), one.offset(), timeoutMs);
+          waits.add(() -> awaitDeletion(deleted, result));
         } catch (OttlaException e) {
-          result.setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK)
-              .setErrorCode(PartitionErrors.of(e.code()).code());
+          failDeletion(result, e);
         }
         ofTopic.partitions().add(result);
       }
       response.topics().add(ofTopic);
     }
+    waits.forEach(Runnable::run);
     return new DeleteRecordsResponse(response);
+  }
+
+  private static void awaitDeletion(CompletableFuture<Long> deleted, DeleteRecordsPartitionResult result) {
+    try {
+      result.setLowWatermark(deleted.join());
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof OttlaException failure)) {
+        throw e;
+      }
+      failDeletion(result, failure);
+    }
+  }
+
+  private static void failDeletion(DeleteRecordsPartitionResult result, OttlaException failure) {
+    result.setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK)
+        .setErrorCode(PartitionErrors.of(failure.code()).code());
   }
 
   private DescribeProducersResponse describeProducers(KafkaCall call, DescribeProducersRequest request) {

@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.security.AuditLines;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.BatchBuilder;
@@ -19,6 +21,7 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -40,6 +43,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEnd
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +166,54 @@ class LogApisTest {
     assertThat(delete("t", -1, version).lowWatermark()).isEqualTo(3);
     broker.metadata.add(new MetadataRecord.ConfigRecord(ConfigResource.topic("t"), "cleanup.policy", "compact"));
     assertThat(delete("t", 3, version).errorCode()).isEqualTo(Errors.POLICY_VIOLATION.code());
+  }
+
+  private CompletableFuture<Long> deleteFromTwoReplicas() {
+    broker.metadata.create("two", 1, 1, 2);
+    broker.host("two");
+    write("two", 1, 2, 3);
+    broker.followerHas("two", 3, 3);
+    return broker.partition(broker.id("two", 0)).deleteRecords(2, 600_000);
+  }
+
+  @Test
+  void aDeletionSucceedsOnlyAfterTheFollowersHaveMovedTheirLogStart() {
+    CompletableFuture<Long> deleted = deleteFromTwoReplicas();
+    broker.followerHas("two", 1, 3, 3);
+    assertThat(deleted).isNotDone();
+    assertThat(delete("two", 2, 2)).as("a retry waits too").isEqualTo(
+        new DeleteRecordsPartitionResult().setLowWatermark(-1).setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
+    broker.followerHas("two", 2, 3, 3);
+    assertThat(deleted).isCompletedWithValue(2L);
+    assertThat(delete("two", 2, 2).lowWatermark()).isEqualTo(2);
+    assertThat(delete("two", 9, 2).errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+    assertThat(broker.purgatory.waiting()).isZero();
+  }
+
+  @Test
+  void aDeletionDoesNotWaitForAFollowerThatHasLeftTheIsr() {
+    CompletableFuture<Long> deleted = deleteFromTwoReplicas();
+    broker.change("two", List.of(1), null, 1);
+    assertThat(deleted).isCompletedWithValue(2L);
+  }
+
+  @Test
+  void aDeletionHasAnUnknownOutcomeAfterALeaderChange() {
+    CompletableFuture<Long> deleted = deleteFromTwoReplicas();
+    broker.change("two", List.of(1, 2), 2, 1);
+    assertThat(deleted.exceptionNow()).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.INDETERMINATE));
+  }
+
+  @Test
+  void allRecordsAreLocalAndNoneIsTiered() {
+    write("t", 1, 2, 3);
+    delete("t", 1, 2);
+    assertThat(list("t", ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, 8)).isEqualTo(found(1, -1, 0));
+    assertThat(list("t", ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9)).isEqualTo(found(-1, -1, -1));
+    assertThat(list("t", ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP, 11)).isEqualTo(found(-1, -1, -1));
+    assertThat(list("t", ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, 7).errorCode())
+        .isEqualTo(Errors.UNSUPPORTED_VERSION.code());
   }
 
   @Test

@@ -216,9 +216,13 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
 
   /** Reports that broker 2 has received and flushed partition 0 up to these offsets, in leader epoch 0. */
   void followerHas(String topic, long received, long flushed) {
+    followerHas(topic, 0, received, flushed);
+  }
+
+  void followerHas(String topic, long logStart, long received, long flushed) {
     TopicIdPartition id = id(topic, 0);
     FetchRequest.Partition position =
-        new FetchRequest.Partition(id.topicId(), 0, new UUID(2, 2), 0, received, 0, flushed, 0, 0, 1_000);
+        new FetchRequest.Partition(id.topicId(), 0, new UUID(2, 2), 0, received, 0, flushed, 0, logStart, 1_000);
     partition(id).fetch(
         new FetchRequest(MetadataLog.CLUSTER, 2, brokerEpoch(2), ++followerRequests, 0, 1, 1_000, List.of(position),
             null),
