@@ -6,6 +6,7 @@ import static io.ottla.common.security.AclOperation.WRITE;
 
 import io.ottla.broker.coordinator.TransactionCall;
 import io.ottla.broker.gateway.TransactionGateway;
+import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.Participants;
 import io.ottla.broker.transaction.TransactionDescription;
@@ -17,7 +18,9 @@ import io.ottla.common.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The operators' view of transactions for one request, with ACL checks and the audit log. Each operation requires a
@@ -57,13 +60,16 @@ public final class AuthorizedTransactions {
 
   public Details describe(String id) {
     require(DESCRIBE, id);
-    return details(transactions.call(new TransactionCall.Describe(id)));
+    return details(transactions.call(new TransactionCall.Describe(id)), false);
   }
 
-  /** Like {@link #describe}, but fails with NOT_COORDINATOR unless this broker coordinates the id. */
+  /**
+   * Like {@link #describe}, but fails with NOT_COORDINATOR unless this broker coordinates the id. As in Kafka, the
+   * partitions include those of the offsets topic that store the transaction's groups.
+   */
   public Details describeLocal(String id) {
     require(DESCRIBE, id);
-    return details(transactions.callLocal(new TransactionCall.Describe(id)));
+    return details(transactions.callLocal(new TransactionCall.Describe(id)), true);
   }
 
   /** Aborts the id's ongoing transaction and fences its producer. Returns false if no transaction is ongoing. */
@@ -80,10 +86,15 @@ public final class AuthorizedTransactions {
             .toList();
   }
 
-  private Details details(TransactionDescription found) {
+  private Details details(TransactionDescription found, boolean withOffsetsPartitions) {
     MetadataImage image = view.image();
     SortedMap<String, List<Integer>> partitions = new TreeMap<>();
-    for (TopicIdPartition one : found.participants().partitions()) {
+    SortedSet<TopicIdPartition> ids = new TreeSet<>(found.participants().partitions());
+    if (withOffsetsPartitions) {
+      image.offsetsTopic().ifPresent(topic -> found.participants().groups().forEach(
+          group -> ids.add(new TopicIdPartition(topic.id(), GroupCoordinator.partitionOf(group, topic.partitions().size())))));
+    }
+    for (TopicIdPartition one : ids) {
       image.topic(one.topicId())
           .ifPresent(topic -> partitions.computeIfAbsent(topic.name(), _ -> new ArrayList<>()).add(one.partition()));
     }

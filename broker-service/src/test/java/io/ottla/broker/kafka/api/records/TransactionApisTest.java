@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.when;
 
 import io.ottla.broker.coordinator.TransactionCall;
+import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.transactions.TransactionApis;
 import io.ottla.broker.transaction.Participants;
@@ -25,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -232,5 +234,25 @@ class TransactionApisTest {
     broker.acls(new Acl(ResourceType.CLUSTER, Acl.CLUSTER_NAME, PatternType.LITERAL, "User:alice", Acl.ANY,
         AclOperation.ALTER, Permission.ALLOW));
     assertThat(list(new ListTransactionsRequestData())).contains("other");
+  }
+
+  private List<String> describedPartitions() {
+    return client.send(new DescribeTransactionsRequestData().setTransactionalIds(List.of("tx")), 0,
+        DescribeTransactionsResponse.class).join().data().transactionStates().getFirst().topics().stream()
+        .map(topic -> topic.topic() + topic.partitions()).toList();
+  }
+
+  @Test
+  void aDescriptionHasTheOffsetsPartitionOfEachGroupIfTheUserMayDescribeThatTopic() {
+    UUID offsets = broker.metadata.create("__consumer_offsets", 5, 1);
+    broker.metadata.add(
+        new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID, offsets.toString()));
+    coordinator.known.add(new TransactionDescription("tx", PRODUCER, TransactionState.ONGOING, 60_000, TestBroker.NOW,
+        Participants.of(List.of(broker.id("t", 1)), List.of("g"))));
+    assertThat(describedPartitions()).containsExactly("t[1]");
+
+    broker.acls(ID, TOPIC, allow(AclOperation.DESCRIBE, ResourceType.TOPIC, "__consumer_offsets"));
+    assertThat(describedPartitions())
+        .containsExactlyInAnyOrder("t[1]", "__consumer_offsets[" + GroupCoordinator.partitionOf("g", 5) + "]");
   }
 }
