@@ -1,6 +1,7 @@
 package io.ottla.cli.consume;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.ServerUnreachable;
 import io.ottla.cli.client.Topics;
@@ -10,6 +11,7 @@ import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +40,7 @@ public final class ConsumeRun {
   private final Topics topics;
   private final Request request;
   private final RecordOutput output;
+  private final HeldBackWatch watch;
   private final Semaphore pages;
   private final AtomicReference<@Nullable CommandFailure> failure = new AtomicReference<>();
   private final AtomicBoolean reportedWait = new AtomicBoolean();
@@ -63,12 +66,13 @@ public final class ConsumeRun {
     this.client = client;
     this.topics = new Topics(client);
     this.request = request;
+    this.watch = new HeldBackWatch(console);
     this.pages = new Semaphore(request.follow() ? Integer.MAX_VALUE : MAX_CONCURRENT_PAGES);
     this.output = new RecordOutput(console, request.max(), request.values());
   }
 
   /** The offset range to read from one partition. With {@code --follow}, the end is unbounded. */
-  private record Span(int partition, long start, long end) {}
+  private record Span(int partition, long start, long end, Optional<HeldBack> heldBack) {}
 
   /**
    * Consumes until it reaches the record limit or the end offsets that the partitions had at the start. With
@@ -76,6 +80,10 @@ public final class ConsumeRun {
    */
   public int run() throws InterruptedException {
     List<Span> spans = request.partitions().stream().map(this::span).toList();
+    List<HeldBack> heldBack = spans.stream().flatMap(span -> span.heldBack().stream()).toList();
+    if (request.follow()) {
+      watch.start(heldBack);
+    }
     CountDownLatch done = new CountDownLatch(spans.size());
     for (Span span : spans) {
       Thread.ofVirtual().name("partition-" + span.partition()).start(() -> {
@@ -98,6 +106,9 @@ public final class ConsumeRun {
     CommandFailure failed = failure.get();
     if (failed != null)
       throw failed;
+    if (!request.follow() && !output.isOver()) {
+      HeldBack.report(console, heldBack);
+    }
     return ExitCode.OK;
   }
 
@@ -111,7 +122,8 @@ public final class ConsumeRun {
     Long requestedOffset = request.offset();
     long end = request.uncommitted() ? offsets.highWatermark() : offsets.end();
     long start = requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : end;
-    return new Span(partition, start, request.follow() ? Long.MAX_VALUE : end);
+    return new Span(partition, start, request.follow() ? Long.MAX_VALUE : end,
+        request.uncommitted() ? Optional.empty() : HeldBack.of(request.topic(), partition, offsets));
   }
 
   private void read(Span span) {
@@ -149,7 +161,19 @@ public final class ConsumeRun {
       return offset;
     }
     ClusterClient.checked(reply).headers().firstValue("Topic-Id").ifPresent(id -> topicId = id);
-    return print(span, offset, reply);
+    long next = print(span, offset, reply);
+    if (request.follow() && !request.uncommitted() && next == offset) {
+      checkHeldBack(span, reply);
+    }
+    return next;
+  }
+
+  private void checkHeldBack(Span span, Reply emptyPage) {
+    long highWatermark = emptyPage.headers().firstValueAsLong("High-Watermark").orElse(0);
+    long stable = emptyPage.headers().firstValueAsLong("Last-Stable-Offset").orElse(highWatermark);
+    if (stable < highWatermark) {
+      watch.check(List.of(new HeldBack(request.topic(), span.partition(), stable, highWatermark)));
+    }
   }
 
   private long trimmed(Span span, long offset) {

@@ -2,12 +2,15 @@ package io.ottla.cli.consume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Groups;
+import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,8 @@ public final class GroupRun {
   private static final long HEARTBEAT_INTERVAL_MS = 5000;
   /** The number of heartbeats between two refreshes of the broker list, which amounts to one minute. */
   private static final int HEARTBEATS_PER_DISCOVERY = 12;
+  /** The number of heartbeats between two checks for open transactions. */
+  private static final int HEARTBEATS_PER_CHECK = 3;
   private static final Duration FOREVER = Duration.ofDays(36_500);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
   private final Console console;
@@ -46,6 +51,7 @@ public final class GroupRun {
   private final Duration retryTimeout;
   private final RecordOutput output;
   private final GroupConsumer consumer;
+  private final HeldBackWatch watch;
   private final AtomicBoolean reportedRetry = new AtomicBoolean();
   private final AtomicBoolean signalled = new AtomicBoolean();
   private final CountDownLatch read = new CountDownLatch(1);
@@ -75,6 +81,7 @@ public final class GroupRun {
     this.console = console;
     this.client = client;
     this.request = request;
+    this.watch = new HeldBackWatch(console);
     this.output = new RecordOutput(console, request.max(), request.values());
     this.retryTimeout = request.follow() ? FOREVER : client.timeout();
     this.consumer = new GroupConsumer(client, new GroupConsumer.Settings(request.group(), request.topics(),
@@ -161,8 +168,10 @@ public final class GroupRun {
 
   private void read() throws InterruptedException {
     consumer.join();
-    if (!request.follow()) {
-      recordEndOffsets();
+    if (request.follow()) {
+      Thread.ofVirtual().name("transactions").start(() -> watch.start(findHeldBack()));
+    } else {
+      HeldBack.report(console, recordEndOffsets());
     }
     while (!output.isOver() && (request.follow() || !ends.isEmpty())) {
       GroupConsumer.Page page = consumer.poll(pageBytes, request.follow() ? POLL_MS : LAST_POLL_MS);
@@ -261,6 +270,9 @@ public final class GroupRun {
         Thread.ofVirtual().name("brokers").start(this::discoverBrokers);
       }
       Thread.sleep(HEARTBEAT_INTERVAL_MS);
+      if (request.follow() && (iteration + 1) % HEARTBEATS_PER_CHECK == 0) {
+        Thread.ofVirtual().name("transactions").start(() -> watch.check(findHeldBack()));
+      }
       if (printing) {
         commit(retryTimeout);
         consumer.assigned();
@@ -276,13 +288,29 @@ public final class GroupRun {
     }
   }
 
+  /** Finds the group's partitions in which an open transaction holds records back, with one request for all. */
+  private List<HeldBack> findHeldBack() {
+    if (request.uncommitted()) {
+      return List.of();
+    }
+    try {
+      return new Groups(client).lags(request.group()).stream().flatMap(JsonNode::valueStream)
+          .flatMap(lag -> HeldBack.ofLag(lag).stream()).filter(one -> request.topics().contains(one.topic())).toList();
+    } catch (CommandFailure e) {
+      return List.of(); // the polls report an unavailable cluster
+    }
+  }
+
   // ---- detecting the end of the existing records
 
   /**
    * Records the end offset of each partition that has to be polled. A partition whose committed offset is outside its
    * log is polled even if it is empty, so that the offset reset is reported.
+   *
+   * @return the partitions in which an open transaction makes the run end early
    */
-  private void recordEndOffsets() throws InterruptedException {
+  private List<HeldBack> recordEndOffsets() throws InterruptedException {
+    List<HeldBack> heldBack = new ArrayList<>();
     Map<Partition, Long> committed = new HashMap<>();
     for (JsonNode one : consumer.committed()) {
       committed.put(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
@@ -297,8 +325,10 @@ public final class GroupRun {
         if (committed.getOrDefault(partition, offsets.beginning()) != end) {
           ends.put(partition, end);
         }
+        HeldBack.of(topic, partition.number(), offsets).ifPresent(heldBack::add);
       }
     }
+    return request.uncommitted() ? List.of() : heldBack;
   }
 
   /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Groups;
+import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.terminal.CommandFailure;
@@ -91,7 +92,8 @@ public final class GroupsCommand extends CommandGroup {
       footer = {"", "Examples:", "  ottla groups describe billing",
           "  ottla groups describe billing --json | jq '[.partitions[].lag] | max'", "",
           "COMMITTED is the offset at which the group resumes: its commit, or else the offset at which it started. "
-              + "LAG does not count deleted records. - means unknown."})
+              + "LAG does not count deleted records, or records that an open transaction holds back. "
+              + "- means unknown."})
   static final class Describe extends ClientCommand {
     private static final String UNKNOWN = "-";
     @Parameters(paramLabel = "GROUP")
@@ -109,6 +111,7 @@ public final class GroupsCommand extends CommandGroup {
         console().print(Json.pretty(json(found, members, lags)));
       } else {
         print(found, members, lags);
+        HeldBack.report(console(), lags.valueStream().flatMap(lag -> HeldBack.ofLag(lag).stream()).toList());
       }
       return ExitCode.OK;
     }
@@ -126,6 +129,7 @@ public final class GroupsCommand extends CommandGroup {
         partition.set("end", lag.path("log_end_offset"));
         partition.set("lag", lag.path("lag"));
         partition.put("member", member(lag).isEmpty() ? null : member(lag));
+        HeldBack.ofLag(lag).ifPresent(held -> held.addTo(partition));
       }
       return described;
     }

@@ -3,6 +3,7 @@ package io.ottla.cli.topics;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
@@ -115,6 +116,10 @@ public final class TopicsCommand extends CommandGroup {
       boolean healthy() {
         return leader >= 0 && inSync.size() == replicas.size();
       }
+
+      Optional<HeldBack> heldBack(String topic) {
+        return offsets.flatMap(known -> HeldBack.of(topic, id, known));
+      }
     }
 
     @Override
@@ -129,6 +134,7 @@ public final class TopicsCommand extends CommandGroup {
         console().print(Json.pretty(withOffsets(described, partitions)));
       } else {
         print(described, partitions);
+        HeldBack.report(console(), partitions.stream().flatMap(one -> one.heldBack(topic).stream()).toList());
       }
       return ExitCode.OK;
     }
@@ -155,12 +161,15 @@ public final class TopicsCommand extends CommandGroup {
       }
     }
 
-    private static JsonNode withOffsets(JsonNode described, List<Partition> partitions) {
+    private JsonNode withOffsets(JsonNode described, List<Partition> partitions) {
       ObjectNode copy = described.deepCopy();
       for (JsonNode partition : copy.path("partitions")) {
         partitions.stream().filter(shown -> shown.id() == partition.path("partition").asInt())
-            .flatMap(shown -> shown.offsets().stream()).forEach(offsets -> ((ObjectNode) partition)
-                .put("beginning_offset", offsets.beginning()).put("end_offset", offsets.end()));
+            .flatMap(shown -> shown.offsets().stream()).forEach(offsets -> {
+              ObjectNode entry = (ObjectNode) partition;
+              entry.put("beginning_offset", offsets.beginning()).put("end_offset", offsets.end());
+              HeldBack.of(topic, entry.path("partition").asInt(), offsets).ifPresent(held -> held.addTo(entry));
+            });
       }
       return copy;
     }

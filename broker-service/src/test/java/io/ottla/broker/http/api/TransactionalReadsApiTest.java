@@ -177,6 +177,16 @@ class TransactionalReadsApiTest {
   }
 
   @Test
+  void aLagHasTheHighWatermarkOnlyWhileATransactionHoldsRecordsBack() throws Exception {
+    String lags = "/v3/clusters/" + cluster.clusterId() + "/consumer-groups/g/lags";
+    subscribe("");
+    poll();
+    assertThat(ApiServer.get(lags).body()).contains("\"log_end_offset\":5", "\"high_watermark\":7");
+    log.commit(1);
+    assertThat(ApiServer.get(lags).body()).contains("\"log_end_offset\":8").doesNotContain("high_watermark");
+  }
+
+  @Test
   void aConsumerCanAskForUncommittedRecords() throws Exception {
     subscribe(",'isolation.level':'read_uncommitted'");
     assertThat(offsets(poll().body())).containsExactly(0L, 1L, 2L, 5L, 6L);

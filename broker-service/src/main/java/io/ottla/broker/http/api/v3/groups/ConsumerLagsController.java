@@ -5,6 +5,7 @@ import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.metada
 import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.partitionPath;
 import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.path;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.admin.GroupAdmin;
 import io.ottla.broker.admin.GroupAdmin.Lag;
 import io.ottla.broker.gateway.fetch.PartitionOffsets;
@@ -73,7 +74,9 @@ public final class ConsumerLagsController {
       @Schema(description = "The readable offsets between the two; null if either is null.") @Nullable Long lag,
       @Schema(description = "Empty if no consumer reads the partition.") String consumerId,
       @Schema(description = "The group.instance.id of a Kafka client, or null.") @Nullable String instanceId,
-      String clientId) {}
+      String clientId,
+      @Schema(description = "Present only while an open transaction holds back the offsets from `log_end_offset` up "
+          + "to this one.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long highWatermark) {}
 
   private static ConsumerLagResource resource(Resources at, String group, Lag lag) {
     TopicPartition partition = lag.partition();
@@ -82,7 +85,8 @@ public final class ConsumerLagsController {
         "/lag=" + partition.topic() + "/partition=" + partition.partition());
     return new ConsumerLagResource("KafkaConsumerLag", metadata, at.clusterId(), group, partition.topic(),
         partition.partition(), lag.position(), range == null ? null : range.end(), lag.lag(), lag.consumer(),
-        lag.instanceId(), lag.clientId());
+        lag.instanceId(), lag.clientId(),
+        range == null || range.end() == range.highWatermark() ? null : range.highWatermark());
   }
 
   /**
