@@ -92,7 +92,8 @@ public final class AuthorizedTransactions {
     SortedSet<TopicIdPartition> ids = new TreeSet<>(found.participants().partitions());
     if (withOffsetsPartitions) {
       image.offsetsTopic().ifPresent(topic -> found.participants().groups().forEach(
-          group -> ids.add(new TopicIdPartition(topic.id(), GroupCoordinator.partitionOf(group, topic.partitions().size())))));
+          group -> ids
+              .add(new TopicIdPartition(topic.id(), GroupCoordinator.partitionOf(group, topic.partitions().size())))));
     }
     for (TopicIdPartition one : ids) {
       image.topic(one.topicId())

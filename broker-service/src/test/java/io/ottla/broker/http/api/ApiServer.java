@@ -9,6 +9,8 @@ import io.ottla.broker.boot.BrokerHealthWiring;
 import io.ottla.broker.boot.ClientApiWiring;
 import io.ottla.broker.gateway.AtomicWriteGateway;
 import io.ottla.broker.gateway.QueueGatewayFactory;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
@@ -80,6 +82,11 @@ final class ApiServer {
     @Bean
     HealthSource health() {
       return HEALTH;
+    }
+
+    @Bean
+    HeapLedger heap() {
+      return new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory()));
     }
 
     @Bean
