@@ -68,9 +68,7 @@ final class TopicConfigControl {
         records.add(new ConfigRecord(resource, name, wanted.get(name)));
       }
     }
-    if (after.minInsyncReplicas() != image.configuredMinIsr(found)) {
-      clearElrs(found, records);
-    }
+    clearElrs(found, image.configuredMinIsr(found), after.minInsyncReplicas(), records);
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
@@ -121,13 +119,14 @@ final class TopicConfigControl {
   }
 
   /**
-   * Clears the topic's ELRs, because they are valid only for the old min ISR. A partition with an empty ISR keeps its
-   * ELR: it commits no records, and it needs the ELR to elect a leader.
+   * Clears the ELR of each partition whose effective min ISR changes, because the ELR is valid only for the old value.
+   * A partition with an empty ISR keeps its ELR: it commits no records, and it needs the ELR to elect a leader.
    */
-  private static void clearElrs(TopicImage topic, List<MetadataRecord> records) {
+  private static void clearElrs(TopicImage topic, int oldMinIsr, int newMinIsr, List<MetadataRecord> records) {
     for (int number = 0; number < topic.partitions().size(); number++) {
       PartitionState state = topic.partitions().get(number);
-      if (!state.isr().isEmpty() && !state.elr().isEmpty()) {
+      if (!state.isr().isEmpty() && !state.elr().isEmpty()
+          && Math.min(oldMinIsr, state.countedReplicas()) != Math.min(newMinIsr, state.countedReplicas())) {
         records.add(new PartitionChange(topic.id(), number, null, null, List.of(), null, null, null, null, null, null));
       }
     }

@@ -6,6 +6,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +114,17 @@ class AlterTopicConfigsTest {
     List<MetadataRecord> records = alter(Map.of("min.insync.replicas", Optional.of("2"))).records();
     assertThat(records).hasSize(1).allMatch(MetadataRecord.ConfigRecord.class::isInstance);
     assertThat(cluster.partition(topic, 0).elr()).containsExactly(1);
+  }
+
+  @Test
+  void aMinIsrThatIsCappedAtTheSameValueLeavesElrsAlone() {
+    UUID pair = cluster.topic("pair", List.of(List.of(2, 1)));
+    cluster.kill(1);
+    cluster.run(cluster.control.administer(new AlterTopicConfigsRequest("pair",
+        List.of(new AlterTopicConfigsRequest.Change("min.insync.replicas", "3")), false, true)));
+
+    assertThat(cluster.image().configs(ConfigResource.topic("pair"))).containsEntry("min.insync.replicas", "3");
+    assertThat(cluster.partition(pair, 0).elr()).containsExactly(1);
   }
 
   /** M21 e: allowing unclean elections is asking for them. */
