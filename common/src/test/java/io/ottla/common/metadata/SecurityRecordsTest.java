@@ -85,7 +85,8 @@ class SecurityRecordsTest {
   void aLevelThatThisVersionDoesNotKnowIsRefusedInWords() {
     assertThatThrownBy(() -> next(RAISED, new FeatureLevel(MetadataLevel.FEATURE, 9)))
         .isInstanceOf(UnsupportedLevelException.class)
-        .hasMessage("The cluster has metadata.level 9, and this version supports 1 to 3: start a newer version.");
+        .hasMessage("The cluster has metadata.level 9, and this version supports " + MetadataLevel.SUPPORTED
+            + ": start a newer version.");
     String entry = """
         [{"type":"FeatureLevel","version":1,"name":"metadata.level","level":9},{"type":"Novelty","version":1}]""";
     assertThatThrownBy(() -> MetadataJson.decode(entry.getBytes(UTF_8))).isInstanceOf(UnsupportedLevelException.class);

@@ -99,7 +99,8 @@ final class FormationTest {
         null, null, MetadataLevel.BEFORE_LEVELS));
     assertThat(waiting(one))
         .isEqualTo(
-            "controller 2 supports metadata.level 1 to 1, but controller 1 supports 1 to 3; bootstrap a cluster with "
+            "controller 2 supports metadata.level 1 to 1, but controller 1 supports " + MetadataLevel.SUPPORTED
+                + "; bootstrap a cluster with "
                 + "the same software version on all controllers");
     assertThat(disk.writes).isZero();
   }

@@ -213,6 +213,7 @@ class SecurityApiTest {
     assertThat(cluster.changes).containsExactly(
         AlterSecurityRequest.ofQuotas(
             List.of(new QuotaChange(new QuotaEntity(QuotaEntity.DEFAULT, null, null), "request_rate", 7.0))),
-        new UpdateFeaturesRequest(null, true, null), new UpdateFeaturesRequest(3, false, null));
+        new UpdateFeaturesRequest(null, true, null),
+        new UpdateFeaturesRequest(MetadataLevel.SUPPORTED.max(), false, null));
   }
 }
