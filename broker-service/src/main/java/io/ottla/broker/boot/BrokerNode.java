@@ -33,6 +33,7 @@ import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.guard.GuardBudget;
+import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LogDir;
@@ -185,8 +186,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     requireConfiguredCluster(clusterId);
     server.credentials().belongTo(clusterId);
     GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS));
+    LogBudget budget = new LogBudget(heap.account(HeapShare.SEGMENTS), clock::millis).withGuards(guards)
+        .withProducers(producerBudget());
     LogConfig logConfig = new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(),
-        AppendLimits.DEFAULT).within(LogBudget.of(Runtime.getRuntime().maxMemory(), clock::millis).withGuards(guards));
+        AppendLimits.DEFAULT).within(budget);
     LogDirectories directories = new LogDirectories(clusterId, config.nodeId(), random, logConfig,
         config.broker().durability(), faults);
     directories.open(config.logDirs());
@@ -196,6 +199,13 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     state = BrokerState.REGISTERING;
     new Registrar(config, controllers, session, random.nextUuid()).register(directories.evidence(), clusterId);
     beginService(logConfig);
+  }
+
+  /** Idle times follow the monotonic clock. The wall clock only gives them an origin that survives a restart. */
+  private ProducerBudget producerBudget() {
+    long originMs = wallClock.getAsLong() - clock.millis();
+    return new ProducerBudget(heap.account(HeapShare.PRODUCERS), config.broker().producerExpirationMs(),
+        () -> originMs + clock.millis());
   }
 
   private void beginService(LogConfig logConfig) {

@@ -5,7 +5,7 @@ import java.util.Locale;
 /** A kind of state that clients can grow, with the largest fraction of the heap that it may take. */
 public enum HeapShare {
   SEGMENTS(1, 16, "Log segments"),
-  PRODUCERS(1, 16, "The state of idempotent and transactional producers"),
+  PRODUCERS(1, 12, "The state of idempotent and transactional producers"),
   IDEMPOTENCY_KEYS(1, 8, "Idempotency keys and producer sessions"),
   GROUP_OFFSETS(1, 12, "The offsets of consumer groups"),
   GROUP_CONSUMERS(1, 12, "The members of consumer groups"),

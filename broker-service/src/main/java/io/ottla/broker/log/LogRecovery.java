@@ -332,12 +332,17 @@ final class LogRecovery {
     }
     directory.flush();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
-    ProducerTracker producers = ProducerTracker.recover(directory, view, epochs, config.budget());
-    CleanerPoint cleaned = CleanerPoint.load(directory, endOffset);
-    GuardTracker guards = new GuardTracker(directory, epochs, config.budget().guards());
-    guards.recover(view);
-    return new PartitionLog(new LogSegments(directory, view, config, journal), epochs, producers, guards,
-        recoveryPoint, cleaned, margin);
+    ProducerTracker producers = ProducerTracker.recover(directory, view, epochs, config.budget().producers());
+    try {
+      CleanerPoint cleaned = CleanerPoint.load(directory, endOffset);
+      GuardTracker guards = new GuardTracker(directory, epochs, config.budget().guards());
+      guards.recover(view);
+      return new PartitionLog(new LogSegments(directory, view, config, journal), epochs, producers, guards,
+          recoveryPoint, cleaned, margin);
+    } catch (IOException | RuntimeException e) {
+      producers.release();
+      throw e;
+    }
   }
 
   /**

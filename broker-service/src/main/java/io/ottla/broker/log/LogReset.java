@@ -3,7 +3,7 @@ package io.ottla.broker.log;
 import io.ottla.broker.log.guard.GuardFile;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.producer.AbortIndex;
-import io.ottla.broker.log.producer.ProducerSnapshots;
+import io.ottla.broker.log.producer.ProducerFiles;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.text.ChecksummedText;
@@ -54,7 +54,7 @@ final class LogReset {
         directory.delete(name);
       }
     }
-    ProducerSnapshots.deleteAll(directory);
+    ProducerFiles.deleteAll(directory);
     GuardFile.delete(directory);
     Segment fresh = Segment.create(directory, newStartOffset);
     directory.flush();

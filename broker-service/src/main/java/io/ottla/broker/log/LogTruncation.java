@@ -141,7 +141,7 @@ final class LogTruncation {
   private void restart(long newStartOffset) throws IOException {
     resetPending = true;
     guards.reset();
-    producers.aborts().reset(newStartOffset);
+    producers.beforeReset(newStartOffset);
     try {
       try {
         segments.restart(newStartOffset);

@@ -5,7 +5,6 @@ import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.log.port.RecoveryPoint;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.Segment;
@@ -38,7 +37,7 @@ public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
     LogView view = new LogView(new Segment[] {Segment.first(directory)}, 0, 0, 0, 0);
     LeaderEpochCache epochs = new LeaderEpochCache(directory, epochs());
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        new ProducerTracker(directory, epochs, ProducerStates.EMPTY, config.budget()),
+        new ProducerTracker(directory, epochs, config.budget().producers()),
         new GuardTracker(directory, epochs, config.budget().guards()), recoveryPoint,
         new CleanerPoint(directory, 0),
         margin);

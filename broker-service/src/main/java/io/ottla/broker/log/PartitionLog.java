@@ -5,7 +5,7 @@ import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerBatch;
-import io.ottla.broker.log.producer.ProducerHeader;
+import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
@@ -47,8 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLog.class);
   private static final int DIGEST_CHUNK_BYTES = 1024 * 1024;
-  /** The most batch headers that an append reads to find the original of a forgotten producer's batch. */
-  private static final int MAX_DUPLICATE_SCAN = 10_000;
 
   private final LogSegments segments;
   private final LeaderEpochCache epochs;
@@ -136,7 +134,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     for (int at = batches.position(); at < batches.limit();) {
       at += BatchValidator.checkForAppend(batches, at, batches.limit(), limits, nowMs);
     }
-    producers.states().check(batches);
+    statesFor(batches).check(batches);
     return stampAndWrite(batches, leaderEpoch, nowMs, limits);
   }
 
@@ -149,8 +147,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   public AppendResult appendValidated(ByteBuffer batch, int leaderEpoch, long nowMs, boolean oldest,
       long verifiedSerial) {
     requireEpoch(leaderEpoch);
-    producers.states().checkPipelined(batch, oldest);
-    producers.states().checkVerified(batch, verifiedSerial);
+    producers.checkClientBatch(statesFor(batch), batch, oldest, verifiedSerial);
     return stampAndWrite(batch, leaderEpoch, nowMs, segments.config().limits());
   }
 
@@ -165,7 +162,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
    */
   public AppendResult appendMarker(TransactionMarker marker, int leaderEpoch, long nowMs) {
     requireEpoch(leaderEpoch);
-    return producers.states().isObsolete(marker) ? new AppendResult(logEndOffset(), logEndOffset(), 0, 0)
+    return statesWith(marker.producerId()).isObsolete(marker) ? new AppendResult(logEndOffset(), logEndOffset(), 0, 0)
         : writeMarker(marker, leaderEpoch, nowMs);
   }
 
@@ -204,30 +201,68 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   @Override
   public @Nullable ProducerBatch duplicateOf(ByteBuffer batch) {
-    return producers.states().duplicateOf(batch);
+    return statesFor(batch).duplicateOf(batch);
   }
 
-  /**
-   * Returns the earlier copy of a valid batch whose producer the log has evicted or expired, or null if a bounded scan
-   * of the batch headers finds none.
-   *
-   * @param oldest see {@link ProducerStates#checkPipelined}
-   */
-  public @Nullable ProducerHeader forgottenDuplicateOf(ByteBuffer batch, boolean oldest) {
-    ProducerHeader retry = ProducerHeader.of(batch, batch.position());
-    return retry == null || !producers.states().mayHaveForgotten(retry, oldest) ? null
-        : segments.reading("cannot search for a retried batch",
-            snapshot -> Optional.ofNullable(TimestampSearch.findOriginal(snapshot, retry, MAX_DUPLICATE_SCAN)))
-            .orElse(null);
-  }
-
+  /** Returns the state of the producers in memory, which include all that have an open transaction. */
   public ProducerStates producers() {
     return producers.states();
+  }
+
+  /** Returns the state of a producer, even if it was evicted, or null if it is unknown or has expired. */
+  public @Nullable ProducerEntry producer(long producerId) {
+    return statesWith(producerId).entry(producerId);
+  }
+
+  private ProducerStates statesFor(ByteBuffer batch) {
+    return statesWith(batch.remaining() < BatchFormat.RECORDS ? -1 : BatchFormat.producerId(batch, batch.position()));
+  }
+
+  private ProducerStates statesWith(long producerId) {
+    try {
+      return producers.statesWith(producerId);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot read the state of evicted producer " + producerId, e);
+    }
+  }
+
+  /** See {@link ProducerTracker#needsCleanup}. */
+  public boolean needsProducerCleanup(long evictionCutoffMs, long expiryCutoffMs) {
+    return producers.needsCleanup(evictionCutoffMs, expiryCutoffMs);
+  }
+
+  /** See {@link ProducerTracker#evict}. The caller must serialize this call with the other changes to the log. */
+  public void evictProducers(long cutoffMs) {
+    segments.checkUsable();
+    try {
+      producers.evict(cutoffMs);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot evict producers", e);
+    }
+  }
+
+  /** See {@link ProducerTracker#expire}. The caller must serialize this call with the other changes to the log. */
+  public void expireProducers(long cutoffMs) {
+    segments.checkUsable();
+    try {
+      producers.expire(cutoffMs, logEndOffset());
+    } catch (IOException e) {
+      throw segments.failed("cannot expire producers", e);
+    }
   }
 
   /** Returns the idempotency keys and producer sessions at the log end offset. */
   public GuardState guards() {
     return guards.state();
+  }
+
+  @Override
+  public void onLeaderHighWatermark(long offset) {
+    producers.onLeaderHighWatermark(offset);
   }
 
   @Override
@@ -268,7 +303,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     } catch (StorageFullException e) {
       segments.undo(append, before, e);
       throw segments.full(e);
-    } catch (IOException e) {
+    } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot append", e);
     }
   }
@@ -280,10 +315,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       truncation.finishReset();
       epochs.save();
       guards.beforeAppend(batches, logEndOffset());
-      producers.aborts().beforeAppend();
+      producers.beforeAppend(batches);
     } catch (StorageFullException e) {
       throw segments.full(e);
-    } catch (IOException e) {
+    } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot write the checkpoints that an append needs", e);
     }
   }
@@ -540,13 +575,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Deletes the files of removed segments whose delete delay has elapsed, and evicts producer state that exceeds the
-   * log's share of the {@link LogBudget}. May be called on any thread, but not concurrently.
+   * Deletes the files of removed segments whose delete delay has elapsed. May be called on any thread, but not
+   * concurrently.
    *
    * @param nowMs the current time on any monotonic clock
    */
   public void removeRetired(long nowMs) {
-    producers.trim();
     segments.removeRetired(nowMs);
   }
 
@@ -578,7 +612,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       segments.close();
     } finally {
       guards.release();
-      producers.aborts().close();
+      producers.release();
     }
   }
 

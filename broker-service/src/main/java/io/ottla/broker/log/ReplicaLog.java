@@ -97,6 +97,10 @@ public interface ReplicaLog {
    */
   void resetTo(long offset);
 
+  /** Tells a follower's log its leader's high watermark, below which appended batches are not recent writes. */
+  default void onLeaderHighWatermark(long offset) {
+  }
+
   /** Tells the log the high watermark, so that it can drop state that only a truncation would need. */
   default void onCommitted(long highWatermark) {
   }

@@ -63,8 +63,13 @@ public final class BrokerMetrics {
     gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no "
         + "difference is measurable",
         from -> from.activity().clockAheadMs() / 1_000.0);
-    gauge("ottla.producers", "Idempotent producers tracked by this broker's replicas",
+    gauge("ottla.producers", "Idempotent producers that this broker's replicas hold in memory",
         from -> from.producers().remembered());
+    FunctionCounter.builder("ottla.producer.evictions", source, from -> from.producers().evictions())
+        .description("Idle producers whose state a replica moved from memory to disk").register(registry);
+    FunctionCounter.builder("ottla.producer.delays", source, from -> from.producers().delays())
+        .description("Batches that were rejected for a retry because active producers fill the memory limit")
+        .register(registry);
     FunctionCounter.builder("ottla.produce.duplicates", source, from -> from.producers().duplicateBatches())
         .description("Duplicate batches that were acknowledged with the offsets of the originals").register(registry);
     idempotency();

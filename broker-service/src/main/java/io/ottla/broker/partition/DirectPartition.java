@@ -9,7 +9,6 @@ import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.log.producer.ProducerEntry;
-import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.LeaderReplica;
@@ -90,7 +89,7 @@ public final class DirectPartition {
     } catch (OttlaException e) {
       // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old. The
       // exception is a batch without timestamps, whose response would require decoding the rejected records.
-      if (log.duplicateOf(sent) == null || LeaderTime.isMissing(sent, sent.position())) {
+      if (!isInLog(sent) || LeaderTime.isMissing(sent, sent.position())) {
         throw e;
       }
       append = () -> partition.appendLocked(sent, sent, nowMs, acks, leader -> leader.append(sent, acks, _ -> {
@@ -165,6 +164,10 @@ public final class DirectPartition {
     });
   }
 
+  private boolean isInLog(ByteBuffer batch) {
+    return io().request(() -> reading(() -> log.duplicateOf(batch) != null));
+  }
+
   private static @Nullable OttlaException failureOf(Consumer<ByteBuffer> check, ByteBuffer batch) {
     try {
       check.accept(batch);
@@ -177,18 +180,15 @@ public final class DirectPartition {
   /** @param invalid the error for a batch that turns out not to be a retry, or null to append such a batch */
   private AppendDecision append(LeaderReplica leader, ByteBuffer batch, int acks, boolean oldest,
       @Nullable OttlaException invalid, @Nullable VerificationGuard guard) {
-    ProducerHeader original = log.forgottenDuplicateOf(batch, oldest);
-    return original == null
-        ? leader.append(batch, acks, epoch -> {
-          if (invalid != null) {
-            throw invalid;
-          }
-          Supplier<AppendResult> append = () -> log.appendValidated(batch, epoch, context.clock().forRecords(), oldest,
-              guard == null ? 0 : guard.serial());
-          // The log itself rejects an unverified batch, after its more specific checks of the epoch and the sequence.
-          return guard == null ? append.get() : guards.appendBatch(batch, guard, epoch, append);
-        })
-        : new AppendDecision.Duplicate(original.firstOffset(), original.lastOffset() + 1, leader.leaderEpoch());
+    return leader.append(batch, acks, epoch -> {
+      if (invalid != null) {
+        throw invalid;
+      }
+      Supplier<AppendResult> append = () -> log.appendValidated(batch, epoch, context.clock().forRecords(), oldest,
+          guard == null ? 0 : guard.serial());
+      // The log itself rejects an unverified batch, after its more specific checks of the epoch and the sequence.
+      return guard == null ? append.get() : guards.appendBatch(batch, guard, epoch, append);
+    });
   }
 
   @SuppressWarnings("ReferenceEquality") // tests whether the result is still the client's buffer

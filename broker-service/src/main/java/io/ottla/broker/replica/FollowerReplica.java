@@ -93,6 +93,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   private void append(LeaderResponse response) {
     try {
+      log.onLeaderHighWatermark(response.highWatermark());
       log.appendAsFollower(response.batches(), leaderEpoch());
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.STORAGE_FULL) {

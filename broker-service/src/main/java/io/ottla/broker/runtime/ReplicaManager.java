@@ -13,11 +13,13 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardState;
+import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.maintenance.CheckpointWriter;
 import io.ottla.broker.maintenance.LogCleaner;
 import io.ottla.broker.maintenance.LogRetention;
 import io.ottla.broker.maintenance.MisplacedReplicas;
 import io.ottla.broker.maintenance.OfflineReplicas;
+import io.ottla.broker.maintenance.ProducerCleanup;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DelayedPoll;
@@ -91,12 +93,14 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final FetchHandler fetchHandler;
   private final CheckpointWriter checkpoints;
   private final List<LogRetention> retention;
+  private final List<ProducerCleanup> producerCleanup;
   private final List<LogCleaner> cleaners;
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
   private final GuardedPartition.Services guardServices;
   private final VerifiedAppends verified;
   private final GuardBudget guardBudget;
+  private final ProducerBudget producerBudget;
   private final BrokerClock clock;
 
   /**
@@ -140,6 +144,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
         tasks);
     this.guardBudget = parts.logDefaults().budget().guards();
+    this.producerBudget = parts.logDefaults().budget().producers();
     this.clock = parts.clock();
     this.verified = new VerifiedAppends(parts.transactions());
     this.guardServices = new GuardedPartition.Services(metadata::image, new LongAdder());
@@ -148,6 +153,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         metadata::retryDeferred,
         parts.fatal());
     this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock())).toList();
+    this.producerCleanup =
+        dirs.stream().map(dir -> new ProducerCleanup(producerBudget, this::hosted, () -> hostedIn(dir))).toList();
     this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), dirs.size())).toList();
   }
 
@@ -169,6 +176,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     isrLoop.start();
     checkpoints.start();
     retention.forEach(LogRetention::start);
+    producerCleanup.forEach(ProducerCleanup::start);
     cleaners.forEach(LogCleaner::start);
   }
 
@@ -440,8 +448,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       sessions += guards.sessions();
       oldestMs = Math.min(oldestMs, guards.oldestKeyMs());
     }
-    return new ProducerCounts(remembered, duplicates.sum(), new ProducerCounts.Idempotency(keys, sessions,
-        nowMs - oldestMs, guardServices.replays().sum(), guardBudget.evictions()));
+    return new ProducerCounts(remembered, duplicates.sum(), producerBudget.evictions(), producerBudget.delays(),
+        new ProducerCounts.Idempotency(keys, sessions,
+            nowMs - oldestMs, guardServices.replays().sum(), guardBudget.evictions()));
   }
 
   /** Returns the number of delayed appends and reads. */
@@ -463,6 +472,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     fetchers.close();
     isrLoop.close();
     retention.forEach(LogRetention::close);
+    producerCleanup.forEach(ProducerCleanup::close);
     cleaners.forEach(LogCleaner::close);
     partitions.replicas().forEach(LocalReplica::close);
     dirs.forEach(dir -> dir.flushLoop().close());

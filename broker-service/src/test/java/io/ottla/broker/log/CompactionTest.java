@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
-import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
@@ -246,11 +246,12 @@ class CompactionTest {
     assertThat(header.baseSequence()).isEqualTo(4);
     assertThat(header.producerEpoch()).isEqualTo((short) 2);
     roll();
-    clean(log, NOW + 10 * ProducerStates.EXPIRY_MS, UNLIMITED);
-    assertThat(batches()).as("only the log's own clock makes a producer idle").extracting(RecordBatch::producerId)
+    clean(log, NOW + 10 * ProducerBudget.DEFAULT_EXPIRY_MS, UNLIMITED);
+    assertThat(batches()).as("the cleaner expires no producer").extracting(RecordBatch::producerId)
         .contains(700L);
-    for (int i = 0; i <= ProducerStates.EXPIRY_MS / ProducerStates.MAX_CLOCK_JUMP_MS; i++) {
-      ByteBuffer later = Batches.keyed(Compression.NONE, NOW + 3 + i * ProducerStates.MAX_CLOCK_JUMP_MS, "a=5");
+    log.expireProducers(Long.MAX_VALUE);
+    for (int i = 0; i < 2; i++) {
+      ByteBuffer later = Batches.keyed(Compression.NONE, NOW + 3, "a=5");
       BatchFormat.stampProducer(later, 0, 702, (short) 0, i);
       log.appendAsLeader(later, 1, NOW);
     }

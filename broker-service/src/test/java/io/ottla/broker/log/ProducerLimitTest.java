@@ -1,147 +1,198 @@
 package io.ottla.broker.log;
 
+import static io.ottla.broker.log.producer.ProducerBudget.ACTIVE_MS;
+import static io.ottla.broker.log.producer.ProducerBudget.DEFAULT_EXPIRY_MS;
+import static io.ottla.broker.log.producer.ProducerBudget.ENTRY_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
+import io.ottla.broker.heap.HeapShare;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Producer state stays within the broker's budget, and eviction never lets a retry be appended again. */
+/** When the producer budget evicts, expires and delays producers. */
 class ProducerLimitTest {
-  private static final int MAX_PRODUCERS = 128;
-  private static final LogConfig CONFIG = new LogConfig(20_000, 200, AppendLimits.DEFAULT);
+  private static final int MAX = 128;
+  /** The JVM reports a heap of 320 MiB without one survivor space. */
+  private static final HeapPlan DEFAULT_HEAP = new HeapPlan(309L << 20);
 
-  private final MemoryDisk disk = new MemoryDisk();
-  private LogStore store = start(MAX_PRODUCERS);
-  private PartitionLog log = create(0);
+  private final ProducerFixture broker = new ProducerFixture(LogConfig.DEFAULT, MAX);
 
-  private LogStore start(long maxProducers) {
-    LogStore started = new LogStore(disk, CONFIG.within(new LogBudget(Long.MAX_VALUE, maxProducers, null)));
-    assertThat(started.start().isCorrupt()).isFalse();
-    return started;
+  private static void firstBatches(ProducerFixture to, long fromId, long toId) {
+    LongStream.range(fromId, toId).forEach(producer -> to.send(producer, 0));
   }
 
-  private void restart(long maxProducers) {
-    store.closeCleanly(1);
-    store = start(maxProducers);
-    log = store.log(Batches.ID).orElseThrow();
-  }
-
-  private PartitionLog create(int partition) {
-    PartitionLog created = store.create(
-        new PartitionMetadata(new TopicIdPartition(Batches.ID.topicId(), partition), "t", new UUID(3, partition)));
-    created.startEpoch(1);
-    return created;
-  }
-
-  private static ByteBuffer batch(long producer, int sequence) {
-    return Batches.produced(Batches.NOW, producer, 0, sequence, producer + "-" + sequence);
-  }
-
-  private static void firstBatches(PartitionLog to, long fromId, long toId) {
-    for (long producer = fromId; producer < toId; producer++) {
-      to.appendAsLeader(batch(producer, 0), 1, Batches.NOW);
-    }
-  }
-
-  /** Does what a leader does with a batch. Returns false if the batch is rejected. */
-  private boolean send(long producer, int sequence) {
-    try {
-      if (log.duplicateOf(batch(producer, sequence)) == null) {
-        log.appendAsLeader(batch(producer, sequence), 1, Batches.NOW);
-      }
-      return true;
-    } catch (OttlaException e) {
-      return e.code() == ErrorCode.DUPLICATE_SEQUENCE;
-    }
+  private void assertDelayed(long producer) {
+    assertThatThrownBy(() -> broker.send(producer, 0)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
   }
 
   @Test
-  void theRetryOfAnEvictedProducersFirstBatchIsRejectedAlsoAfterARestart() {
-    firstBatches(log, 0, 1_000);
-    for (int run = 0; run < 2; run++) {
-      assertThat(log.producers().size()).isLessThanOrEqualTo(MAX_PRODUCERS);
-      assertThat(log.duplicateOf(batch(0, 0))).isNull();
-      assertThatThrownBy(() -> log.appendAsLeader(batch(0, 0), 1, Batches.NOW)).isInstanceOfSatisfying(
-          OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH));
-      assertThat(log.duplicateOf(batch(999, 0))).isNotNull();
-      restart(MAX_PRODUCERS);
+  void oneOfManyLogsHoldsFiftyThousandProducersInTheDefaultHeap() {
+    ProducerFixture large =
+        new ProducerFixture(LogConfig.DEFAULT, () -> new HeapLedger(DEFAULT_HEAP).account(HeapShare.PRODUCERS));
+    for (int i = 0; i < 500; i++) {
+      large.create();
     }
-    assertThat(log.logEndOffset()).isEqualTo(1_000);
+    // One append, because the disk in memory copies a file for each write.
+    ByteBuffer batches = ByteBuffer.allocate(8 << 20);
+    for (int producer = 0; producer < 49_999; producer++) {
+      batches.put(Batches.stamped(large.batch(producer, 0), producer, 1));
+    }
+    large.log().appendAsFollower(batches.flip(), 1);
+    large.send(49_999, 0);
+    large.tick(2 * ACTIVE_MS);
+    large.restart(() -> {});
+    large.tick(1);
+    assertThat(large.log().producers().size()).isEqualTo(50_000);
+    assertThat(large.files(SegmentNames.EVICTED_PRODUCERS_SUFFIX)).isEmpty();
   }
 
   @Test
-  void anActiveProducerWithAnOldIdIsNotEvicted() {
-    for (int sequence = 0; sequence < 20; sequence++) {
-      assertThat(send(0, sequence)).isTrue();
-      firstBatches(log, 1 + sequence * 50, 51 + sequence * 50);
+  void fiftyNewProducersASecondAreNeverDelayedWhileOtherSharesFillTheHeap() {
+    HeapLedger heap = new HeapLedger(DEFAULT_HEAP);
+    ProducerFixture large = new ProducerFixture(LogConfig.DEFAULT, () -> heap.account(HeapShare.PRODUCERS));
+    long reserved = DEFAULT_HEAP.reserved(HeapShare.PRODUCERS);
+    for (int i = 1; i < 200; i++) {
+      large.create();
     }
-    assertThat(log.producers().entry(0)).isNotNull();
+    for (int second = 0; second < 520; second++) {
+      if (second == 460) {
+        heap.account(HeapShare.QUEUES).add(DEFAULT_HEAP.state());
+        assertThat(large.account.used()).isGreaterThan(reserved);
+      }
+      for (int producer = second * 50; producer < second * 50 + 50; producer++) {
+        large.send(large.logs.get(producer % 200), large.batch(producer, 0));
+      }
+      large.tick(1_000);
+    }
+    long inMemory = large.logs.stream().mapToInt(log -> log.producers().size()).sum();
+    assertThat(large.account.used()).isLessThan(reserved).isEqualTo(inMemory * ENTRY_BYTES);
+    assertThat(large.budget.evictions()).isEqualTo(26_000 - inMemory);
+    assertThat(large.send(200, 0)).isEqualTo(1);
   }
 
   @Test
-  void idleLogsGiveUpProducersWhenMoreLogsShareTheBudget() {
-    List<PartitionLog> logs = new ArrayList<>(List.of(log));
-    for (int partition = 1; partition <= 4; partition++) {
-      firstBatches(logs.getLast(), 0, 200);
-      if (partition < 4) {
-        logs.add(create(partition));
-      }
-    }
-    logs.forEach(one -> one.removeRetired(0));
-    assertThat(logs.stream().mapToInt(one -> one.producers().size()).sum()).isBetween(1, MAX_PRODUCERS);
+  void activeProducersAtAReducedLimitDelayNewOnes() {
+    HeapLedger heap = new HeapLedger(new HeapPlan(12L * MAX * ENTRY_BYTES));
+    ProducerFixture small = new ProducerFixture(LogConfig.DEFAULT, () -> heap.account(HeapShare.PRODUCERS));
+    firstBatches(small, 0, MAX / 2);
+    heap.account(HeapShare.QUEUES).add(heap.plan().state());
+    small.tick(1_000);
+    assertThatThrownBy(() -> small.send(MAX, 0)).hasMessageContaining("no memory");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {200, 3_000})
-  void storedStateAboveTheLimitStillOpensWhetherOrNotItsSnapshotFits(int producers) {
-    restart(Long.MAX_VALUE);
-    firstBatches(log, 0, producers);
-    restart(MAX_PRODUCERS);
+  @Test
+  void atTheLimitOnlyNewClientProducersWait() {
+    // The timestamps are old, but the broker's clock decides which producers are active.
+    for (long producer = 0; producer < MAX; producer++) {
+      broker.send(broker.log(), Batches.produced(1, producer, 0, 0, "old"));
+    }
+    broker.tick(ACTIVE_MS);
+    assertDelayed(1_001);
+    assertThat(broker.budget.delays()).isEqualTo(1);
+    assertThat(broker.budget.evictions()).isZero();
 
-    assertThat(log.producers().size()).isBetween(1, MAX_PRODUCERS);
-    assertThat(send(0, 0)).isFalse();
-    assertThat(send(producers - 1, 0)).isTrue();
-    assertThat(send(producers, 0)).isTrue();
-    assertThat(log.logEndOffset()).isEqualTo(producers + 1);
+    assertThat(broker.send(5, 1)).isEqualTo(MAX);
+    broker.send(broker.log(), Batches.of("not idempotent"));
+    broker.log().appendAsLeader(broker.batch(2_000, 0), 1, broker.nowMs);
+    broker.log().appendMarker(new TransactionMarker(3_001, (short) 0, 0, 1, false), 1, broker.nowMs);
+    assertThat(broker.log().logEndOffset()).isEqualTo(MAX + 4);
+
+    broker.tick(1);
+    assertThat(broker.send(1_001, 0)).isEqualTo(MAX + 4);
+    assertThat(broker.log().producers().entries()).containsOnlyKeys(5L, 1_001L, 2_000L, 3_001L);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void noHistoryOfRetriesTruncationsAndRestartsAppendsABatchTwice(long seed) {
-    Random random = new Random(seed);
-    Map<Long, Integer> sent = new HashMap<>();
-    int rejected = 0;
-    for (int step = 0; step < 3_000; step++) {
-      long producer = Math.max(0, step / 4 - random.nextInt(random.nextInt(10) == 0 ? 400 : 20));
-      int next = sent.getOrDefault(producer, 0);
-      int sequence = next > 0 && random.nextInt(3) == 0 ? random.nextInt(next) : next;
-      if (send(producer, sequence)) {
-        sent.merge(producer, sequence + 1, Math::max);
-      } else {
-        rejected++;
-      }
-      if (random.nextInt(300) == 0) {
-        restart(32 + random.nextInt(MAX_PRODUCERS));
-      } else if (random.nextInt(300) == 0) {
-        log.truncateTo(Math.max(0, log.logEndOffset() - random.nextInt(50)));
-        log.startEpoch(1);
-      }
+  @Test
+  void theLongestIdleProducersOfAllLogsAreEvictedFirst() {
+    PartitionLog other = broker.create();
+    for (long producer = 0; producer < 113; producer++) {
+      broker.send(producer % 4 == 0 ? other : broker.log(), broker.batch(producer, 0));
+      assertThat(broker.budget.evictions()).isZero();
+      broker.tick(60_000);
     }
-    assertThat(rejected).isPositive();
-    assertThat(Batches.values(log)).hasSizeGreaterThan(500).doesNotHaveDuplicates();
+    assertThat(broker.budget.evictions()).isEqualTo(17);
+    assertThat(broker.log().producers().entries().firstKey()).isEqualTo(17);
+    assertThat(other.producers().entries().firstKey()).isEqualTo(20);
+  }
+
+  @Test
+  void aFollowerKeepsActiveProducersBeyondItsLimitButNotWithoutBound() {
+    ProducerFixture leader = new ProducerFixture(LogConfig.DEFAULT, 100_000);
+    for (long producer = 0; producer < MAX + 50; producer++) {
+      leader.send(leader.log(), Batches.produced(1, producer, 0, 0, "old"));
+    }
+    broker.follow(leader.log(), 0);
+    broker.tick(1_000);
+    assertThat(broker.log().producers().size()).isEqualTo(MAX + 50);
+    assertDelayed(5_000);
+
+    firstBatches(leader, MAX + 50, 2_000);
+    broker.follow(leader.log(), 0);
+    assertThat(broker.log().producers().size()).isLessThan(2 * MAX);
+    LongStream.range(0, 2_000).forEach(producer -> assertThat(broker.send(producer, 0)).isEqualTo(producer));
+  }
+
+  @Test
+  void theHistoryThatAReplicaCopiesOrReplaysDelaysNoProducer() {
+    ProducerFixture leader = new ProducerFixture(LogConfig.DEFAULT, 100_000);
+    firstBatches(leader, 0, 2_000);
+    broker.nowMs += 2 * ACTIVE_MS;
+    broker.follow(leader.log(), 2_000);
+    broker.crash();
+    broker.tick(1_000);
+    firstBatches(broker, 2_000, 2_000 + MAX / 2);
+    LongStream.range(0, 2_000).forEach(producer -> assertThat(broker.send(producer, 0)).isEqualTo(producer));
+  }
+
+  @Test
+  void producersThatWereActiveBeforeARestartStayActive() {
+    firstBatches(broker, 0, MAX);
+    broker.crash();
+    broker.tick(1_000);
+    assertDelayed(MAX);
+    broker.restart(() -> {});
+    broker.tick(1_000);
+    assertDelayed(MAX);
+  }
+
+  @Test
+  void expiredProducersLeaveMemorySnapshotsAndDiskWithoutAnotherWrite() {
+    firstBatches(broker, 0, 100);
+    broker.log().evictProducers(Long.MAX_VALUE);
+    firstBatches(broker, 100, 200);
+    broker.tick(DEFAULT_EXPIRY_MS);
+    assertThat(broker.send(0, 0)).isZero();
+    assertThat(broker.send(100, 0)).isEqualTo(100);
+    broker.send(1, 1);
+
+    broker.tick(DEFAULT_EXPIRY_MS / 20);
+    assertThat(broker.account.used()).isEqualTo(ENTRY_BYTES);
+    assertThat(broker.log().producer(0)).isNull();
+    assertThat(broker.files(SegmentNames.EVICTED_PRODUCERS_SUFFIX)).isEmpty();
+    broker.crash();
+    assertThat(broker.log().producers().entries()).containsOnlyKeys(1L);
+  }
+
+  @Test
+  void neitherAnOutageNorTimestampsExpireAProducerThatIsRetrying() {
+    broker.send(broker.log(), Batches.produced(1, 1, 0, 0, "old"));
+    broker.crash();
+    broker.tick(DEFAULT_EXPIRY_MS / 4);
+    assertThat(broker.send(1, 0)).isZero();
+
+    broker.restart(() -> broker.nowMs += 10 * DEFAULT_EXPIRY_MS);
+    broker.tick(30 * 60_000);
+    assertThat(broker.send(1, 0)).isZero();
+    broker.tick(30 * 60_000);
+    assertThat(broker.log().producer(1)).isNull();
   }
 }

@@ -80,7 +80,7 @@ class ProducerLogTest {
     append(Batches.of("before"));
     append(batch(7, 0, 0, "a", "b"));
     assertThat(log.duplicateOf(batch(7, 0, 0, "a", "b")))
-        .isEqualTo(new ProducerBatch(0, 1, 1, 2, Batches.NOW));
+        .isEqualTo(new ProducerBatch(0, 1, 1, 2));
     assertThat(log.duplicateOf(batch(7, 0, 2, "c"))).isNull();
     assertThat(log.duplicateOf(Batches.of("x"))).isNull();
     assertThat(log.duplicateOf(ByteBuffer.allocate(20))).as("no header").isNull();
@@ -157,7 +157,6 @@ class ProducerLogTest {
     before = log.producers().entries();
     restart(); // without a close
     assertThat(log.producers().entries()).isEqualTo(before);
-    assertThat(log.producers().clock()).isEqualTo(Batches.NOW);
   }
 
   /** The files are hints: without them, or with bad ones, the batches say the same. */

@@ -2,6 +2,7 @@ package io.ottla.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.log.segment.OffsetIndex;
 import io.ottla.common.id.TopicIdPartition;
@@ -28,7 +29,8 @@ class SegmentLimitsTest {
   private LogStore store = start(MAX_SEGMENTS);
 
   private LogStore start(long maxSegments) {
-    LogStore started = new LogStore(disk, LARGE.within(new LogBudget(maxSegments, Long.MAX_VALUE, () -> clockMs)));
+    HeapAccount segments = HeapAccount.fixed(Math.min(maxSegments, Integer.MAX_VALUE) * LogBudget.SEGMENT_HEAP_BYTES);
+    LogStore started = new LogStore(disk, LARGE.within(new LogBudget(segments, () -> clockMs)));
     assertThat(started.start().isCorrupt()).isFalse();
     return started;
   }

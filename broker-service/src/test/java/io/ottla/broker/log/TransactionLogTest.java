@@ -4,11 +4,13 @@ import static io.ottla.broker.log.TransactionalLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.producer.AbortIndex;
+import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.log.producer.ProducerSnapshots;
 import io.ottla.broker.log.producer.UnknownProducerException;
 import io.ottla.broker.log.segment.SegmentNames;
@@ -48,7 +50,9 @@ class TransactionLogTest {
   private PartitionLog log = create(store);
 
   private LogStore newStore() {
-    return new LogStore(disk, CONFIG.within(new LogBudget(Long.MAX_VALUE, MAX_PRODUCERS, null)));
+    ProducerBudget budget = new ProducerBudget(HeapAccount.fixed((long) MAX_PRODUCERS * ProducerBudget.ENTRY_BYTES),
+        ProducerBudget.DEFAULT_EXPIRY_MS, () -> NOW);
+    return new LogStore(disk, CONFIG.within(LogBudget.UNLIMITED.withProducers(budget)));
   }
 
   private static PartitionLog create(LogStore store) {
@@ -265,33 +269,31 @@ class TransactionLogTest {
     write(batch(2, 0, 0, "a=1"));
     send(batch(1, 0, 0, "b=1"), 1);
     end(1, 0, 1, true);
-    for (int i = 0; i < 100; i++) {
-      write(Batches.produced(NOW, 1_000 + i, 0, 0, "x"));
-    }
-    assertThat(log.producers().size()).isLessThanOrEqualTo(MAX_PRODUCERS + 2);
-    assertThat(log.duplicateOf(batch(1, 0, 0, "b=1"))).as("evicted").isNull();
-    assertThat(log.forgottenDuplicateOf(batch(1, 0, 0, "b=1"), false)).isNotNull();
+    log.evictProducers(Long.MAX_VALUE);
+    restart();
+    assertThat(log.producers().entries()).containsOnlyKeys(2L);
+    assertThat(log.duplicateOf(batch(1, 0, 0, "b=1"))).isNotNull();
+    assertRejected(ErrorCode.INVALID_TXN_STATE, () -> send(batch(1, 0, 1, "b=2"), 1));
     assertThat(end(1, 0, 1, true)).isFalse();
     write(batch(4, 0, 0, "c=1")); // below the highest evicted id
     end(4, 1, 1, true);
 
-    for (int minute = 0; minute < 1_500; minute++) {
-      write(Batches.produced(NOW + minute * 60_000L, 5_000, 0, minute, "x"));
-    }
-    assertThat(log.producers().entries()).containsOnlyKeys(2L, 5_000L);
+    log.expireProducers(Long.MAX_VALUE);
+    assertThat(log.producers().entries()).containsOnlyKeys(2L);
+    assertThat(log.producer(1)).isNull();
     assertThat(stable()).isZero();
     end(2, 1, 1, false);
     assertThat(committed()).startsWith("b=1");
   }
 
   @Test
-  void shortTransactionsOfManyProducersAreBoundedAndEvictNoIdempotentProducer() {
+  void shortTransactionsOfManyProducersAreBoundedAndLoseNoIdempotentProducer() {
     write(Batches.produced(NOW, 0, 0, 0, "x"));
     for (long producer = 2; producer < 1_000; producer += 2) {
       write(batch(producer, 0, 0, "a=1"));
       end(producer, 1, 1, true);
     }
-    assertThat(log.producers().size()).isLessThanOrEqualTo(5 * MAX_PRODUCERS);
+    assertThat(log.producers().size()).isLessThanOrEqualTo(2 * MAX_PRODUCERS);
     assertThat(log.duplicateOf(Batches.produced(NOW, 0, 0, 0, "x"))).isNotNull();
   }
 
@@ -393,6 +395,7 @@ class TransactionLogTest {
     write(batch(4, 0, 1, "b=2"));
     plain("d=1");
     log.raiseLogStart(3, 3);
+    restart(); // so that the truncation needs a snapshot
     log.truncateTo(5); // removes the newer snapshots
     assertThat(stable()).isEqualTo(4);
     end(4, 1, 1, false);

@@ -145,7 +145,7 @@ class ReplicationSimulationTest {
       @Nullable
       ProducerBatch duplicateOf(ByteBuffer batch) {
         ProducerBatch known = super.duplicateOf(batch);
-        return known == null ? null : new ProducerBatch(0, 0, known.firstOffset(), -1, 0);
+        return known == null ? null : new ProducerBatch(0, 0, known.firstOffset(), -1);
       }
     }, FollowerReplica::new));
   }

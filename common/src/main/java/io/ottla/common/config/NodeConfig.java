@@ -174,6 +174,10 @@ public record NodeConfig(
       @Min(value = TopicConfigs.LEAST_MAX_MESSAGE_BYTES,
           message = "must be at least {value}: no record fits into a smaller batch")
       @Doc("The maximum size of a record batch, in bytes.") int messageMaxBytes,
+      @Name("producer.id.expiration.ms") @DefaultValue("86400000") @Positive(message = COUNT)
+      @Doc("The time in milliseconds without a write after which a partition forgets an idempotent producer, and no "
+          + "longer detects its retries. Must exceed the producers' `delivery.timeout.ms`.")
+      int producerExpirationMs,
       @Name("controlled.shutdown.max.wait.ms") @DefaultValue("30000") @Positive(message = COUNT)
       @Doc("The maximum time in milliseconds that a broker waits during a controlled shutdown for other brokers to "
           + "take over its leaderships.")

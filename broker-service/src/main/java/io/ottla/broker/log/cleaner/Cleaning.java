@@ -6,7 +6,6 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.RecordFilter.LatestOffsets;
 import io.ottla.broker.log.port.StorageFullException;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
@@ -46,7 +45,6 @@ public final class Cleaning {
   private final Compaction compaction;
   private final CleaningScope scope;
   private final CleaningLimits limits;
-  private final ProducerStates producers;
   private final TimeInterval now;
   private final LatestOffsets latest;
   private final AbortedBatches aborted;
@@ -62,7 +60,6 @@ public final class Cleaning {
     this.compaction = compaction;
     this.scope = scope;
     this.limits = limits;
-    this.producers = log.producers();
     this.now = now;
     this.aborted = new AbortedBatches(log);
     this.latest = new LatestOffsets(limits.keyMemoryBytes());
@@ -276,7 +273,7 @@ public final class Cleaning {
     boolean done = false;
     try {
       GroupWriter writer = new GroupWriter(fresh, new RecordFilter(latest, aborted, lastBatchOfProducer, compaction,
-          producers, log.guards(), scope.view().logStartOffset(), endOffset, now), config.indexIntervalBytes());
+          log, log.guards(), scope.view().logStartOffset(), endOffset, now), config.indexIntervalBytes());
       done = copy(old, writer);
     } finally {
       if (!done) {

@@ -1,8 +1,8 @@
 package io.ottla.broker.log.cleaner;
 
 import io.ottla.broker.log.Compaction;
+import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.guard.GuardState;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordCursor;
@@ -20,7 +20,7 @@ final class RecordFilter {
   private final AbortedBatches aborted;
   private final Map<Long, Long> lastBatchOfProducer;
   private final Compaction compaction;
-  private final ProducerStates producers;
+  private final PartitionLog log;
   private final GuardState guards;
   private final long logStartOffset;
   private final long endOffset;
@@ -28,12 +28,12 @@ final class RecordFilter {
 
   /** Creates a filter that retains all records from {@code endOffset} on, which the offset map does not cover. */
   RecordFilter(LatestOffsets latest, AbortedBatches aborted, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
-      ProducerStates producers, GuardState guards, long logStartOffset, long endOffset, TimeInterval now) {
+      PartitionLog log, GuardState guards, long logStartOffset, long endOffset, TimeInterval now) {
     this.latest = latest;
     this.aborted = aborted;
     this.lastBatchOfProducer = lastBatchOfProducer;
     this.compaction = compaction;
-    this.producers = producers;
+    this.log = log;
     this.guards = guards;
     this.logStartOffset = logStartOffset;
     this.endOffset = endOffset;
@@ -88,8 +88,8 @@ final class RecordFilter {
   }
 
   private boolean isNeededForItsProducer(RecordBatch batch) {
-    return producers.entry(batch.producerId()) != null
-        && lastBatchOfProducer.getOrDefault(batch.producerId(), -1L) == batch.lastOffset();
+    return lastBatchOfProducer.getOrDefault(batch.producerId(), -1L) == batch.lastOffset()
+        && log.producer(batch.producerId()) != null;
   }
 
   /**

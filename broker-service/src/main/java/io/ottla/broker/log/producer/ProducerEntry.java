@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  *     if the entry has a marker
  * @param openOffset the first offset of the producer's open transaction, or {@link #NOT_OPEN}
  * @param marker the producer's last transaction marker, or null if none is known
+ * @param lastTimestamp the broker's time of the last batch or marker
  */
-public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openOffset, @Nullable LastMarker marker) {
+public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openOffset, @Nullable LastMarker marker,
+    long lastTimestamp) {
   /** The number of batches retained per producer, which is the number that a producer may have in flight. */
   public static final int REMEMBERED = 5;
   public static final long NOT_OPEN = -1;
@@ -24,18 +26,17 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
   /**
    * What a log retains of a producer's last transaction marker.
    *
-   * @param timestamp the producer clock after the marker
    * @param raisedEpoch whether the marker is known to have started a new epoch, whose first sequence must be 0
    */
-  public record LastMarker(long serial, int coordinatorEpoch, long offset, long timestamp, boolean raisedEpoch) {}
+  public record LastMarker(long serial, int coordinatorEpoch, long offset, boolean raisedEpoch) {}
 
   public ProducerEntry {
     batches = List.copyOf(batches);
   }
 
-  /** Creates the entry of a producer without transactions. */
-  public ProducerEntry(short epoch, List<ProducerBatch> batches) {
-    this(epoch, batches, NOT_OPEN, null);
+  /** Returns the entry of a producer before its first batch or marker. */
+  static ProducerEntry empty(short epoch) {
+    return new ProducerEntry(epoch, List.of(), NOT_OPEN, null, Long.MIN_VALUE);
   }
 
   /** Returns the newest batch. The entry must have one. */
@@ -46,12 +47,6 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
   /** Returns the last sequence of the current epoch, or -1 if none is known. */
   public int lastSequence() {
     return batches.isEmpty() ? -1 : last().lastSequence();
-  }
-
-  /** Returns the producer clock at the producer's last batch or marker. */
-  public long lastTimestamp() {
-    return Math.max(batches.isEmpty() ? Long.MIN_VALUE : last().timestamp(),
-        marker == null ? Long.MIN_VALUE : marker.timestamp());
   }
 
   long lastOffset() {
@@ -74,7 +69,7 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
 
   /**
    * Returns whether this entry determines the sequence of a batch. It does not if the log has only a marker of the
-   * batch's epoch, because earlier batches of that epoch may have been evicted or deleted.
+   * batch's epoch, because earlier batches of that epoch may have expired or been deleted.
    */
   boolean knowsSequence(ProducerHeader header) {
     return header.epoch() != epoch || !batches.isEmpty() || (marker != null && marker.raisedEpoch());
@@ -121,14 +116,18 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
         + header.firstSequence() + " in epoch " + header.epoch() + ", but the expected sequence is " + expected);
   }
 
-  ProducerEntry later(long ms) {
-    return new ProducerEntry(epoch, batches.stream().map(batch -> batch.later(ms)).toList(), openOffset,
-        marker == null ? null : new LastMarker(marker.serial(), marker.coordinatorEpoch(), marker.offset(),
-            marker.timestamp() + ms, marker.raisedEpoch()));
+  /** Returns whether the producer has sent batches between the last one of this entry and the given one. */
+  boolean hasGapBefore(ProducerHeader header) {
+    if (header.epoch() == epoch && !batches.isEmpty()) {
+      return Sequence.isAfter(header.firstSequence(), Sequence.plus(lastSequence(), 1));
+    }
+    return header.epoch() >= epoch && header.firstSequence() != 0;
   }
 
   /** Returns this entry with a batch added. The batch is already in the log, so its sequence is not validated. */
-  ProducerEntry with(ProducerHeader header, ProducerBatch batch) {
+  ProducerEntry with(ProducerHeader header, long writtenMs) {
+    ProducerBatch batch =
+        new ProducerBatch(header.firstSequence(), header.lastSequence(), header.firstOffset(), header.lastOffset());
     long open = header.transactional() && !hasOpenTransaction() ? batch.firstOffset() : openOffset;
     ProducerBatch[] next = new ProducerBatch[header.epoch() != epoch ? 1 : Math.min(REMEMBERED, batches.size() + 1)];
     int kept = next.length - 1;
@@ -136,21 +135,31 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
       next[i] = batches.get(batches.size() - kept + i);
     }
     next[kept] = batch;
-    return new ProducerEntry(header.epoch(), List.of(next), open, marker);
+    return new ProducerEntry(header.epoch(), List.of(next), open, marker, Math.max(lastTimestamp, writtenMs));
   }
 
   /** Returns this entry after a marker that is already in the log. */
-  ProducerEntry with(TransactionMarker end, long offset, long clock) {
+  ProducerEntry with(TransactionMarker end, long offset, long writtenMs) {
     boolean raises = end.producerEpoch() > epoch;
     boolean stillUnused = batches.isEmpty() && marker != null && marker.raisedEpoch();
     return new ProducerEntry(raises ? end.producerEpoch() : epoch, raises ? List.of() : batches, NOT_OPEN,
-        new LastMarker(Math.max(serial(), end.serial()), end.coordinatorEpoch(), offset, clock, raises || stillUnused));
+        new LastMarker(Math.max(serial(), end.serial()), end.coordinatorEpoch(), offset, raises || stillUnused),
+        Math.max(lastTimestamp, writtenMs));
   }
 
-  /** Returns what remains after the eviction of the batches: the epoch and the marker, or null without a marker. */
+  /**
+   * Returns an evicted entry without its batches and its marker from {@code offset} on, or null if nothing remains. A
+   * transaction that was open at that offset is not restored.
+   */
   @Nullable
-  ProducerEntry withoutBatches() {
-    return marker == null ? null : new ProducerEntry(epoch, List.of(), NOT_OPEN,
-        new LastMarker(marker.serial(), marker.coordinatorEpoch(), lastOffset(), lastTimestamp(), false));
+  ProducerEntry below(long offset) {
+    if (lastOffset() < offset) {
+      return this;
+    }
+    List<ProducerBatch> earlier = batches.stream().filter(batch -> batch.lastOffset() < offset).toList();
+    // The epoch may have had more batches than the entry retains, so its next sequence need not be 0.
+    LastMarker last = marker == null || marker.offset() >= offset ? null
+        : new LastMarker(marker.serial(), marker.coordinatorEpoch(), marker.offset(), false);
+    return earlier.isEmpty() && last == null ? null : new ProducerEntry(epoch, earlier, NOT_OPEN, last, lastTimestamp);
   }
 }

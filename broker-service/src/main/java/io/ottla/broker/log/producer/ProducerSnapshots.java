@@ -2,14 +2,14 @@ package io.ottla.broker.log.producer;
 
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.SegmentNames;
-import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +40,11 @@ public final class ProducerSnapshots {
    * @param offset the snapshot covers the batches below this offset
    * @param epochBefore the leader epoch of the record before that offset, or -1 if there was none
    * @param lastAbort the marker offset of the newest entry that the {@link AbortIndex} must have, or -1 for none
+   * @param highestEvictedId the highest id that the {@link EvictedProducers} must have, or -1 for none
    */
-  record Snapshot(long offset, int epochBefore, ProducerStates states, long lastAbort) {
+  record Snapshot(long offset, int epochBefore, ProducerStates states, long lastAbort, long highestEvictedId) {
+    static final Snapshot NONE = new Snapshot(0, -1, ProducerStates.EMPTY, -1, EvictedProducers.NONE);
+
     boolean hasTransactions() {
       return lastAbort >= 0 || states.hasTransactions();
     }
@@ -53,16 +56,20 @@ public final class ProducerSnapshots {
   }
 
   /** Writes a snapshot, and deletes all but the newest {@link #KEPT} snapshots. */
-  static void write(PartitionDirectory directory, Snapshot snapshot, boolean flush) throws IOException {
-    try (SegmentFile file = directory.open(SegmentNames.producers(snapshot.offset()))) {
-      if (file.size() > 0) {
-        file.truncate(0);
-      }
-      boolean transactional = snapshot.hasTransactions();
-      file.append(ByteBuffer.wrap(
-          ChecksummedText.encode(transactional ? TRANSACTIONAL_KIND : KIND, lines(snapshot, transactional))));
-      if (flush) {
-        file.flush();
+  static void write(PartitionDirectory directory, Snapshot snapshot, long nowMs, boolean flush) throws IOException {
+    String name = SegmentNames.producers(snapshot.offset());
+    if (directory.list().contains(name)) {
+      // The existing file may be the only durable record of deleted markers.
+      ProducerFiles.replace(directory, name, file -> writeTo(file, snapshot, nowMs));
+    } else {
+      try (SegmentFile file = directory.open(name)) {
+        writeTo(file, snapshot, nowMs);
+        if (flush) {
+          file.flush();
+        }
+      } catch (StorageFullException e) {
+        directory.delete(name);
+        throw e;
       }
     }
     long[] offsets = offsets(directory);
@@ -71,91 +78,111 @@ public final class ProducerSnapshots {
     }
   }
 
-  private static List<String> lines(Snapshot snapshot, boolean transactional) {
-    List<String> lines = new ArrayList<>();
+  private static void writeTo(SegmentFile file, Snapshot snapshot, long nowMs) throws IOException {
+    boolean transactional = snapshot.hasTransactions();
+    SnapshotText.Writer out = new SnapshotText.Writer(file);
+    out.line(SnapshotText.firstLine(transactional ? TRANSACTIONAL_KIND : KIND));
     // Older versions, which never evict producers, ignore a snapshot with a fourth field and rebuild from the log.
-    long evicted = snapshot.states().highestEvictedId();
-    lines.add(snapshot.offset() + " " + snapshot.epochBefore() + " " + snapshot.states().clock()
-        + (evicted == ProducerStates.NONE_EVICTED && !transactional ? "" : " " + evicted)
+    long evicted = snapshot.highestEvictedId();
+    out.line(snapshot.offset() + " " + snapshot.epochBefore() + " " + nowMs
+        + (evicted == EvictedProducers.NONE && !transactional ? "" : " " + evicted)
         + (transactional ? " " + snapshot.lastAbort() : ""));
     OpenTransactions transactions = snapshot.states().transactions();
-    snapshot.states().entries().forEach((id, entry) -> {
-      StringBuilder line = new StringBuilder().append(id).append(' ').append(entry.epoch());
-      for (ProducerBatch batch : entry.batches()) {
-        line.append(' ').append(batch.firstSequence()).append(' ').append(batch.lastSequence()).append(' ')
-            .append(batch.firstOffset()).append(' ').append(batch.lastOffset()).append(' ').append(batch.timestamp());
-      }
-      lines.add(line.toString());
-      if (entry.hasOpenTransaction()) {
-        lines.add(OPEN + " " + id + " " + entry.openOffset() + " " + transactions.startMs(entry.openOffset()));
-      }
-      ProducerEntry.LastMarker marker = entry.marker();
-      if (marker != null) {
-        lines.add(MARKER + " " + id + " " + marker.serial() + " " + marker.coordinatorEpoch() + " " + marker.offset()
-            + " " + marker.timestamp() + " " + marker.raisedEpoch());
-      }
-    });
-    transactions.uncommitted().forEach((marker, first) -> lines.add(ENDED + " " + marker + " " + first));
-    return lines;
-  }
-
-  /** Returns the snapshot at the offset, or null if its file is incomplete, corrupt or larger than {@code maxBytes}. */
-  static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxBytes) throws IOException {
-    byte[] content;
-    try (SegmentFile file = directory.open(SegmentNames.producers(offset))) {
-      if (file.size() > maxBytes) {
-        return null;
-      }
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(bytes, 0);
-      content = bytes.array();
+    for (Map.Entry<Long, long[]> one : snapshot.states().packed().entrySet()) {
+      writeEntry(out, one.getKey(), PackedEntry.unpack(one.getValue()), transactions);
     }
-    List<String> plain = ChecksummedText.decode(KIND, content);
-    List<String> lines = plain != null ? plain : ChecksummedText.decode(TRANSACTIONAL_KIND, content);
-    return lines == null || lines.isEmpty() ? null : parse(lines, offset, plain == null);
+    for (Map.Entry<Long, Long> ended : transactions.uncommitted().entrySet()) {
+      out.line(ENDED + " " + ended.getKey() + " " + ended.getValue());
+    }
+    out.finish();
   }
 
-  private static @Nullable Snapshot parse(List<String> lines, long offset, boolean transactional) {
-    String[] head = lines.getFirst().split(" ", -1);
+  private static void writeEntry(SnapshotText.Writer out, long id, ProducerEntry entry, OpenTransactions transactions)
+      throws IOException {
+    StringBuilder line = new StringBuilder().append(id).append(' ').append(entry.epoch());
+    for (ProducerBatch batch : entry.batches()) {
+      line.append(' ').append(batch.firstSequence()).append(' ').append(batch.lastSequence()).append(' ')
+          .append(batch.firstOffset()).append(' ').append(batch.lastOffset()).append(' ').append(entry.lastTimestamp());
+    }
+    out.line(line);
+    if (entry.hasOpenTransaction()) {
+      out.line(OPEN + " " + id + " " + entry.openOffset() + " " + transactions.startMs(entry.openOffset()));
+    }
+    ProducerEntry.LastMarker marker = entry.marker();
+    if (marker != null) {
+      out.line(MARKER + " " + id + " " + marker.serial() + " " + marker.coordinatorEpoch() + " " + marker.offset()
+          + " " + entry.lastTimestamp() + " " + marker.raisedEpoch());
+    }
+  }
+
+  /**
+   * Returns the snapshot at the offset, or null if its file is incomplete, corrupt or has too many producers.
+   *
+   * @param nowMs the limit for the times of the last writes, because the clock may have been wrong
+   */
+  static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxProducers, long nowMs)
+      throws IOException {
+    try (SegmentFile file = directory.open(SegmentNames.producers(offset))) {
+      return parse(new SnapshotText.Reader(file), offset, maxProducers, nowMs);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return null; // the checksum is at the end, so a corrupt line is parsed first
+    }
+  }
+
+  private static @Nullable Snapshot parse(SnapshotText.Reader in, long offset, long maxProducers, long nowMs)
+      throws IOException {
+    String kind = in.next();
+    boolean transactional = SnapshotText.firstLine(TRANSACTIONAL_KIND).equals(kind);
+    String first = transactional || SnapshotText.firstLine(KIND).equals(kind) ? in.next() : null;
+    String[] head = first == null ? new String[0] : first.split(" ", -1);
     if ((transactional ? head.length != 5 : head.length < 3 || head.length > 4) || Long.parseLong(head[0]) != offset) {
       return null;
     }
-    Map<Long, ProducerEntry> entries = new HashMap<>();
+    ProducerStates states = ProducerStates.EMPTY;
     Map<Long, Long> open = new HashMap<>();
     Map<Long, Long> ended = new HashMap<>();
-    for (String line : lines.subList(1, lines.size())) {
+    for (String line = in.next(); line != null && states.size() <= maxProducers; line = in.next()) {
       String[] fields = line.split(" ", -1);
       switch (fields[0]) {
         case OPEN -> {
-          long first = Long.parseLong(fields[2]);
-          open.put(first, Long.parseLong(fields[3]));
-          entries.computeIfPresent(Long.parseLong(fields[1]),
-              (_, entry) -> new ProducerEntry(entry.epoch(), entry.batches(), first, entry.marker()));
+          long start = Long.parseLong(fields[2]);
+          open.put(start, Long.parseLong(fields[3]));
+          states = change(states, fields[1],
+              entry -> new ProducerEntry(entry.epoch(), entry.batches(), start, entry.marker(), entry.lastTimestamp()));
         }
-        case MARKER -> entries.computeIfPresent(Long.parseLong(fields[1]),
-            (_, entry) -> new ProducerEntry(entry.epoch(), entry.batches(), entry.openOffset(), marker(fields)));
+        case MARKER -> states = change(states, fields[1], entry -> withMarker(entry, fields, nowMs));
         case ENDED -> ended.put(Long.parseLong(fields[1]), Long.parseLong(fields[2]));
-        default -> entries.put(Long.parseLong(fields[0]), entry(fields));
+        default -> states = states.with(Long.parseLong(fields[0]), PackedEntry.pack(entry(fields, nowMs)));
       }
     }
-    long evicted = head.length >= 4 ? Long.parseLong(head[3]) : ProducerStates.NONE_EVICTED;
-    return new Snapshot(offset, Integer.parseInt(head[1]),
-        ProducerStates.of(entries, Long.parseLong(head[2]), evicted, OpenTransactions.of(open, ended)),
-        transactional ? Long.parseLong(head[4]) : -1);
+    return !in.isIntact() ? null
+        : new Snapshot(offset, Integer.parseInt(head[1]), states.with(OpenTransactions.of(open, ended)),
+            transactional ? Long.parseLong(head[4]) : -1,
+            head.length >= 4 ? Long.parseLong(head[3]) : EvictedProducers.NONE);
   }
 
-  private static ProducerEntry entry(String[] fields) {
+  private static ProducerStates change(ProducerStates states, String idField, UnaryOperator<ProducerEntry> change) {
+    long id = Long.parseLong(idField);
+    ProducerEntry entry = states.entry(id);
+    return entry == null ? states : states.with(id, PackedEntry.pack(change.apply(entry)));
+  }
+
+  private static ProducerEntry entry(String[] fields, long nowMs) {
     List<ProducerBatch> batches = new ArrayList<>();
+    long writtenMs = Long.MIN_VALUE;
     for (int at = 2; at < fields.length; at += 5) {
       batches.add(new ProducerBatch(Integer.parseInt(fields[at]), Integer.parseInt(fields[at + 1]),
-          Long.parseLong(fields[at + 2]), Long.parseLong(fields[at + 3]), Long.parseLong(fields[at + 4])));
+          Long.parseLong(fields[at + 2]), Long.parseLong(fields[at + 3])));
+      writtenMs = Math.min(Long.parseLong(fields[at + 4]), nowMs);
     }
-    return new ProducerEntry(Short.parseShort(fields[1]), batches);
+    return new ProducerEntry(Short.parseShort(fields[1]), batches, ProducerEntry.NOT_OPEN, null, writtenMs);
   }
 
-  private static ProducerEntry.LastMarker marker(String[] fields) {
-    return new ProducerEntry.LastMarker(Long.parseLong(fields[2]), Integer.parseInt(fields[3]),
-        Long.parseLong(fields[4]), Long.parseLong(fields[5]), Boolean.parseBoolean(fields[6]));
+  private static ProducerEntry withMarker(ProducerEntry entry, String[] fields, long nowMs) {
+    return new ProducerEntry(entry.epoch(), entry.batches(), entry.openOffset(),
+        new ProducerEntry.LastMarker(Long.parseLong(fields[2]), Integer.parseInt(fields[3]), Long.parseLong(fields[4]),
+            Boolean.parseBoolean(fields[6])),
+        Math.max(entry.lastTimestamp(), Math.min(Long.parseLong(fields[5]), nowMs)));
   }
 
   /**

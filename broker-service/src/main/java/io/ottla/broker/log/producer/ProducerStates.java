@@ -5,89 +5,35 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
-import io.ottla.common.record.TimestampRules;
 import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * The state of a log's idempotent producers at one offset. The state is derived only from the batch headers and
- * transaction markers below that offset, so all replicas with those batches have the same state, regardless of the
- * leader. This class is immutable; successive states share their unchanged entries.
- *
- * <p>A producer expires when it has been idle for {@link #EXPIRY_MS} on the <i>producer clock</i>, which is the largest
- * timestamp that any idempotent producer has written so far. This clock never goes back, so a producer that writes old
- * timestamps does not appear idle. At most {@link #MAX_CLOCK_JUMP_MS} of a forward jump counts toward expiry; otherwise
- * a timestamp in the future or a jump of the leader's clock would expire all producers at once.
- *
- * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which
- * producers they retain. A replica cannot distinguish an evicted producer's retry from a new batch, so it rejects every
- * unknown producer whose id is not above the highest evicted id. {@link #checkPipelined} and transactional batches are
- * the exceptions. A producer with an open transaction is never evicted and never expires.
+ * The state of a log's idempotent producers at one offset. The state is derived from the batch headers and transaction
+ * markers below that offset, so it does not depend on the leader. It lacks the entries that the replica has evicted;
+ * {@link ProducerTracker} adds a producer's entry again before its batch is checked or applied. A producer with an open
+ * transaction is never evicted. This class is immutable; successive states share their unchanged entries.
  */
 public final class ProducerStates {
-  /** How long the state of an idle producer is retained. */
-  public static final long EXPIRY_MS = TimeUnit.HOURS.toMillis(24);
-  /** The value of {@link #highestEvictedId} before the first eviction. */
-  static final long NONE_EVICTED = -1;
-  public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE,
-      NONE_EVICTED, OpenTransactions.NONE, 0);
-  /** How many entries without batches use about as much memory as one entry with five batches. */
-  private static final int MARKERS_PER_PRODUCER = 4;
-  private static final long SWEEP_MS = EXPIRY_MS / 24;
-  /**
-   * The most that one batch's timestamp can add to the idle time of producers, so that one timestamp far in the future
-   * cannot expire them all. Expiry after a day therefore takes at least 1,440 batches.
-   */
-  public static final long MAX_CLOCK_JUMP_MS = 60_000;
+  public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), OpenTransactions.NONE);
 
-  private final HashPMap<Long, ProducerEntry> producers;
-  private final long clock;
-  /** The value of {@link #clock()} when expired producers were last removed. */
-  private final long sweptAt;
-  private final long highestEvictedId;
+  /** The entries in the form of {@link PackedEntry}, by producer id. */
+  private final HashPMap<Long, long[]> producers;
   private final OpenTransactions transactions;
-  /** The number of entries that have only a marker. */
-  private final int withoutBatches;
 
-  private ProducerStates(HashPMap<Long, ProducerEntry> producers, long clock, long sweptAt, long highestEvictedId,
-      OpenTransactions transactions, int withoutBatches) {
-    this.transactions = transactions;
-    this.withoutBatches = withoutBatches;
-    this.highestEvictedId = highestEvictedId;
+  private ProducerStates(HashPMap<Long, long[]> producers, OpenTransactions transactions) {
     this.producers = producers;
-    this.clock = clock;
-    this.sweptAt = sweptAt;
-  }
-
-  /**
-   * Restores the producer state from the values in a snapshot.
-   *
-   * @param clock the largest timestamp that any idempotent producer has written to the log
-   * @param highestEvictedId the highest id of any producer whose state was dropped to save memory, or
-   *     {@link #NONE_EVICTED}. Unknown producers with an id up to this one are rejected, because their retries cannot
-   *     be detected.
-   */
-  static ProducerStates of(Map<Long, ProducerEntry> entries, long clock, long highestEvictedId,
-      OpenTransactions transactions) {
-    return new ProducerStates(HashTreePMap.from(entries), clock, clock, highestEvictedId, transactions,
-        countWithoutBatches(entries));
-  }
-
-  private static int countWithoutBatches(Map<Long, ProducerEntry> entries) {
-    return (int) entries.values().stream().filter(entry -> entry.batches().isEmpty()).count();
+    this.transactions = transactions;
   }
 
   public OpenTransactions transactions() {
@@ -96,93 +42,78 @@ public final class ProducerStates {
 
   /** Returns whether this state has any trace of a transaction. */
   boolean hasTransactions() {
-    return !transactions.isEmpty() || producers.values().stream().anyMatch(entry -> entry.marker() != null);
-  }
-
-  /** Returns this state without the ended transactions whose markers are below the high watermark. */
-  ProducerStates committed(long highWatermark) {
-    return new ProducerStates(producers, clock, sweptAt, highestEvictedId, transactions.committed(highWatermark),
-        withoutBatches);
+    return !transactions.isEmpty() || producers.values().stream().anyMatch(PackedEntry::hasMarker);
   }
 
   /** Returns this state as if no transaction were open, for use after a gap in the log that may have had markers. */
   ProducerStates withoutOpenTransactions() {
-    Map<Long, ProducerEntry> closed = new HashMap<>();
-    producers.forEach((id, entry) -> closed.put(id,
-        new ProducerEntry(entry.epoch(), entry.batches(), ProducerEntry.NOT_OPEN, entry.marker())));
-    return of(closed, clock, highestEvictedId, OpenTransactions.NONE);
-  }
-
-  long highestEvictedId() {
-    return highestEvictedId;
-  }
-
-  /**
-   * Returns this state with the batches of at most {@code max} producers, not counting those with an open transaction.
-   * An evicted producer keeps its last marker, which still fences delayed batches and markers. Entries with only a
-   * marker have a separate limit, so that short transactions do not evict other producers.
-   */
-  ProducerStates limitedTo(int max) {
-    int idle = producers.size() - withoutBatches - transactions.count();
-    long maxMarkers = (long) MARKERS_PER_PRODUCER * max;
-    if (idle <= max && withoutBatches <= maxMarkers) {
-      return this;
+    HashPMap<Long, long[]> closed = producers;
+    for (Map.Entry<Long, long[]> one : producers.entrySet()) {
+      if (PackedEntry.hasOpenTransaction(one.getValue())) {
+        ProducerEntry entry = PackedEntry.unpack(one.getValue());
+        closed = closed.plus(one.getKey(), PackedEntry.pack(new ProducerEntry(entry.epoch(), entry.batches(),
+            ProducerEntry.NOT_OPEN, entry.marker(), entry.lastTimestamp())));
+      }
     }
-    HashPMap<Long, ProducerEntry> kept = producers;
-    long highest = highestEvictedId;
-    for (Map.Entry<Long, ProducerEntry> victim : victims(kept, max,
-        entry -> !entry.batches().isEmpty() && !entry.hasOpenTransaction())) {
-      ProducerEntry rest = victim.getValue().withoutBatches();
-      kept = rest == null ? kept.minus(victim.getKey()) : kept.plus(victim.getKey(), rest);
-      highest = Math.max(highest, victim.getKey());
-    }
-    kept = kept.minusAll(
-        victims(kept, maxMarkers, entry -> entry.batches().isEmpty()).stream().map(Map.Entry::getKey).toList());
-    return new ProducerStates(kept, clock, sweptAt, highest, transactions, countWithoutBatches(kept));
+    return new ProducerStates(closed, OpenTransactions.NONE);
   }
 
-  /**
-   * Returns the least recently active of the matching entries if there are more than {@code max}. The result includes
-   * an extra eighth of {@code max} to amortize the cost of sorting.
-   */
-  private static List<Map.Entry<Long, ProducerEntry>> victims(Map<Long, ProducerEntry> entries, long max,
-      Predicate<ProducerEntry> evictable) {
-    List<Map.Entry<Long, ProducerEntry>> all =
-        entries.entrySet().stream().filter(one -> evictable.test(one.getValue())).toList();
-    return all.size() <= max ? List.of()
-        : all.stream().sorted(Comparator.comparingLong(one -> one.getValue().lastOffset()))
-            .limit(all.size() - (max - max / 8)).toList();
-  }
-
-  /** Returns the number of producers in memory, which may include expired producers. */
+  /** Returns the number of producers in memory. */
   public int size() {
     return producers.size();
   }
 
-  /** Returns the largest timestamp that any idempotent producer has written, or {@code Long.MIN_VALUE} if none. */
-  public long clock() {
-    return clock;
-  }
-
-  /** Returns the state of a producer, or null if the producer is unknown or has expired. */
+  /** Returns the state of a producer, or null if the producer is unknown, has expired or was evicted. */
   public @Nullable ProducerEntry entry(long producerId) {
-    ProducerEntry entry = producers.get(producerId);
-    return entry == null || hasExpired(entry) ? null : entry;
+    long[] entry = producers.get(producerId);
+    return entry == null ? null : PackedEntry.unpack(entry);
   }
 
-  /** Returns the producers that have not expired, by producer id. */
+  /** Returns a copy of all entries, by producer id. */
   public SortedMap<Long, ProducerEntry> entries() {
-    SortedMap<Long, ProducerEntry> alive = new TreeMap<>();
-    producers.forEach((id, entry) -> {
-      if (!hasExpired(entry)) {
-        alive.put(id, entry);
-      }
-    });
-    return alive;
+    SortedMap<Long, ProducerEntry> all = new TreeMap<>();
+    producers.forEach((id, entry) -> all.put(id, PackedEntry.unpack(entry)));
+    return all;
   }
 
-  private boolean hasExpired(ProducerEntry entry) {
-    return !entry.hasOpenTransaction() && clock - entry.lastTimestamp() >= EXPIRY_MS;
+  long @Nullable [] packed(long producerId) {
+    return producers.get(producerId);
+  }
+
+  Map<Long, long[]> packed() {
+    return producers;
+  }
+
+  /** Returns the time of the last write of each producer without an open transaction. */
+  LongStream closedTimestamps() {
+    return producers.values().stream().filter(entry -> !PackedEntry.hasOpenTransaction(entry))
+        .mapToLong(PackedEntry::lastTimestamp);
+  }
+
+  /** Returns the entries without an open transaction whose last write was before the cutoff. */
+  Stream<Map.Entry<Long, long[]>> idleBefore(long cutoffMs) {
+    return producers.entrySet().stream().filter(one -> !PackedEntry.hasOpenTransaction(one.getValue())
+        && PackedEntry.lastTimestamp(one.getValue()) < cutoffMs);
+  }
+
+  /** Returns this state with another entry for a producer, or without one if the entry is null. */
+  ProducerStates with(long producerId, long @Nullable [] entry) {
+    return new ProducerStates(entry == null ? producers.minus(producerId) : producers.plus(producerId, entry),
+        transactions);
+  }
+
+  ProducerStates with(OpenTransactions nextTransactions) {
+    return new ProducerStates(producers, nextTransactions);
+  }
+
+  ProducerStates without(Collection<Long> producerIds) {
+    return new ProducerStates(producers.minusAll(producerIds), transactions);
+  }
+
+  /** Returns this state with the entries and the transactions of a later state. */
+  ProducerStates updatedBy(ProducerStates later) {
+    return new ProducerStates(producers.isEmpty() ? later.producers : producers.plusAll(later.producers),
+        later.transactions);
   }
 
   /**
@@ -225,13 +156,7 @@ public final class ProducerStates {
         if (known != null) {
           known.check(header.producerId(), header);
         } else if (header.transactional()) {
-          // The batch is not the retry of an evicted one, because an open transaction prevents the eviction.
-          new ProducerEntry(header.epoch(), List.of()).check(header.producerId(), header);
-        } else if (header.producerId() <= highestEvictedId) {
-          throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH,
-              "The leader may have evicted the state of producer "
-                  + header.producerId() + " and cannot detect its retries. Use a producer id above " + highestEvictedId
-                  + ".");
+          ProducerEntry.empty(header.epoch()).check(header.producerId(), header);
         }
       }
     }
@@ -240,8 +165,7 @@ public final class ProducerStates {
   /**
    * Like {@link #check}, for one batch of a client that can have several batches in flight. If the log does not know
    * the producer, a batch with a sequence above 0 may have overtaken a batch that was rejected or lost, so the log
-   * accepts it only as the client's oldest unacknowledged batch. The log also accepts an evicted producer, because
-   * Kafka's clients do not replace a rejected producer id.
+   * accepts it only as the client's oldest unacknowledged batch.
    *
    * @param oldest whether the client is known to have no unacknowledged batch before this one
    * @throws UnknownProducerException if the producer is unknown and the batch may have overtaken another one
@@ -325,14 +249,6 @@ public final class ProducerStates {
     return new TransactionMarker(producerId, epoch, known.coordinatorEpoch(), known.serial(), false);
   }
 
-  /**
-   * Returns whether {@link #checkPipelined} would accept a batch although this state may have forgotten its original.
-   */
-  public boolean mayHaveForgotten(ProducerHeader header, boolean oldest) {
-    return (header.firstSequence() == 0 ? header.producerId() <= highestEvictedId : oldest)
-        && withSequence(header) == null;
-  }
-
   private static void checkForm(ByteBuffer batches, int at, ProducerHeader header) {
     if (header.epoch() < 0 || header.firstSequence() < 0) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "producer " + header.producerId() + " sent epoch "
@@ -343,98 +259,52 @@ public final class ProducerStates {
     }
   }
 
-  /** Returns the state after the buffer's remaining batches, whose offsets must already be assigned. */
+  /** Returns the state after the buffer's remaining batches, with assigned offsets, on a clock that stands at 0. */
   public ProducerStates after(ByteBuffer batches) {
-    return after(batches, TimestampRules.NONE, _ -> {});
-  }
-
-  /**
-   * Like {@link #after(ByteBuffer)}, and reports the transactions that the batches abort.
-   *
-   * @param nowMs the start time of new transactions, or {@link TimestampRules#NONE} to use the producer clock
-   */
-  ProducerStates after(ByteBuffer batches, long nowMs, Consumer<AbortedTransaction> aborted) {
     ProducerStates states = this;
     for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
       TransactionMarker marker = TransactionMarker.read(batches, at);
-      states = marker == null ? states.after(ProducerHeader.of(batches, at), nowMs)
-          : states.advancedTo(BatchFormat.maxTimestamp(batches, at))
-              .with(marker, BatchFormat.baseOffset(batches, at), aborted);
+      ProducerHeader header = ProducerHeader.of(batches, at);
+      if (marker != null) {
+        states = states.after(marker, BatchFormat.baseOffset(batches, at), 0, _ -> {});
+      } else if (header != null) {
+        states = states.after(header, 0, 0);
+      }
     }
     return states;
   }
 
-  /** Returns the state after a batch with this header. A null header (a non-idempotent batch) changes nothing. */
-  ProducerStates after(@Nullable ProducerHeader header, long nowMs) {
-    return header == null ? this : advancedTo(header.maxTimestamp()).with(header, nowMs);
-  }
-
-  private ProducerStates with(ProducerHeader header, long nowMs) {
+  /**
+   * Returns the state after a batch.
+   *
+   * @param startMs the start time of the transaction, if the batch opens one
+   */
+  ProducerStates after(ProducerHeader header, long writtenMs, long startMs) {
     ProducerEntry known = entryOrEmpty(header.producerId(), header.epoch());
-    ProducerEntry next = known.with(header, new ProducerBatch(header.firstSequence(), header.lastSequence(),
-        header.firstOffset(), header.lastOffset(), clock));
-    return with(header.producerId(), next, next.openOffset() == known.openOffset() ? transactions
-        : transactions.opened(next.openOffset(), nowMs == TimestampRules.NONE ? clock : nowMs));
+    ProducerEntry next = known.with(header, writtenMs);
+    return new ProducerStates(producers.plus(header.producerId(), PackedEntry.pack(next)),
+        next.openOffset() == known.openOffset() ? transactions : transactions.opened(next.openOffset(), startMs));
   }
 
-  private ProducerStates with(TransactionMarker marker, long offset, Consumer<AbortedTransaction> aborted) {
+  /** Returns the state after a marker, and reports the transaction if the marker aborts one. */
+  ProducerStates after(TransactionMarker marker, long offset, long writtenMs, Consumer<AbortedTransaction> aborted) {
     ProducerEntry known = entryOrEmpty(marker.producerId(), marker.producerEpoch());
     OpenTransactions rest = known.hasOpenTransaction() ? transactions.ended(known.openOffset(), offset) : transactions;
     if (known.hasOpenTransaction() && !marker.commit()) {
       aborted.accept(new AbortedTransaction(marker.producerId(), known.openOffset(), offset,
           Math.min(rest.firstOpenOffset(), offset + 1)));
     }
-    return with(marker.producerId(), known.with(marker, offset, clock), rest);
+    return new ProducerStates(
+        producers.plus(marker.producerId(), PackedEntry.pack(known.with(marker, offset, writtenMs))), rest);
   }
 
   private ProducerEntry entryOrEmpty(long producerId, short epoch) {
     ProducerEntry known = entry(producerId);
-    return known == null ? new ProducerEntry(epoch, List.of()) : known;
-  }
-
-  private ProducerStates with(long producerId, ProducerEntry next, OpenTransactions nextTransactions) {
-    ProducerEntry old = withoutBatches == 0 ? null : producers.get(producerId);
-    int count = withoutBatches + (next.batches().isEmpty() ? 1 : 0) - (old != null && old.batches().isEmpty() ? 1 : 0);
-    return new ProducerStates(producers.plus(producerId, next), clock, sweptAt, highestEvictedId, nextTransactions,
-        count).swept();
-  }
-
-  /** Returns this state with the producer clock at the given timestamp, unless the clock is already later. */
-  private ProducerStates advancedTo(long timestamp) {
-    if (timestamp <= clock) {
-      return this;
-    }
-    ProducerStates from = clock != Long.MIN_VALUE && timestamp - clock > MAX_CLOCK_JUMP_MS
-        ? later(timestamp - clock - MAX_CLOCK_JUMP_MS)
-        : this;
-    return new ProducerStates(from.producers, timestamp, from.sweptAt, highestEvictedId, transactions, withoutBatches);
-  }
-
-  /** Returns a copy with {@link #clock()} and all batch timestamps advanced by {@code ms}, preserving idle times. */
-  private ProducerStates later(long ms) {
-    Map<Long, ProducerEntry> moved = new HashMap<>();
-    producers.forEach((id, entry) -> moved.put(id, entry.later(ms)));
-    return new ProducerStates(HashTreePMap.from(moved), clock + ms, sweptAt + ms, highestEvictedId, transactions,
-        withoutBatches);
-  }
-
-  /** Returns this state without expired producers, or unchanged if they were removed within {@link #SWEEP_MS}. */
-  private ProducerStates swept() {
-    if (sweptAt != Long.MIN_VALUE && clock - sweptAt < SWEEP_MS) {
-      return this;
-    }
-    List<Long> expired = new ArrayList<>();
-    producers.forEach((id, entry) -> {
-      if (hasExpired(entry)) {
-        expired.add(id);
-      }
-    });
-    HashPMap<Long, ProducerEntry> alive = producers.minusAll(expired);
-    return new ProducerStates(alive, clock, clock, highestEvictedId, transactions, countWithoutBatches(alive));
+    return known == null ? ProducerEntry.empty(epoch) : known;
   }
 
   @Override
   public String toString() {
-    return "ProducerStates[clock=" + clock + ", " + entries() + "]";
+    return "ProducerStates" + entries();
   }
 }

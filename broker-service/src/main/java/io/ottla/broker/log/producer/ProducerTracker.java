@@ -1,68 +1,69 @@
 package io.ottla.broker.log.producer;
 
 import io.ottla.broker.log.LeaderEpochCache;
-import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerSnapshots.Snapshot;
-import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
-import io.ottla.broker.log.segment.SegmentNames;
+import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.TimestampRules;
+import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Maintains a log's producer state across appends, truncations, resets and restarts, like Kafka's
- * {@code ProducerStateManager}. It keeps earlier states as in-memory checkpoints for the end of the log, where
- * truncations happen, and as snapshot files for recovery. It rebuilds the state by reading the batch headers after the
- * nearest of these.
+ * {@code ProducerStateManager}. It keeps an {@link UndoLog} for the end of the log, where truncations happen, and
+ * snapshot files for recovery and deeper truncations.
  *
  * <p>It also maintains the {@link AbortIndex}. The index is flushed before each snapshot is written, and the snapshot
  * names the index's newest entry. Recovery uses a snapshot only if the index is intact up to that entry, and rebuilds
  * the rest of the index together with the state.
  *
- * <p>Only the log's appending thread may make changes; any thread may call {@link #states} and {@link #trim}. The
- * monitor guards the in-memory states and is never held during I/O.
+ * <p>Only the log's appending thread may make changes; any thread may read.
  */
 public final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
-  private static final long CHECKPOINT_BYTES = 256 * 1024;
-  private static final int CHECKPOINTS = 64;
-  /** An upper bound for one producer's line in a snapshot file. */
-  private static final int MAX_LINE_BYTES = 512;
   /** The number of log bytes between snapshots, which limits how many batch headers a startup must read. */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
+  /** How much of the log the first startup after an upgrade searches for producers that the old version evicted. */
+  private static final long UPGRADE_SCAN_BYTES = 64L * 1024 * 1024;
 
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
-  private final LogBudget budget;
+  private final ProducerBudget budget;
   private final AbortIndex aborts;
-  private final Deque<Snapshot> checkpoints = new ArrayDeque<>();
-  private volatile ProducerStates states;
-  private long sinceCheckpoint;
+  private final EvictedProducers evicted;
+  private final ProducerTable table;
+  private final UndoLog undo;
   private long sinceSnapshot;
+  /** Whether the state has changed since the last snapshot in another way than by appends. */
+  private boolean snapshotOutdated;
+  private long leaderHighWatermark;
 
-  public ProducerTracker(PartitionDirectory directory, LeaderEpochCache epochs, ProducerStates states,
-      LogBudget budget) {
+  /** Creates the tracker of an empty log. */
+  public ProducerTracker(PartitionDirectory directory, LeaderEpochCache epochs, ProducerBudget budget) {
     this.budget = budget;
     this.directory = directory;
     this.epochs = epochs;
-    this.states = states;
     this.aborts = new AbortIndex(directory);
+    this.evicted = new EvictedProducers(directory, epochs);
+    this.table = new ProducerTable(budget, evicted);
+    this.undo = new UndoLog(budget);
   }
 
-  /** Returns the producer state at the log end offset. */
+  /** Returns the producer state at the log end offset, without the evicted producers. */
   public ProducerStates states() {
-    return states;
+    return table.states();
+  }
+
+  /** Like {@link #states}, but includes one producer even if it was evicted. May read files. */
+  public ProducerStates statesWith(long producerId) throws IOException {
+    return table.statesWith(producerId);
   }
 
   public AbortIndex aborts() {
@@ -75,13 +76,13 @@ public final class ProducerTracker {
    * @throws MalformedBatchException if an invalid batch hides the outcome of a transaction
    */
   public static ProducerTracker recover(PartitionDirectory directory, LogView view, LeaderEpochCache epochs,
-      LogBudget budget) throws IOException {
-    ProducerTracker tracker = new ProducerTracker(directory, epochs, ProducerStates.EMPTY, budget);
+      ProducerBudget budget) throws IOException {
+    ProducerTracker tracker = new ProducerTracker(directory, epochs, budget);
     try {
       tracker.recover(view);
       return tracker;
     } catch (IOException | RuntimeException e) {
-      tracker.aborts.close();
+      tracker.release();
       throw e;
     }
   }
@@ -90,104 +91,187 @@ public final class ProducerTracker {
     List<String> names = directory.list();
     ProducerSnapshots.deleteBeyond(directory, names, view.logEndOffset());
     aborts.load(names);
-    Snapshot start = nearest(view, snapshot -> snapshot.lastAbort() < view.segments()[0].baseOffset()
+    boolean intact = evicted.load(names, view, budget.nowMs());
+    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
+    Snapshot start = rebuild.nearest(snapshot -> snapshot.lastAbort() < view.segments()[0].baseOffset()
         || snapshot.lastAbort() <= aborts.lastOffset());
     aborts.truncate(start.offset());
-    sinceSnapshot = rebuild(view, start, true);
-    if (sinceSnapshot >= SNAPSHOT_BYTES) {
-      snapshot(view.logEndOffset(), false);
+    snapshotOutdated = !intact || start.highestEvictedId() > evicted.highestId();
+    if (snapshotOutdated) {
+      double share = intact ? Math.min(1, UPGRADE_SCAN_BYTES / (view.sizeInBytes() + 1.0)) : 1;
+      long first = Math.min(view.segments()[0].baseOffset(), start.offset());
+      rebuild.findMissing(start.offset() - (long) ((start.offset() - first) * share), start);
+    }
+    sinceSnapshot = rebuild.run(start, aborts);
+    undo.restartAt(view.logEndOffset());
+    if (snapshotOutdated || sinceSnapshot >= SNAPSHOT_BYTES) {
+      snapshot(view.logEndOffset(), snapshotOutdated);
+    }
+    if (!intact && !snapshotOutdated) {
+      directory.flush();
+      evicted.deleteInvalid();
     }
   }
 
   /**
-   * Applies appended batches to the state, and takes a checkpoint or a snapshot if one is due.
+   * Validates a client's batch, which is not a known duplicate, and admits its producer to the budget.
+   *
+   * @param known the result of {@link #statesWith} for the batch's producer
+   * @param oldest see {@link ProducerStates#checkPipelined}
+   * @param verifiedSerial see {@link ProducerStates#checkVerified}
+   */
+  public void checkClientBatch(ProducerStates known, ByteBuffer batch, boolean oldest, long verifiedSerial) {
+    ProducerHeader header = ProducerHeader.of(batch, batch.position());
+    ProducerEntry entry = header == null ? null : known.entry(header.producerId());
+    // Compaction drops the last batch of an expired producer, and can leave an earlier one. A replica that was built
+    // from such a log must treat the producer as unknown, as the other replicas do.
+    boolean outdated = header != null && entry != null && budget.mayBeOutdated(entry) && entry.hasGapBefore(header);
+    (outdated ? ProducerStates.EMPTY : known).checkPipelined(batch, oldest);
+    known.checkVerified(batch, verifiedSerial);
+    if (header != null && states().packed(header.producerId()) == null) {
+      budget.admit(header.producerId());
+    }
+  }
+
+  /** Prepares an append with the steps that can fail for lack of disk space or file descriptors. */
+  public void beforeAppend(ByteBuffer batches) throws IOException {
+    aborts.beforeAppend();
+    if (!evicted.isEmpty()) {
+      for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
+        table.restore(BatchFormat.producerId(batches, at), BatchFormat.baseOffset(batches, at));
+      }
+    }
+  }
+
+  /** Records that the leader has committed the batches below an offset, so that they are not new writes. */
+  public void onLeaderHighWatermark(long offset) {
+    leaderHighWatermark = offset;
+  }
+
+  /**
+   * Applies appended batches to the state, and takes a snapshot if one is due.
    *
    * @param nowMs the leader's time, or {@link TimestampRules#NONE} on a follower
    */
   public void appended(ByteBuffer batches, long nowMs, LogView before, LogView after) throws IOException {
-    // An abort is in the index before the state lets the last stable offset pass the transaction.
-    publish(states.after(batches, nowMs, aborts::add));
-    aborts.tryWrite();
-    int bytes = batches.remaining();
-    sinceCheckpoint += bytes;
-    sinceSnapshot += bytes;
-    if (sinceCheckpoint >= CHECKPOINT_BYTES) {
-      checkpoint(after.logEndOffset());
+    for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
+      if (BatchFormat.producerId(batches, at) >= 0) {
+        apply(batches, at, nowMs);
+      }
     }
+    aborts.tryWrite();
+    table.relieve();
+    sinceSnapshot += batches.remaining();
     if (sinceSnapshot >= SNAPSHOT_BYTES || after.segments().length > before.segments().length) {
       snapshot(after.logEndOffset(), false);
     }
   }
 
-  private synchronized void publish(ProducerStates next) {
-    states = next.limitedTo(budget.producersPerLog());
-  }
-
-  /** Drops the ended transactions whose markers are below the high watermark. */
-  public void committed(long highWatermark) {
-    if (states.transactions().hasMarkerBelow(highWatermark)) {
-      synchronized (this) {
-        states = states.committed(highWatermark);
-      }
+  private void apply(ByteBuffer batches, int at, long nowMs) {
+    long offset = BatchFormat.baseOffset(batches, at);
+    boolean catchingUp = nowMs == TimestampRules.NONE && offset < leaderHighWatermark;
+    long writtenMs = catchingUp ? budget.estimatedWriteMs(BatchFormat.maxTimestamp(batches, at)) : budget.nowMs();
+    undo.add(offset, BatchFormat.producerId(batches, at), states());
+    TransactionMarker marker = TransactionMarker.read(batches, at);
+    ProducerHeader header = ProducerHeader.of(batches, at);
+    if (marker != null) {
+      // An abort is in the index before the state lets the last stable offset pass the transaction.
+      table.apply(marker, offset, writtenMs, aborts::add);
+    } else if (header != null) {
+      table.apply(header, writtenMs, nowMs == TimestampRules.NONE ? writtenMs : nowMs);
     }
   }
 
-  /** Evicts producers beyond this log's share of the {@link LogBudget}, which shrinks as the broker gains logs. */
-  public synchronized void trim() {
-    publish(states);
-    trimCheckpoints();
+  /** Drops the state that only a truncation below the high watermark would need. */
+  public void committed(long highWatermark) {
+    undo.committed(highWatermark);
+    table.committed(highWatermark);
+  }
+
+  /** Returns whether {@link #evict} or {@link #expire} may have work to do with these cutoffs. Reads no entries. */
+  public boolean needsCleanup(long evictionCutoffMs, long expiryCutoffMs) {
+    return table.mayHaveIdleBefore(evictionCutoffMs) || table.isExpiryDue(expiryCutoffMs);
+  }
+
+  /** Moves the producers to disk whose last write was before the cutoff, unless they have an open transaction. */
+  public void evict(long cutoffMs) throws IOException {
+    if (table.mayHaveIdleBefore(cutoffMs)) {
+      snapshotOutdated = true;
+      table.evict(cutoffMs);
+    }
   }
 
   /**
-   * Drops the oldest in-memory checkpoints that exceed the limits. Each is counted at its full size: checkpoints
-   * usually share most entries, but a large forward jump in record timestamps copies all entries.
+   * Forgets the producers whose last write was before the cutoff, unless they have an open transaction. Does nothing
+   * until the first of them has been expired for a twenty-fourth of the expiry time.
    */
-  private void trimCheckpoints() {
-    long max = 2L * budget.producersPerLog();
-    long held = checkpoints.stream().mapToLong(one -> one.states().size()).sum();
-    while (checkpoints.size() > CHECKPOINTS || held > max) {
-      held -= checkpoints.removeFirst().states().size();
+  public void expire(long cutoffMs, long logEndOffset) throws IOException {
+    if (!table.isExpiryDue(cutoffMs)) {
+      return;
     }
-  }
-
-  private synchronized @Nullable Snapshot lastCheckpoint() {
-    return checkpoints.peekLast();
-  }
-
-  private synchronized void dropCheckpointsBeyond(long offset) {
-    checkpoints.removeIf(one -> one.offset() > offset);
-  }
-
-  private synchronized void checkpoint(long offset) {
-    checkpoints.addLast(new Snapshot(offset, epochs.epochOf(offset - 1), states, -1));
-    trimCheckpoints();
-    sinceCheckpoint = 0;
+    int size = states().size();
+    long highestEvictedId = evicted.highestId();
+    table.expire(cutoffMs);
+    if (states().size() < size || evicted.highestId() < highestEvictedId) {
+      snapshot(logEndOffset, states().hasTransactions());
+    }
   }
 
   /** Rebuilds the state after the log was truncated to {@code view}. The files may still extend beyond the view. */
   public void truncated(LogView view) throws IOException {
-    ProducerSnapshots.deleteBeyond(directory, directory.list(), view.logEndOffset());
-    dropCheckpointsBeyond(view.logEndOffset());
-    sinceSnapshot += rebuild(view, nearest(view, _ -> true), false);
-    aborts.truncate(view.logEndOffset());
+    long end = view.logEndOffset();
+    ProducerSnapshots.deleteBeyond(directory, directory.list(), end);
+    evicted.truncate(end);
+    ProducerStates rolledBack = undo.rollBack(states(), end);
+    table.replace(rolledBack == null ? rebuilt(view) : rolledBack);
+    snapshotOutdated = true;
+    aborts.truncate(end);
     if (view.logStartOffset() > 0) {
-      beforeDeletion(view.logEndOffset()); // the truncation may have removed the snapshot that covers deleted markers
+      beforeDeletion(end); // the truncation may have removed the snapshot that covers deleted markers
     }
   }
 
-  /** Clears the state for a log reset. The reset deletes the snapshot files together with the segments. */
-  public synchronized void reset() {
-    checkpoints.clear();
-    states = ProducerStates.EMPTY;
-    sinceCheckpoint = 0;
+  private ProducerStates rebuilt(LogView view) throws IOException {
+    undo.restartAt(view.logEndOffset());
+    ProducerTable scratch = new ProducerTable(budget, evicted);
+    budget.addEntries(-states().size()); // the rebuild must not evict entries to make room for those that it replaces
+    try {
+      ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch);
+      sinceSnapshot += rebuild.run(rebuild.nearest(_ -> true), null);
+      return scratch.states();
+    } finally {
+      scratch.replace(ProducerStates.EMPTY);
+      budget.addEntries(states().size());
+    }
+  }
+
+  /** Lets go of the files that a log reset is about to delete. */
+  public void beforeReset(long newStartOffset) throws IOException {
+    evicted.clear();
+    aborts.reset(newStartOffset);
+  }
+
+  /** Clears the state for a log reset. The reset deletes the files together with the segments. */
+  public void reset() {
+    undo.restartAt(0);
+    table.replace(ProducerStates.EMPTY);
     sinceSnapshot = 0;
+    snapshotOutdated = false;
   }
 
   /** Writes a final snapshot if needed. Called when the log closes, after all batches have been written. */
   public void close(long logEndOffset) throws IOException {
-    if (sinceSnapshot > 0) {
+    if (sinceSnapshot > 0 || snapshotOutdated) {
       snapshot(logEndOffset, false);
     }
+  }
+
+  /** Closes the files, and returns the memory to the budget. Readers can still ask for the last stable offset. */
+  public void release() {
+    evicted.clear();
+    undo.restartAt(Long.MAX_VALUE);
+    table.replace(ProducerStates.EMPTY.with(states().transactions()));
+    aborts.close();
   }
 
   /**
@@ -195,7 +279,7 @@ public final class ProducerTracker {
    * it fence delayed requests. Recovery can drop those markers even if their segment is still in use.
    */
   public void beforeDeletion(long logEndOffset) throws IOException {
-    if (states.hasTransactions()) {
+    if (states().hasTransactions()) {
       snapshot(logEndOffset, true);
       directory.flush();
     }
@@ -205,101 +289,13 @@ public final class ProducerTracker {
   private void snapshot(long logEndOffset, boolean flush) throws IOException {
     try {
       aborts.flush();
-      ProducerSnapshots.write(directory,
-          new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states, aborts.lastOffset()), flush);
+      ProducerSnapshots.write(directory, new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states(),
+          aborts.lastOffset(), evicted.highestId()), budget.nowMs(), flush);
       sinceSnapshot = 0;
+      snapshotOutdated = false;
     } catch (StorageFullException e) {
       LOG.debug("partition={} has no disk space for its producer snapshot: {}", directory.metadata().id(),
           e.getMessage());
-      directory.delete(SegmentNames.producers(logEndOffset));
     }
-  }
-
-  /**
-   * Rebuilds the state from a checkpoint or snapshot, and returns the number of log bytes scanned.
-   *
-   * @param indexAborts whether to add the aborted transactions after {@code start} to the index
-   */
-  private long rebuild(LogView view, Snapshot start, boolean indexAborts) throws IOException {
-    // If the segments after the snapshot are deleted, so may be the markers of its open transactions. A transaction
-    // that still has records in the log is opened again by the first of them.
-    ProducerStates found = start.offset() < view.segments()[0].baseOffset()
-        ? start.states().withoutOpenTransactions()
-        : start.states();
-    long bytes = 0;
-    String problem = null;
-    for (int i = 0; i < view.segments().length; i++) {
-      if (view.endOf(i) > start.offset()) {
-        BatchWalk walk = view.segments()[i].walkTo(start.offset(), view.sizeOf(i));
-        long from = walk.position();
-        found = replay(found, walk, start.offset(), indexAborts);
-        bytes += walk.endPosition() - from;
-        problem = walk.problem() == null ? problem : walk.problem();
-      }
-    }
-    if (problem != null) {
-      if (found.hasTransactions()) {
-        throw new MalformedBatchException("the state of the transactions cannot be rebuilt: " + problem);
-      }
-      // A later read of these records detects and handles the corruption. Here, it only means that known producers may
-      // be treated as new.
-      LOG.warn("partition={} found an invalid batch while rebuilding its producer state: {}", directory.metadata().id(),
-          problem);
-    }
-    publish(found);
-    sinceCheckpoint = 0;
-    return bytes;
-  }
-
-  private Snapshot nearest(LogView view, Predicate<Snapshot> usable) throws IOException {
-    Snapshot checkpoint = lastCheckpoint();
-    if (checkpoint != null) {
-      return checkpoint;
-    }
-    long[] offsets = ProducerSnapshots.offsets(directory);
-    for (int i = offsets.length - 1; i >= 0; i--) {
-      Snapshot snapshot = offsets[i] <= view.logEndOffset() ? read(offsets[i]) : null;
-      if (snapshot != null && isOfThisLog(snapshot, view) && usable.test(snapshot)) {
-        return snapshot;
-      }
-    }
-    return new Snapshot(0, -1, ProducerStates.EMPTY, -1);
-  }
-
-  private @Nullable Snapshot read(long offset) {
-    try {
-      // A snapshot from an older version or a larger heap may be too large to load. Batch headers are read instead.
-      long producers = Math.clamp(budget.maxProducers(), LogBudget.MIN_PRODUCERS_PER_LOG, Integer.MAX_VALUE);
-      return ProducerSnapshots.read(directory, offset, producers * MAX_LINE_BYTES);
-    } catch (IOException e) {
-      LOG.warn("partition={} cannot read its producer snapshot at offset {}", directory.metadata().id(), offset, e);
-      return null;
-    }
-  }
-
-  /**
-   * Returns whether the snapshot matches this log's history. Records below the log start offset were committed and
-   * cannot have diverged.
-   */
-  private boolean isOfThisLog(Snapshot snapshot, LogView view) {
-    return snapshot.offset() <= view.logStartOffset()
-        || epochs.epochOf(snapshot.offset() - 1) == snapshot.epochBefore();
-  }
-
-  private ProducerStates replay(ProducerStates before, BatchWalk walk, long from, boolean indexAborts)
-      throws IOException {
-    ProducerStates found = before;
-    boolean more = walk.size() > 0 && walk.lastOffset() >= from;
-    while (more) {
-      if (walk.isTransactionMarker()) {
-        found = found.after(walk.verified(), TimestampRules.NONE, indexAborts ? aborts::add : _ -> {});
-        aborts.tryWrite();
-      } else {
-        found = found.after(walk.producer(), TimestampRules.NONE);
-      }
-      found = found.limitedTo(budget.producersPerLog());
-      more = walk.next();
-    }
-    return found;
   }
 }

@@ -12,6 +12,8 @@ public final class SegmentNames {
   static final String TIME_INDEX_SUFFIX = ".timeindex";
   /** The suffix of a producer snapshot, which is named after its offset. */
   public static final String PRODUCERS_SUFFIX = ".producers";
+  /** The suffix of a file of evicted producers, which is named after a serial number. */
+  public static final String EVICTED_PRODUCERS_SUFFIX = ".evicted";
   /** Appended to the file names of a segment that was removed from the log and awaits deletion. */
   public static final String DELETED_SUFFIX = ".deleted";
   /** Appended to the names of files that compaction is still writing. */
@@ -37,6 +39,10 @@ public final class SegmentNames {
 
   public static String producers(long offset) {
     return digits(offset) + PRODUCERS_SUFFIX;
+  }
+
+  public static String evictedProducers(long number) {
+    return digits(number) + EVICTED_PRODUCERS_SUFFIX;
   }
 
   public static boolean isOfSegment(String name) {

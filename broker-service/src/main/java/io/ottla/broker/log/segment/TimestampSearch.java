@@ -2,7 +2,6 @@ package io.ottla.broker.log.segment;
 
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
@@ -57,30 +56,6 @@ public final class TimestampSearch {
       }
     }
     return largest;
-  }
-
-  /**
-   * Searches for the original of a retried batch by its producer fields. The original's timestamp is not earlier than
-   * the retry's, so the scan starts at that time. Returns null if the next {@code maxBatches} batches do not match.
-   */
-  public static @Nullable ProducerHeader findOriginal(LogView view, ProducerHeader retry, int maxBatches)
-      throws IOException {
-    int left = maxBatches;
-    for (int i = 0; i < view.segments().length && left > 0; i++) {
-      Segment segment = view.segments()[i];
-      if (segment.largestTimestamp() < retry.maxTimestamp()) {
-        continue;
-      }
-      BatchWalk walk = segment.walkToTimestamp(retry.maxTimestamp(), view.sizeOf(i));
-      for (boolean more = walk.size() > 0; more && left > 0; more = walk.next(), left--) {
-        ProducerHeader found = walk.producerId() == retry.producerId() ? walk.producer() : null;
-        if (found != null && found.epoch() == retry.epoch() && found.firstSequence() == retry.firstSequence()
-            && found.lastSequence() == retry.lastSequence()) {
-          return found;
-        }
-      }
-    }
-    return null;
   }
 
   private static @Nullable OffsetAtTimestamp findIn(Segment segment, int size, long timestamp,

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The rules of P37, and expiry by the log's own clock (P38). */
+/** The rules of P37. */
 class ProducerStatesTest {
   private static final int LAST = Integer.MAX_VALUE;
   private ProducerStates states = ProducerStates.EMPTY;
@@ -123,49 +123,19 @@ class ProducerStatesTest {
   void aFollowerTakesWhatIsThere() {
     states = states.after(Batches.stamped(batch(Batches.NOW, 1, 0, 0, 1), 0, 1));
     states = states.after(Batches.stamped(batch(Batches.NOW, 1, 0, 40, 1), 90, 1));
-    assertThat(entry(1).last()).isEqualTo(new ProducerBatch(40, 40, 90, 90, Batches.NOW));
+    assertThat(entry(1).last()).isEqualTo(new ProducerBatch(40, 40, 90, 90));
     states = states.after(Batches.stamped(batch(Batches.NOW, 1, 2, 7, 1), 95, 1));
-    assertThat(entry(1)).isEqualTo(new ProducerEntry((short) 2, List.of(new ProducerBatch(7, 7, 95, 95, Batches.NOW))));
+    assertThat(entry(1)).isEqualTo(
+        new ProducerEntry((short) 2, List.of(new ProducerBatch(7, 7, 95, 95)), ProducerEntry.NOT_OPEN, null, 0));
     assertThat(states.after(Batches.of("no producer"))).isSameAs(states);
   }
 
   @Test
-  void whoIsIdleForADayOfTheLogIsForgotten() {
-    append(1, 0, 0, 1);
-    append(2, 0, 0, 1);
-    int minutes = (int) (ProducerStates.EXPIRY_MS / ProducerStates.MAX_CLOCK_JUMP_MS);
-    for (int i = 1; i < minutes; i++) {
-      append(Batches.NOW + i * ProducerStates.MAX_CLOCK_JUMP_MS, 2, 0, i, 1);
-    }
-    assertThat(append(1, 0, 0, 1)).as("not yet").isZero();
-    append(Batches.NOW + ProducerStates.EXPIRY_MS, 2, 0, minutes, 1);
-    assertThat(states.entry(1)).isNull();
-    assertThat(states.entries()).containsOnlyKeys(2L);
-    for (int i = 1; i <= 60; i++) {
-      append(Batches.NOW + ProducerStates.EXPIRY_MS + i * ProducerStates.MAX_CLOCK_JUMP_MS, 2, 0, minutes + i, 1);
-    }
-    assertThat(states.size()).as("and takes no room an hour later").isEqualTo(1);
-    assertThat(append(1, 0, 9, 1)).as("it may begin anywhere").isEqualTo(minutes + 62);
-  }
-
-  /** As when the leader's clock jumps (P47). */
-  @Test
-  void aRecordFromTheFutureMakesNobodyIdle() {
-    append(1, 0, 0, 1);
-    append(Batches.NOW + 8 * ProducerStates.EXPIRY_MS, 2, 0, 0, 1);
-    assertThat(append(1, 0, 0, 1)).as("sent again").isZero();
-    assertThat(states.clock() - entry(1).last().timestamp()).isEqualTo(ProducerStates.MAX_CLOCK_JUMP_MS);
-    assertThat(append(1, 0, 1, 1)).isEqualTo(2);
-  }
-
-  /** Whoever writes down what happened long ago is not idle. */
-  @Test
-  void recordsOfThePastAreNoIdleness() {
-    append(1, 0, 0, 1);
-    append(Batches.NOW - 9 * ProducerStates.EXPIRY_MS, 2, 0, 0, 1);
-    assertThat(append(Batches.NOW - 9 * ProducerStates.EXPIRY_MS, 2, 0, 0, 1)).isEqualTo(1);
-    assertThat(states.clock()).isEqualTo(Batches.NOW);
-    assertThat(entry(2).last().timestamp()).isEqualTo(Batches.NOW);
+  void anEntryWithExtremeValuesSurvivesPacking() {
+    ProducerEntry entry = new ProducerEntry(Short.MAX_VALUE,
+        List.of(new ProducerBatch(LAST - 1, 2, 1L << 60, (1L << 60) + 4), new ProducerBatch(3, LAST, 0, LAST - 3)), 7,
+        new ProducerEntry.LastMarker(Long.MAX_VALUE, -1, 6, true), -5);
+    assertThat(PackedEntry.unpack(PackedEntry.pack(entry))).isEqualTo(entry);
   }
 
   private ProducerEntry entry(long producer) {

@@ -8,7 +8,6 @@ import static org.apache.kafka.common.protocol.Errors.OUT_OF_ORDER_SEQUENCE_NUMB
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Batches;
-import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.process.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -29,7 +28,6 @@ class ProduceOrderTest {
 
   private final TestBroker broker = new TestBroker();
   private TestClient client = new TestClient(broker);
-  private long otherProducer = PRODUCER;
 
   @AfterEach
   void stop() {
@@ -47,15 +45,11 @@ class ProduceOrderTest {
   }
 
   private List<String> written(String topic) {
-    return broker.values(topic).stream().filter(value -> !value.equals("other")).toList();
+    return broker.values(topic);
   }
 
   private void evictProducer(String topic) {
-    TestClient other = new TestClient(broker);
-    while (broker.log(topic).producers().entry(PRODUCER) != null) {
-      otherProducer += 2;
-      other.produce(topic, Batches.produced(TestBroker.NOW, otherProducer, 0, 0, "other"));
-    }
+    broker.log(topic).evictProducers(Long.MAX_VALUE);
   }
 
   @Test
@@ -117,10 +111,20 @@ class ProduceOrderTest {
     assertThat(send(0, 1)).containsOnly(NONE);
     evictProducer("t");
     assertThat(client.produce("t", batch(0)).baseOffset()).isZero();
-    assertThat(send(1)).containsExactly(NOT_LEADER_OR_FOLLOWER);
     assertThat(client.produce("t", batch(1)).baseOffset()).isEqualTo(1);
-    assertThat(send(2, 3, 2, 3)).containsExactly(NOT_LEADER_OR_FOLLOWER, NOT_LEADER_OR_FOLLOWER, NONE, NONE);
+    assertThat(send(2, 3)).containsOnly(NONE);
     assertThat(written("t")).containsExactly("0", "1", "2", "3");
+  }
+
+  @Test
+  void aNewProducerIsDelayedWithARetriableErrorAndKeepsItsOrder() {
+    broker.create("t", 1);
+    broker.producerMemory.add(broker.producerMemory.limit());
+    assertThat(send(0, 1)).containsOnly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send(0)).containsOnly(NOT_LEADER_OR_FOLLOWER);
+    broker.producerMemory.add(-broker.producerMemory.limit());
+    assertThat(send(2, 0, 1, 2)).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE, NONE, NONE);
+    assertThat(written("t")).containsExactly("0", "1", "2");
   }
 
   @Test
@@ -137,13 +141,8 @@ class ProduceOrderTest {
   @Test
   void aProducerContinuesAfterItsStateHasExpired() {
     broker.create("t", 1);
-    long timestamp = TestBroker.NOW - ProducerStates.EXPIRY_MS;
-    client.produce("t", Batches.produced(timestamp, PRODUCER, 0, 0, "0"));
-    for (int sequence = 0; broker.log("t").producers().entry(PRODUCER) != null; sequence++) {
-      timestamp += ProducerStates.MAX_CLOCK_JUMP_MS;
-      assertThat(error(client.produce("t", Batches.produced(timestamp, PRODUCER + 2, 0, sequence, "other"))))
-          .isEqualTo(NONE);
-    }
+    send(0);
+    broker.log("t").expireProducers(Long.MAX_VALUE);
     assertThat(send(1, 1)).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE);
     assertThat(written("t")).containsExactly("0", "1");
   }
@@ -155,7 +154,7 @@ class ProduceOrderTest {
     evictProducer("t");
     long end = broker.log("t").logEndOffset();
     broker.log("t").raiseLogStart(end, end);
-    assertThat(send(1)).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(client.produce("t", batch(0)).baseOffset()).isZero();
     assertThat(client.produce("t", batch(1)).baseOffset()).isEqualTo(end);
   }
 
@@ -204,7 +203,6 @@ class ProduceOrderTest {
       Random random = new Random(seed);
       String topic = "seed-" + seed;
       broker.create(topic, 1);
-      otherProducer = PRODUCER;
       int acknowledged = 0;
       while (acknowledged < count) {
         acknowledged = sendRound(topic, acknowledged, Math.min(count, acknowledged + 1 + random.nextInt(5)), random);

@@ -10,6 +10,7 @@ import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.direct.DirectGateway;
 import io.ottla.broker.gateway.direct.ProduceQueue;
 import io.ottla.broker.group.KafkaGroupSettings;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.groups.GroupApis;
 import io.ottla.broker.kafka.api.transactions.TransactionApis;
@@ -27,6 +28,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.partition.DelayedFetch;
 import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
@@ -95,6 +97,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
 
   final MemoryDisk disk = new MemoryDisk();
   final MetadataLog metadata = MetadataLog.withBrokers(2);
+  final HeapAccount producerMemory = HeapAccount.fixed(1 << 20);
   final Purgatory purgatory = new Purgatory();
   final AtomicInteger flushes = new AtomicInteger();
   final AtomicInteger rejectedBySchema = new AtomicInteger();
@@ -111,8 +114,9 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
 
   private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {});
   private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
-  // The budget is so small that each log keeps only the minimum number of producers.
-  private final LogStore store = new LogStore(disk, LogConfig.DEFAULT.within(LogBudget.of(1 << 18, () -> 0)));
+  private final LogStore store = new LogStore(disk, LogConfig.DEFAULT.within(
+      LogBudget.UNLIMITED
+          .withProducers(new ProducerBudget(producerMemory, ProducerBudget.DEFAULT_EXPIRY_MS, () -> NOW))));
   private final AtomicLong pausedMs = new AtomicLong();
   private final LogDir dir;
   private final PartitionContext context;

@@ -1,0 +1,139 @@
+package io.ottla.broker.log.producer;
+
+import io.ottla.broker.log.LeaderEpochCache;
+import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.producer.ProducerSnapshots.Snapshot;
+import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.common.record.AbortedTransaction;
+import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.TransactionMarker;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Rebuilds a {@link ProducerTable} from a snapshot and the batch headers after it. An instance is used once. */
+final class ProducerRebuild {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerRebuild.class);
+  /** A snapshot with this many producers is loaded regardless of the budget. */
+  private static final int SMALL_SNAPSHOT = 1024;
+
+  private final PartitionDirectory directory;
+  private final LogView view;
+  private final LeaderEpochCache epochs;
+  private final ProducerBudget budget;
+  private final ProducerTable table;
+  private @Nullable String problem;
+
+  /** @param table an empty table that no other thread reads, so that readers never see an intermediate state */
+  ProducerRebuild(PartitionDirectory directory, LogView view, LeaderEpochCache epochs, ProducerBudget budget,
+      ProducerTable table) {
+    this.directory = directory;
+    this.view = view;
+    this.epochs = epochs;
+    this.budget = budget;
+    this.table = table;
+  }
+
+  /** Returns the newest valid snapshot that is usable, or {@link Snapshot#NONE}. */
+  Snapshot nearest(Predicate<Snapshot> usable) throws IOException {
+    long[] offsets = ProducerSnapshots.offsets(directory);
+    for (int i = offsets.length - 1; i >= 0; i--) {
+      Snapshot snapshot = offsets[i] <= view.logEndOffset() ? read(offsets[i]) : null;
+      if (snapshot != null && isOfThisLog(snapshot) && usable.test(snapshot)) {
+        return snapshot;
+      }
+    }
+    return Snapshot.NONE;
+  }
+
+  private @Nullable Snapshot read(long offset) {
+    try {
+      // A snapshot from a larger heap may be too large to load. Batch headers are read instead.
+      return ProducerSnapshots.read(directory, offset, Math.max(SMALL_SNAPSHOT, 2 * budget.hardLimitEntries()),
+          budget.nowMs());
+    } catch (IOException e) {
+      LOG.warn("partition={} cannot read its producer snapshot at offset {}", directory.metadata().id(), offset, e);
+      return null;
+    }
+  }
+
+  /**
+   * Returns whether the snapshot matches this log's history. Records below the log start offset were committed and
+   * cannot have diverged.
+   */
+  private boolean isOfThisLog(Snapshot snapshot) {
+    return snapshot.offset() <= view.logStartOffset()
+        || epochs.epochOf(snapshot.offset() - 1) == snapshot.epochBefore();
+  }
+
+  /** Finds the producers that a snapshot lacks, in the batches from {@code fromOffset} up to the snapshot. */
+  void findMissing(long fromOffset, Snapshot snapshot) throws IOException {
+    replay(fromOffset, snapshot.offset(), null);
+    table.replace(table.states().withoutOpenTransactions());
+    problem = null; // the snapshot has the transactions
+  }
+
+  /**
+   * Applies a snapshot and the batches after it, and returns the number of log bytes scanned.
+   *
+   * @param aborts the index for the transactions that these batches abort, or null if it has them
+   * @throws MalformedBatchException if an invalid batch hides the outcome of a transaction
+   */
+  long run(Snapshot start, @Nullable AbortIndex aborts) throws IOException {
+    // If the segments after the snapshot are deleted, so may be the markers of its open transactions. A transaction
+    // that still has records in the log is opened again by the first of them.
+    table.replace(table.states().updatedBy(
+        start.offset() < view.segments()[0].baseOffset() ? start.states().withoutOpenTransactions() : start.states()));
+    table.relieve();
+    long bytes = replay(start.offset(), Long.MAX_VALUE, aborts);
+    if (problem != null) {
+      if (table.states().hasTransactions()) {
+        throw new MalformedBatchException("the state of the transactions cannot be rebuilt: " + problem);
+      }
+      // A later read of these records detects and handles the corruption. Here, it only means that known producers may
+      // be treated as new.
+      LOG.warn("partition={} found an invalid batch while rebuilding its producer state: {}", directory.metadata().id(),
+          problem);
+    }
+    return bytes;
+  }
+
+  private long replay(long fromOffset, long toOffset, @Nullable AbortIndex aborts) throws IOException {
+    long bytes = 0;
+    for (int i = 0; i < view.segments().length && view.segments()[i].baseOffset() < toOffset; i++) {
+      if (view.endOf(i) > fromOffset) {
+        BatchWalk walk = view.segments()[i].walkTo(fromOffset, view.sizeOf(i));
+        long from = walk.position();
+        boolean more = walk.size() > 0 && walk.lastOffset() >= fromOffset;
+        for (; more && walk.baseOffset() < toOffset; more = walk.next()) {
+          apply(walk, aborts);
+        }
+        bytes += walk.endPosition() - from;
+        problem = walk.problem() == null ? problem : walk.problem();
+      }
+    }
+    return bytes;
+  }
+
+  private void apply(BatchWalk batch, @Nullable AbortIndex aborts) throws IOException {
+    TransactionMarker marker = batch.isTransactionMarker() ? TransactionMarker.read(batch.verified(), 0) : null;
+    ProducerHeader header = batch.producer();
+    long writtenMs = budget.estimatedWriteMs(batch.maxTimestamp());
+    if (marker != null) {
+      Consumer<AbortedTransaction> aborted = aborts == null ? _ -> {} : aborts::add;
+      table.restore(marker.producerId(), batch.baseOffset());
+      table.apply(marker, batch.baseOffset(), writtenMs, aborted);
+      if (aborts != null) {
+        aborts.tryWrite();
+      }
+    } else if (header != null) {
+      table.restore(header.producerId(), batch.baseOffset());
+      table.apply(header, writtenMs, writtenMs);
+    }
+    table.relieve();
+  }
+}
