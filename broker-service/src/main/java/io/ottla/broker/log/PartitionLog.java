@@ -520,7 +520,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     boolean deletesSegments = segments.view().segmentOf(offset) > 0;
     try {
       guards.beforeDeletion(logEndOffset());
-      producers.beforeDeletion(logEndOffset());
+      producers.beforeDeletion(logEndOffset(), deletesSegments);
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
       guards.state().startAt(offset);
@@ -554,7 +554,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     segments.roll();
     try {
-      producers.beforeDeletion(logEndOffset());
+      producers.beforeDeletion(logEndOffset(), true);
       segments.startAt(logStartOffset());
       producers.aborts().startAt(logStartOffset());
     } catch (IOException | MalformedBatchException e) {

@@ -13,9 +13,11 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.time.TimeInterval;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,30 @@ class ProducerEvictionTest {
     assertThat(broker.send(1, 0)).isZero();
     assertThat(broker.log().appendAsLeader(broker.batch(2, 1), 1, Batches.NOW).baseOffset()).isEqualTo(2);
     assertThat(broker.send(2, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void anOlderEvictedEntryDoesNotReturnAfterADeletionAndACrash() {
+    broker.send(1, 0);
+    evict();
+    broker.send(1, 1);
+    broker.log().raiseLogStart(2, 2);
+    broker.log().dropDeletedRecords();
+    broker.crash();
+    assertThat(broker.send(1, 1)).isEqualTo(1);
+  }
+
+  @Test
+  void theStoredFormOfAnEvictedEntryNeverChanges() {
+    broker.send(broker.log(), Batches.produced(Batches.NOW, 7, 2, 0, "a", "b"));
+    broker.log().appendMarker(new TransactionMarker(7, (short) 2, 3, 9, true), 1, Batches.NOW);
+    evict();
+    byte[] run = broker.directory().file("00000000000000000000.evicted").current;
+    assertThat(HexFormat.of().formatHex(run)).isEqualTo(
+        "0000000100000001000000000000000700000000000000070000000000000002000000010000018bcfe56800c5447696"
+            + "000000000000000700000003001100020000018bcfe56800000000000000000900000000000000020000000000000000"
+            + "000000000000000100000000000000000000000000000000000000000000000000000000000000000000000000000000"
+            + "000000000000000000000000000000000000000000000000615b5945");
   }
 
   @Test

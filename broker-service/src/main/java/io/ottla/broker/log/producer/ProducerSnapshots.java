@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes producer snapshots. A snapshot file holds a log's producer state at one offset, so that recovery or
  * a deep truncation need not read all batches. This class is stateless.
  *
- * <p>Snapshots are an optimization, and are flushed only before a log with transactions deletes segments. A snapshot is
+ * <p>Snapshots are usually an optimization, and are flushed only if the log cannot replace them. A snapshot is
  * ignored if it is torn, corrupt, beyond the log end offset, or from a diverged history of the log. The leader epoch of
  * the record before the snapshot's offset identifies the history, because two logs with the same epoch at an offset are
  * identical up to that offset.

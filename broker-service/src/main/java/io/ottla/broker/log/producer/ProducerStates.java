@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -72,8 +73,13 @@ public final class ProducerStates {
   /** Returns a copy of all entries, by producer id. */
   public SortedMap<Long, ProducerEntry> entries() {
     SortedMap<Long, ProducerEntry> all = new TreeMap<>();
-    producers.forEach((id, entry) -> all.put(id, PackedEntry.unpack(entry)));
+    forEach(all::put);
     return all;
+  }
+
+  /** Visits all entries in no particular order, without holding a copy of them. */
+  public void forEach(BiConsumer<Long, ProducerEntry> action) {
+    producers.forEach((id, entry) -> action.accept(id, PackedEntry.unpack(entry)));
   }
 
   long @Nullable [] packed(long producerId) {

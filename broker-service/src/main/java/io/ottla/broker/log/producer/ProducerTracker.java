@@ -227,7 +227,7 @@ public final class ProducerTracker {
     snapshotOutdated = true;
     aborts.truncate(end);
     if (view.logStartOffset() > 0) {
-      beforeDeletion(end); // the truncation may have removed the snapshot that covers deleted markers
+      beforeDeletion(end, false); // the truncation may have removed the snapshot that covers deleted markers
     }
   }
 
@@ -275,11 +275,11 @@ public final class ProducerTracker {
   }
 
   /**
-   * Makes the state of a log with transactions durable before the log start offset advances, because the markers below
-   * it fence delayed requests. Recovery can drop those markers even if their segment is still in use.
+   * Makes the state durable before the log start offset advances, if recovery could not derive it afterwards. Recovery
+   * can drop transaction markers even if their segment is still in use.
    */
-  public void beforeDeletion(long logEndOffset) throws IOException {
-    if (states().hasTransactions()) {
+  public void beforeDeletion(long logEndOffset, boolean deletesSegments) throws IOException {
+    if ((deletesSegments && states().size() > 0) || states().hasTransactions()) {
       snapshot(logEndOffset, true);
       directory.flush();
     }
