@@ -29,6 +29,7 @@ import io.ottla.common.record.TimestampRules;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -201,9 +202,10 @@ public final class DirectGateway {
 
   public List<ActiveProducer> producers(String topic, int partition) {
     List<ActiveProducer> producers = new ArrayList<>();
-    partition(topic(view.image(), topic), partition).producers().entries().forEach((id, entry) -> producers
+    partition(topic(view.image(), topic), partition).producers().forEach((id, entry) -> producers
         .add(new ActiveProducer(id, entry.epoch(), entry.lastSequence(), entry.lastTimestamp(), entry.openOffset(),
             entry.marker() == null ? -1 : entry.marker().coordinatorEpoch())));
+    producers.sort(Comparator.comparingLong(ActiveProducer::id));
     return producers;
   }
 

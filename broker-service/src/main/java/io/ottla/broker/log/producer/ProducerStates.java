@@ -73,7 +73,7 @@ public final class ProducerStates {
   /** Returns a copy of all entries, by producer id. */
   public SortedMap<Long, ProducerEntry> entries() {
     SortedMap<Long, ProducerEntry> all = new TreeMap<>();
-    forEach(all::put);
+    forEach((id, entry) -> all.put(id, entry));
     return all;
   }
 
