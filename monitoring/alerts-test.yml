@@ -137,6 +137,24 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="RequestsFail",alertstate="firing"})
         eval_time: 15m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: ProducersEvicted
+    interval: 1m
+    input_series:
+      - {series: 'ottla_producer_evictions_total{cluster="ill",instance="1"}', values: '0x5 9000x55'}
+      - {series: 'ottla_producer_evictions_total{cluster="well",instance="1"}', values: '9000x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="ProducersEvicted",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: ProducersDelayed
+    interval: 1m
+    input_series:
+      - {series: 'ottla_producer_delays_total{cluster="ill",instance="1"}', values: '0+100x60'}
+      - {series: 'ottla_producer_delays_total{cluster="well",instance="1"}', values: '0x11 50x49'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="ProducersDelayed",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: BrokerOverloaded
     interval: 1m
     input_series:

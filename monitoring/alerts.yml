@@ -104,6 +104,20 @@ groups:
         annotations:
           summary: More than 1% of requests fail with a server error.
           remedy: Check the panel "Errors by code" and look up the [error codes](../reference/rest-api.md#errors-and-retries).
+      - alert: ProducersEvicted
+        expr: increase(ottla_producer_evictions_total[15m]) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A broker moves the state of idle producers to disk, because its memory for [producer state](operations.md#per-broker-limits) is nearly full. Their retries are still detected.
+          remedy: Reuse producers instead of creating one for each record, lower `producer.id.expiration.ms`, or give all brokers a larger heap.
+      - alert: ProducersDelayed
+        expr: rate(ottla_producer_delays_total[5m]) > 0
+        for: 6m
+        labels: {severity: page}
+        annotations:
+          summary: New Kafka producers cannot write to a broker, because active producers fill its memory for [producer state](operations.md#per-broker-limits).
+          remedy: Stop the application that creates many producers, or give all brokers a larger heap.
       - alert: BrokerOverloaded
         expr: sum by (cluster, instance) (rate(ottla_errors_total{code="42902"}[5m])) > 0.1
         for: 10m
