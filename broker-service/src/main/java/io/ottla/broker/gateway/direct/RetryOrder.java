@@ -38,6 +38,7 @@ final class RetryOrder {
   private boolean previousWasOldest;
   private long oldestSeenMs;
   private long blockedSinceMs = NEVER;
+  private int blockedBatches;
   private long idleMsAtRejection;
 
   /** Identifies the records of a batch, which need not be valid. */
@@ -100,6 +101,7 @@ final class RetryOrder {
     previousWasOldest = index == 0;
     oldestSeenMs = previousWasOldest ? nowMs : oldestSeenMs;
     blockedSinceMs = onlyForOrder ? Math.min(blockedSinceMs, nowMs) : NEVER;
+    blockedBatches = onlyForOrder ? blockedBatches + 1 : 0;
     idleMsAtRejection = idleMs;
   }
 
@@ -113,6 +115,7 @@ final class RetryOrder {
     previousWasOldest = false;
     oldestSeenMs = nowMs;
     blockedSinceMs = NEVER;
+    blockedBatches = 0;
     return rebuilt || (rejected.isEmpty() && !incomplete);
   }
 
@@ -121,8 +124,10 @@ final class RetryOrder {
    * have given up on the oldest batch, or may compress its records differently in each attempt.
    */
   boolean isStuck(long nowMs) {
-    return blockedSinceMs != NEVER
-        && (rejected.isEmpty() || nowMs - Math.min(blockedSinceMs, oldestSeenMs) >= MAX_RETRY_WAIT_MS);
+    // A slow acknowledgement delays the rejections behind it, so time alone says nothing about the Java client.
+    boolean overdue = nowMs - Math.min(blockedSinceMs, oldestSeenMs) >= MAX_RETRY_WAIT_MS
+        && (incomplete || blockedBatches > 2 * MAX_BATCHES);
+    return blockedBatches > 0 && (rejected.isEmpty() || overdue);
   }
 
   private boolean startsWithOldest(ByteBuffer batch) {

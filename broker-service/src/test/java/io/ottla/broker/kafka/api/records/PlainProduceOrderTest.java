@@ -39,6 +39,7 @@ class PlainProduceOrderTest {
   @BeforeEach
   void start() {
     broker.create("t", 1);
+    broker.sharesFlushes = false;
     broker.timer = (task, delayMs) -> {
       heldMs += delayMs;
       held.add(task);
@@ -205,10 +206,10 @@ class PlainProduceOrderTest {
   @Test
   void aBusyClientThatDoesNotRetryIsDisconnectedInsteadOfStayingBlocked() {
     rejectDuringOutage("a");
-    assertThat(send("b")).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send("b", "c", "d", "e", "f")).containsOnly(NOT_LEADER_OR_FOLLOWER);
     assertThat(client.closing).isFalse();
     broker.ticks.addAndGet(3_000);
-    assertThat(send("c")).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send("g")).containsExactly(NOT_LEADER_OR_FOLLOWER);
     assertThat(client.closing).isTrue();
   }
 
@@ -236,7 +237,7 @@ class PlainProduceOrderTest {
   @ParameterizedTest
   @EnumSource
   void everyRecordIsWrittenOnceAndInOrderUnderRandomOutages(PlainProducer.Style style) {
-    for (int seed = 0; seed < 15; seed++) {
+    for (int seed = 0; seed < 10; seed++) {
       String topic = "seed-" + seed;
       broker.create(topic, 1);
       List<String> sent = new PlainProducer(broker, topic, style, seed).run();

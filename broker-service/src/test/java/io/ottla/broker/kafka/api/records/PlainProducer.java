@@ -129,7 +129,7 @@ final class PlainProducer {
   private void serve() {
     while (!unread.isEmpty() && inProgress.size() < MAX_READ_AHEAD && !connection.closing) {
       inProgress.add(connection.begin(TestClient.request(topic, batch(unread.remove())).setTimeoutMs(30_000))
-          .thenApply(response -> TestClient.error(response.getFirst())));
+          .thenApply(response -> TestClient.error(response.getFirst())).thenCompose(this::replicated));
       broker.runLoop();
     }
     connection.idleMs += inProgress.isEmpty() ? STEP_MS : 0;
@@ -141,6 +141,13 @@ final class PlainProducer {
       closed = true;
       after(latencyMs, this::reconnect);
     }
+  }
+
+  /** Delays some acknowledgements, as a slow follower does. */
+  private CompletableFuture<Errors> replicated(Errors error) {
+    CompletableFuture<Errors> response = new CompletableFuture<>();
+    after(error == Errors.NONE && random.nextInt(10) == 0 ? random.nextInt(5_000) : 0, () -> response.complete(error));
+    return response;
   }
 
   private void onResponse(Errors error) {

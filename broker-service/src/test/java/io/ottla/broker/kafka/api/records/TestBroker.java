@@ -111,6 +111,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   /** The gateway's clock. Each reading advances it. */
   final AtomicLong ticks = new AtomicLong();
   final BrokerSession session;
+  /** Whether the appends of the event loop share a flush, which another thread takes over on a slow machine. */
+  volatile boolean sharesFlushes = true;
 
   private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {});
   private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
@@ -150,7 +152,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
 
   /** Flushes synchronously outside the event loop, so that no flush happens at an arbitrary later time. */
   private void flush(LocalReplica replica) {
-    if (loop.inEventLoop()) {
+    if (loop.inEventLoop() && sharesFlushes) {
       dir.flushLoop().request(replica, loop);
     } else {
       GroupCommit.flush(List.of(replica));
