@@ -53,10 +53,14 @@ public record AssignedTimestamp(long ms, boolean toAll) {
       // No record of the original had a timestamp, so all of them received the same one.
       return new AssignedTimestamp(BatchFormat.maxTimestamp(header, 0), false);
     }
-    int missing = firstWithoutTime(first(sent));
-    RecordCursor cursor = first(stored.get()).cursor();
-    while (missing >= 0 && cursor.next()) {
-      if (cursor.offsetDelta() == missing) {
+    int missing = first(sent).read(AssignedTimestamp::firstWithoutTime);
+    return missing < 0 ? null
+        : first(stored.get()).<@Nullable AssignedTimestamp, RuntimeException>read(cursor -> timeAt(cursor, missing));
+  }
+
+  private static @Nullable AssignedTimestamp timeAt(RecordCursor cursor, int offsetDelta) {
+    while (cursor.next()) {
+      if (cursor.offsetDelta() == offsetDelta) {
         return new AssignedTimestamp(cursor.timestamp(), false);
       }
     }
@@ -67,8 +71,7 @@ public record AssignedTimestamp(long ms, boolean toAll) {
     return RecordBatches.verified(batches.duplicate()).getFirst();
   }
 
-  private static int firstWithoutTime(RecordBatch sent) {
-    RecordCursor cursor = sent.cursor();
+  private static int firstWithoutTime(RecordCursor cursor) {
     while (cursor.next()) {
       if (cursor.timestamp() == TimestampRules.NONE) {
         return cursor.offsetDelta();

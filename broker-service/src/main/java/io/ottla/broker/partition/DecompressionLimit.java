@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * A semaphore that bounds the memory of decompressed batches, which the memory budget does not count. A small batch can
- * expand to {@link io.ottla.common.record.Compression#MAX_UNCOMPRESSED_BYTES}. Thread-safe.
+ * expand to {@link io.ottla.common.record.Expansion#USUAL_BYTES}; larger expansions have their own bounds. Thread-safe.
  */
 public final class DecompressionLimit {
   private static final long MIB = 1024 * 1024;

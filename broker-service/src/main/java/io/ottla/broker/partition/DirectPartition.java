@@ -3,7 +3,6 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogClosedException;
-import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
@@ -17,7 +16,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.BatchFormat;
-import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.TimestampRules;
@@ -81,8 +79,8 @@ public final class DirectPartition {
     Supplier<DelayedProduce> append;
     try {
       ByteBuffer batch = BatchFormat.compression(sent) == Compression.NONE
-          ? inStoredForm(sent, nowMs, options.memory())
-          : decompression.run(() -> inStoredForm(sent, nowMs, options.memory()));
+          ? StoredForm.of(sent, log.config(), nowMs, options.memory())
+          : decompression.run(() -> StoredForm.of(sent, log.config(), nowMs, options.memory()));
       OttlaException invalid = valueCheck == null ? null : failureOf(valueCheck, sent);
       append = () -> partition.appendLocked(batch, batch, nowMs, acks,
           leader -> append(leader, batch, acks, oldest, invalid, guard));
@@ -189,25 +187,6 @@ public final class DirectPartition {
       // The log itself rejects an unverified batch, after its more specific checks of the epoch and the sequence.
       return guard == null ? append.get() : guards.appendBatch(batch, guard, epoch, append);
     });
-  }
-
-  @SuppressWarnings("ReferenceEquality") // tests whether the result is still the client's buffer
-  private ByteBuffer inStoredForm(ByteBuffer sent, long nowMs, HeldMemory memory) {
-    LogConfig config = log.config();
-    BatchValidator.checkClientBatch(sent, config.limits(), nowMs);
-    ByteBuffer stored = config.inStoredForm(sent, nowMs);
-    if (stored.remaining() > config.limits().maxBatchBytes()) {
-      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The batch has " + stored.remaining()
-          + " bytes in the topic's format, but max.message.bytes is " + config.limits().maxBatchBytes() + ".");
-    }
-    if (LeaderTime.isMissing(sent, sent.position())) {
-      // Adding timestamps can grow the records beyond the size that readers decompress.
-      BatchValidator.checkClientBatch(stored, config.limits(), nowMs);
-    }
-    if (stored != sent) {
-      memory.add(stored.remaining());
-    }
-    return stored;
   }
 
   /** Requests the flush of the earlier appends, and returns immediately. */

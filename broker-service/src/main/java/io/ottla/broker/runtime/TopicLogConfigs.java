@@ -5,12 +5,14 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.Retention;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ConfigValue;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.Expansion;
 import io.ottla.common.record.TimestampRules;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,7 @@ final class TopicLogConfigs {
 
   private LogConfig read(TopicImage topic, MetadataImage image) {
     TopicSettings settings = image.settings(topic);
-    return configOf(settings, ownOr(defaults.segmentBytes(), settings.segmentBytes(), topic, image,
+    return configOf(settings, image.level(), ownOr(defaults.segmentBytes(), settings.segmentBytes(), topic, image,
         TopicConfigs.SEGMENT_BYTES),
         ownOr(defaults.indexIntervalBytes(), settings.indexIntervalBytes(), topic, image,
             TopicConfigs.INDEX_INTERVAL_BYTES));
@@ -53,11 +55,15 @@ final class TopicLogConfigs {
     return image.topicConfig(topic, name).source() == ConfigValue.Source.DEFAULT ? brokerDefault : effective;
   }
 
-  static LogConfig configOf(TopicSettings settings, int segmentBytes, int indexIntervalBytes) {
+  static LogConfig configOf(TopicSettings settings, int level, int segmentBytes, int indexIntervalBytes) {
     TimestampRules times = new TimestampRules(settings.logAppendTime(), settings.timestampBeforeMaxMs(),
         settings.timestampAfterMaxMs());
+    // Older brokers cannot read or compact a batch that expands further.
+    int maxUncompressedBytes =
+        Math.max(Expansion.USUAL_BYTES, level < MetadataLevel.RELEASE_0_3 ? 0 : settings.maxMessageBytes());
     return new LogConfig(segmentBytes, indexIntervalBytes,
-        new AppendLimits(settings.maxMessageBytes(), times, settings.compacts()), settings.segmentMs(),
+        new AppendLimits(settings.maxMessageBytes(), times, settings.compacts(), maxUncompressedBytes),
+        settings.segmentMs(),
         settings.segmentIndexBytes(), retentionOf(settings),
         Compression.ofTopicSetting(settings.compressionType()).orElse(null), compactionOf(settings),
         settings.segmentJitterMs(), new LogConfig.FlushPolicy(settings.flushMessages(), settings.flushMs()))

@@ -2,6 +2,7 @@ package io.ottla.broker.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
@@ -11,18 +12,26 @@ import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.time.TimeInterval;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -45,17 +54,36 @@ class TopicLogConfigsTest {
   @ParameterizedTest
   @MethodSource("settings")
   void aLogWorksWithEveryValueThatTheCatalogueAccepts(ConfigKey key) {
-    List<String> accepted = VALUES.stream().filter(value -> key.problem(value).isEmpty()).toList();
-    assertThat(accepted).hasSizeGreaterThan(1);
+    List<String> accepted = Stream.concat(VALUES.stream(), Stream.of(key.defaultValue())).distinct()
+        .filter(value -> key.problem(value).isEmpty()).toList();
+    // A setting without effect may accept only its default.
+    assertThat(accepted).hasSizeGreaterThan(key.withoutEffect() == null ? 1 : 0);
     for (String policy : List.of(TopicConfigs.DELETE, TopicConfigs.COMPACT)) {
       for (String value : accepted) {
         Map<String, String> own = key.name().equals(TopicConfigs.CLEANUP_POLICY)
             ? Map.of(key.name(), value)
             : Map.of(TopicConfigs.CLEANUP_POLICY, policy, key.name(), value);
         TopicSettings settings = MetadataImage.EMPTY.settings(own);
-        LogConfig config = TopicLogConfigs.configOf(settings, settings.segmentBytes(), settings.indexIntervalBytes());
+        LogConfig config = TopicLogConfigs.configOf(settings, MetadataLevel.RELEASE_0_3, settings.segmentBytes(),
+            settings.indexIntervalBytes());
         assertThat(endAfterThreeRecords(config)).as("%s", own).isEqualTo(3);
       }
+    }
+  }
+
+  @Test
+  void aBatchMayExpandToMaxMessageBytesOnceAllBrokersCanReadIt(@TempDir Path root) throws Exception {
+    try (TestHost host = new TestHost(root, 1)) {
+      MetadataLog metadata = MetadataLog.withBrokers(1);
+      TopicIdPartition id = new TopicIdPartition(metadata.create("t", 1, 1), 0);
+      metadata.add(new ConfigRecord(ConfigResource.topic("t"), TopicConfigs.MAX_MESSAGE_BYTES, "52428800"));
+      MetadataImage before = metadata.image();
+      host.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, before));
+      PartitionLog log = host.store.log(id).orElseThrow();
+      assertThat(log.config().limits().maxUncompressedBytes()).isEqualTo(16 << 20);
+      metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+      host.manager.metadata().onDelta(MetadataDelta.between(before, metadata.image()));
+      assertThat(log.config().limits().maxUncompressedBytes()).isEqualTo(52_428_800);
     }
   }
 

@@ -106,14 +106,22 @@ public final class BatchCleaning {
    * @param guard the marker to store in the first retained record, or null for none
    */
   public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs, @Nullable WriteGuard guard) {
+    return batch.read(cursor -> BatchCompression.recompress(uncompressed(batch, cursor, kept, deleteHorizonMs, guard),
+        batch.compression()));
+  }
+
+  private static ByteBuffer uncompressed(RecordBatch batch, RecordCursor cursor, BitSet kept, long deleteHorizonMs,
+      @Nullable WriteGuard guard) {
     long base = deleteHorizonMs >= 0 ? deleteHorizonMs : batch.baseTimestamp();
-    byte[] out = new byte[batch.sizeInBytes()];
-    int length = 0;
+    // A delete horizon lengthens the timestamp deltas.
+    long growth = deleteHorizonMs >= 0 ? (long) Long.BYTES * kept.cardinality() : 0;
+    byte[] out = new byte[BatchFormat.RECORDS + Varint.MAX_INT_BYTES
+        + (int) Math.min(Expansion.MAX_BYTES, cursor.remainingBytes() + growth)];
+    int length = BatchFormat.RECORDS;
     long max = Long.MIN_VALUE;
-    RecordCursor cursor = batch.cursor();
     for (int i = 0; cursor.next(); i++) {
       if (kept.get(i)) {
-        byte[] guardHeader = GuardFormat.header(length == 0 ? guard : null);
+        byte[] guardHeader = GuardFormat.header(length == BatchFormat.RECORDS ? guard : null);
         long delta = cursor.timestamp() - base;
         int body = 1 + Varint.sizeOfLong(delta) + Varint.sizeOfInt(cursor.offsetDelta()) + cursor.restSize(guardHeader);
         out = withCapacity(out, length, Varint.MAX_INT_BYTES + body);
@@ -127,24 +135,23 @@ public final class BatchCleaning {
     }
     int bits =
         (deleteHorizonMs >= 0 ? BatchFormat.DELETE_HORIZON_BIT : 0) | (guard != null ? BatchFormat.GUARDED_BIT : 0);
-    return assemble(batch, Arrays.copyOf(out, length), kept.cardinality(), base, max, bits);
+    return withHeader(batch, ByteBuffer.wrap(out, 0, length).slice(), kept.cardinality(), base, max, bits);
   }
 
   private static byte[] withCapacity(byte[] out, int length, int more) {
-    return length + more <= out.length ? out : Arrays.copyOf(out, Math.max(length + more, 2 * out.length));
+    return length + more <= out.length ? out : Arrays.copyOf(out, Math.max(length + more, out.length + out.length / 8));
   }
 
-  private static ByteBuffer assemble(RecordBatch batch, byte[] records, int count, long baseTimestamp,
+  private static ByteBuffer withHeader(RecordBatch batch, ByteBuffer plain, int count, long baseTimestamp,
       long maxTimestamp, int bits) {
-    ByteBuffer plain = ByteBuffer.allocate(BatchFormat.RECORDS + records.length);
-    plain.put(0, batch.bytes(), 0, BatchFormat.RECORDS).put(BatchFormat.RECORDS, records);
+    plain.put(0, batch.bytes(), 0, BatchFormat.RECORDS);
     plain.putInt(BatchFormat.LENGTH, plain.capacity() - BatchFormat.LENGTH_PREFIX);
     int kept = BatchFormat.attributes(plain, 0) & ~REWRITTEN_BITS;
     plain.putShort(BatchFormat.ATTRIBUTES, (short) (kept | bits));
     plain.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestamp);
     plain.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestamp);
     plain.putInt(BatchFormat.COUNT, count);
-    return BatchCompression.recompress(withChecksum(plain), batch.compression());
+    return withChecksum(plain);
   }
 
   private static ByteBuffer withChecksum(ByteBuffer batch) {

@@ -11,7 +11,7 @@ public final class BatchCompression {
   /**
    * Recompresses the batches between the buffer's position and limit. Returns a new buffer, or the same buffer if
    * nothing changes. A batch that would become larger is left unchanged, and so is an invalid batch, which the append
-   * rejects later.
+   * rejects later. The uncompressed size of a client's batch must have been validated.
    *
    * @param type the target codec; must not be {@link Compression#UNKNOWN}
    */
@@ -26,9 +26,10 @@ public final class BatchCompression {
       return null;
     }
     try {
-      ByteBuffer records = RecordCodec.decompress(before, batch.slice(BatchFormat.RECORDS,
-          batch.limit() - BatchFormat.RECORDS), Compression.MAX_UNCOMPRESSED_BYTES);
-      return withRecords(batch, type, records);
+      ByteBuffer stored = batch.slice(BatchFormat.RECORDS, batch.limit() - BatchFormat.RECORDS);
+      boolean usableInPlace = before == Compression.NONE && stored.hasArray();
+      return withRecords(batch, type,
+          usableInPlace ? stored : RecordCodec.decompress(before, stored, Expansion.VALIDATED));
     } catch (MalformedBatchException e) {
       return null;
     }
@@ -39,22 +40,19 @@ public final class BatchCompression {
    * updated. Returns null if compression would not shrink an uncompressed batch.
    */
   private static @Nullable ByteBuffer withRecords(ByteBuffer batch, Compression type, ByteBuffer records) {
-    byte[] body = new byte[records.remaining()];
-    records.get(records.position(), body);
-    if (type != Compression.NONE) {
-      byte[] compressed = RecordCodec.compress(type, body, 0, body.length);
-      boolean wasPlain = Compression.ofAttributes(BatchFormat.attributes(batch, 0)) == Compression.NONE;
-      if (wasPlain && compressed.length >= body.length) {
-        return null;
-      }
-      body = compressed;
+    if (type == Compression.NONE) {
+      return assemble(batch, type, records);
     }
-    return assemble(batch, type, body);
+    byte[] compressed =
+        RecordCodec.compress(type, records.array(), records.arrayOffset() + records.position(), records.remaining());
+    boolean wasPlain = Compression.ofAttributes(BatchFormat.attributes(batch, 0)) == Compression.NONE;
+    return wasPlain && compressed.length >= records.remaining() ? null
+        : assemble(batch, type, ByteBuffer.wrap(compressed));
   }
 
-  private static ByteBuffer assemble(ByteBuffer header, Compression type, byte[] body) {
-    ByteBuffer batch = ByteBuffer.allocate(BatchFormat.RECORDS + body.length);
-    batch.put(0, header, 0, BatchFormat.RECORDS).put(BatchFormat.RECORDS, body);
+  private static ByteBuffer assemble(ByteBuffer header, Compression type, ByteBuffer body) {
+    ByteBuffer batch = ByteBuffer.allocate(BatchFormat.RECORDS + body.remaining());
+    batch.put(0, header, 0, BatchFormat.RECORDS).put(BatchFormat.RECORDS, body, body.position(), body.remaining());
     batch.putInt(BatchFormat.LENGTH, batch.capacity() - BatchFormat.LENGTH_PREFIX);
     int attributes = (BatchFormat.attributes(header, 0) & ~BatchFormat.COMPRESSION_MASK) | type.code();
     batch.putShort(BatchFormat.ATTRIBUTES, (short) attributes);

@@ -64,7 +64,7 @@ public final class BatchValidator {
   public static int checkForAppend(ByteBuffer buffer, int at, int limit, AppendLimits limits, long nowMs) {
     int size = checkFrame(buffer, at, limit, limits, BatchFormat.UNUSED_BITS & ~BatchFormat.GUARDED_BIT);
     List<RecordError> rejected = new ArrayList<>();
-    long max = checkRecords(buffer, at, limits, nowMs, rejected, false);
+    long max = checkRecords(buffer, at, limits, Expansion.upTo(limits.maxUncompressedBytes()), nowMs, rejected, false);
     if (max != BatchFormat.maxTimestamp(buffer, at)) {
       throw new OttlaException(ErrorCode.INVALID_TIMESTAMP, "largest timestamp is " + max + " but the batch claims "
           + BatchFormat.maxTimestamp(buffer, at));
@@ -79,8 +79,10 @@ public final class BatchValidator {
    * Like {@link #checkForAppend}, for a buffer that must contain exactly one batch that a client has built. As in
    * Kafka, a wrong largest timestamp is corrected in place, and CORRUPT_BATCH is reserved for errors that a retry can
    * fix. At most {@link #MAX_RECORD_ERRORS} invalid records are reported.
+   *
+   * @param memory the expansion for which the broker has memory; the topic's limit applies too
    */
-  public static void checkClientBatch(ByteBuffer batch, AppendLimits limits, long nowMs) {
+  public static void checkClientBatch(ByteBuffer batch, AppendLimits limits, Expansion memory, long nowMs) {
     int at = batch.position();
     if (batch.remaining() <= BatchFormat.MAGIC || BatchFormat.magic(batch, at) != BatchFormat.MAGIC_V2
         || checkFrame(batch, at, batch.limit(), limits, BatchFormat.UNUSED_BITS) != batch.remaining()) {
@@ -88,9 +90,10 @@ public final class BatchValidator {
           "The data for a partition must be exactly one record batch in format version 2.");
     }
     List<RecordError> rejected = new ArrayList<>();
+    Expansion expansion = new Expansion(Math.min(memory.maxBytes(), limits.maxUncompressedBytes()), memory.reserve());
     long max;
     try {
-      max = checkRecords(batch, at, limits, nowMs, rejected, true);
+      max = checkRecords(batch, at, limits, expansion, nowMs, rejected, true);
     } catch (OttlaException e) {
       // The checksum is correct, so the client has built the batch this way and would send the same bytes again.
       throw e.code() == ErrorCode.CORRUPT_BATCH ? new OttlaException(ErrorCode.INVALID_REQUEST, e.getMessage()) : e;
@@ -145,8 +148,8 @@ public final class BatchValidator {
   }
 
   /** Adds the invalid records to {@code rejected}, and returns the largest timestamp. */
-  private static long checkRecords(ByteBuffer buffer, int at, AppendLimits limits, long nowMs,
-      List<RecordError> rejected, boolean fromClient) {
+  private static long checkRecords(ByteBuffer buffer, int at, AppendLimits limits, Expansion expansion,
+      long nowMs, List<RecordError> rejected, boolean fromClient) {
     int maxRejected = fromClient ? MAX_RECORD_ERRORS : Integer.MAX_VALUE;
     int count = BatchFormat.count(buffer, at);
     if (count == 0 || count - 1 != BatchFormat.lastOffsetDelta(buffer, at)) {
@@ -156,7 +159,7 @@ public final class BatchValidator {
     long max = Long.MIN_VALUE;
     int expected = 0;
     try {
-      RecordCursor cursor = new RecordCursor(buffer, at);
+      RecordCursor cursor = new RecordCursor(buffer, at, expansion);
       while (rejected.size() < maxRejected && cursor.next()) {
         if (cursor.offsetDelta() != expected) {
           throw new OttlaException(ErrorCode.CORRUPT_BATCH, "record " + expected + " carries offset delta "
@@ -177,7 +180,8 @@ public final class BatchValidator {
         max = Math.max(max, cursor.timestamp());
       }
     } catch (RecordsTooLargeException e) {
-      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, String.valueOf(e.getMessage()));
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, e.getMessage() + "; to allow more, raise "
+          + (expansion.maxBytes() < limits.maxUncompressedBytes() ? "the broker's heap size" : "max.message.bytes"));
     } catch (MalformedBatchException e) {
       throw new OttlaException(ErrorCode.CORRUPT_BATCH, String.valueOf(e.getMessage()));
     }

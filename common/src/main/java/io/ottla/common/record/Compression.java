@@ -16,13 +16,6 @@ public enum Compression {
   /** An undefined code. */
   UNKNOWN(-1);
 
-  /**
-   * The maximum uncompressed size of a compressed batch's records, which protects against decompression bombs. Readers
-   * and validators stop at this limit, so that a small heap survives several such batches concurrently. Producers limit
-   * their batches by uncompressed size, typically to about 1 MiB.
-   */
-  public static final int MAX_UNCOMPRESSED_BYTES = 16 * 1024 * 1024;
-
   private static final Compression[] BY_CODE = {NONE, GZIP, SNAPPY, LZ4, ZSTD, UNKNOWN, UNKNOWN, UNKNOWN};
 
   private final int code;

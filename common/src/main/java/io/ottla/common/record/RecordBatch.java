@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * iterator decodes the records into objects; {@link #cursor} decodes them without allocating.
  */
 public final class RecordBatch implements Iterable<Record> {
+  private static final Object LARGE_RECORDS = new Object();
+
   private final ByteBuffer buffer;
   private final int at;
 
@@ -110,6 +112,34 @@ public final class RecordBatch implements Iterable<Record> {
    */
   public RecordCursor cursor() {
     return new RecordCursor(buffer, at);
+  }
+
+  /** Like {@link #cursor()}, for a caller that reserves the memory of unusually large records. */
+  public RecordCursor cursor(Expansion expansion) {
+    return new RecordCursor(buffer, at, expansion);
+  }
+
+  /** Reads the records of a batch. It must not keep the cursor, or wait for a thread that reads another batch. */
+  public interface Reader<T extends @Nullable Object, E extends Exception> {
+    T read(RecordCursor cursor) throws E;
+  }
+
+  /**
+   * Passes a cursor to the reader, for callers that have reserved no memory for the decompressed records. In the whole
+   * process, only one such batch at a time expands beyond {@link Expansion#USUAL_BYTES}.
+   *
+   * @throws MalformedBatchException if the batch is compressed and cannot be decompressed
+   */
+  public <T extends @Nullable Object, E extends Exception> T read(Reader<T, E> reader) throws E {
+    RecordCursor usual;
+    try {
+      usual = cursor(Expansion.USUAL);
+    } catch (RecordsTooLargeException e) {
+      synchronized (LARGE_RECORDS) {
+        return reader.read(cursor());
+      }
+    }
+    return reader.read(usual);
   }
 
   @Override

@@ -83,16 +83,19 @@ public final class RecordBatches {
   /** Passes the records with offsets in {@code [fromOffset, toOffset)} to the visitor, until it returns false. */
   public static void visit(ByteBuffer buffer, long fromOffset, long toOffset, Predicate<RecordCursor> visitor) {
     for (RecordBatch batch : verified(buffer)) {
-      if (batch.isControl()) {
-        continue;
-      }
-      RecordCursor cursor = batch.cursor();
-      while (cursor.next()) {
-        boolean wanted = cursor.offset() >= fromOffset && cursor.offset() < toOffset;
-        if (wanted && !visitor.test(cursor)) {
-          return;
-        }
+      if (!batch.isControl() && !batch.read(cursor -> visit(cursor, fromOffset, toOffset, visitor))) {
+        return;
       }
     }
+  }
+
+  private static boolean visit(RecordCursor cursor, long fromOffset, long toOffset, Predicate<RecordCursor> visitor) {
+    while (cursor.next()) {
+      boolean wanted = cursor.offset() >= fromOffset && cursor.offset() < toOffset;
+      if (wanted && !visitor.test(cursor)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

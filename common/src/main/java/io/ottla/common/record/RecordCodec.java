@@ -21,13 +21,15 @@ import org.xerial.snappy.SnappyOutputStream;
  */
 final class RecordCodec {
   private static final int MIN_BUFFER_BYTES = 4096;
+  private static final int MAX_INITIAL_OUTPUT_BYTES = 1024 * 1024;
+  private static final int MEASURING_BUFFER_BYTES = 64 * 1024;
   private static final int EXPECTED_RATIO = 4;
 
   private RecordCodec() {
   }
 
   static byte[] compress(Compression type, byte[] bytes, int from, int length) {
-    ByteArrayOutputStream target = new ByteArrayOutputStream(length / 2 + 64);
+    ByteArrayOutputStream target = new ByteArrayOutputStream(Math.min(length / 2, MAX_INITIAL_OUTPUT_BYTES) + 64);
     try (OutputStream compressing = compressing(type, target)) {
       compressing.write(bytes, from, length);
     } catch (IOException e) {
@@ -48,23 +50,45 @@ final class RecordCodec {
   }
 
   /**
-   * Decompresses the bytes between the buffer's position and limit, without moving either.
+   * Decompresses the bytes between the buffer's position and limit, without moving either. An unusually large result is
+   * measured first, so that its memory is reserved beforehand and allocated only once.
    *
-   * @throws RecordsTooLargeException if the result would be larger than {@code limit}
+   * @throws RecordsTooLargeException if the result would be larger than the expansion allows
    */
+  static ByteBuffer decompress(Compression type, ByteBuffer compressed, Expansion expansion) {
+    try {
+      return decompress(type, compressed, Expansion.USUAL_BYTES);
+    } catch (RecordsTooLargeException e) {
+      if (expansion.maxBytes() == Expansion.USUAL_BYTES) {
+        throw e;
+      }
+    }
+    int limit = expansion.maxBytes();
+    int size = decode(type, compressed,
+        source -> type == Compression.SNAPPY ? SnappyFrames.size(source, limit) : size(open(type, source), limit));
+    expansion.reserve().accept(size);
+    return decode(type, compressed, source -> type == Compression.SNAPPY ? SnappyFrames.decompress(source, size, size)
+        : readAll(open(type, source), size, size));
+  }
+
+  /** @throws RecordsTooLargeException if the result would be larger than {@code limit} */
   static ByteBuffer decompress(Compression type, ByteBuffer compressed, int limit) {
+    return decode(type, compressed, source -> switch (type) {
+      case NONE -> ByteBuffer.wrap(source);
+      case SNAPPY -> SnappyFrames.decompress(source, 0, limit);
+      default -> readAll(open(type, source), Math.max(MIN_BUFFER_BYTES, (long) EXPECTED_RATIO * source.length), limit);
+    });
+  }
+
+  private interface Decoder<T> {
+    T decode(byte[] source) throws IOException;
+  }
+
+  private static <T> T decode(Compression type, ByteBuffer compressed, Decoder<T> decoder) {
     byte[] source = new byte[compressed.remaining()];
     compressed.get(compressed.position(), source);
     try {
-      return switch (type) {
-        case GZIP -> readAll(new BoundedGzipInput(source), source.length, limit);
-        case SNAPPY -> SnappyFrames.decompress(source, limit);
-        // Like Kafka, read only the first frame. The library allocates up to 8 MiB for each frame, however small.
-        case LZ4 -> readAll(new LZ4FrameInputStream(new ByteArrayInputStream(source), true), source.length, limit);
-        case ZSTD -> readAll(new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(source)), source.length, limit);
-        case NONE -> ByteBuffer.wrap(source);
-        case UNKNOWN -> throw new MalformedBatchException("the batch has an unknown compression code");
-      };
+      return decoder.decode(source);
     } catch (MalformedBatchException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
@@ -73,9 +97,33 @@ final class RecordCodec {
     }
   }
 
-  private static ByteBuffer readAll(InputStream in, int compressedLength, int limit) throws IOException {
+  private static InputStream open(Compression type, byte[] source) throws IOException {
+    return switch (type) {
+      case GZIP -> new BoundedGzipInput(source);
+      // Like Kafka, read only the first frame. The library allocates up to 8 MiB for each frame, however small.
+      case LZ4 -> new LZ4FrameInputStream(new ByteArrayInputStream(source), true);
+      case ZSTD -> new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(source));
+      case UNKNOWN -> throw new MalformedBatchException("the batch has an unknown compression code");
+      case NONE, SNAPPY -> throw new IllegalArgumentException(type + " is not read as a stream");
+    };
+  }
+
+  private static int size(InputStream in, int limit) throws IOException {
     try (in) {
-      long guess = Math.max(MIN_BUFFER_BYTES, (long) EXPECTED_RATIO * compressedLength);
+      byte[] discarded = new byte[MEASURING_BUFFER_BYTES];
+      long size = 0;
+      for (int read = 0; read >= 0; read = in.read(discarded, 0, discarded.length)) {
+        size += read;
+        if (size > limit) {
+          throw tooLarge(limit);
+        }
+      }
+      return (int) size;
+    }
+  }
+
+  private static ByteBuffer readAll(InputStream in, long guess, int limit) throws IOException {
+    try (in) {
       byte[] bytes = new byte[(int) Math.min(limit, guess)];
       int length = 0;
       int read = in.read(bytes, 0, bytes.length);

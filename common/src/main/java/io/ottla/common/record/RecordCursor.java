@@ -38,12 +38,17 @@ public final class RecordCursor {
   private int headersEnd;
   private int end;
 
+  /** Opens a batch that a leader has validated. */
   RecordCursor(ByteBuffer buffer, int at) {
+    this(buffer, at, Expansion.VALIDATED);
+  }
+
+  RecordCursor(ByteBuffer buffer, int at, Expansion expansion) {
     Compression compression = Compression.ofAttributes(BatchFormat.attributes(buffer, at));
     ByteBuffer stored = buffer.slice(at + BatchFormat.RECORDS,
         BatchFormat.sizeInBytes(buffer, at) - BatchFormat.RECORDS);
     records = new Varint.Reader(compression == Compression.NONE ? stored
-        : RecordCodec.decompress(compression, stored, Compression.MAX_UNCOMPRESSED_BYTES));
+        : RecordCodec.decompress(compression, stored, expansion));
     baseOffset = BatchFormat.baseOffset(buffer, at);
     baseTimestamp = buffer.getLong(at + BatchFormat.BASE_TIMESTAMP);
     appendTime = (BatchFormat.attributes(buffer, at) & BatchFormat.LOG_APPEND_TIME_BIT) != 0;

@@ -3,6 +3,7 @@ package io.ottla.common.record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.Snappy;
 
 /**
@@ -17,53 +18,74 @@ final class SnappyFrames {
   private SnappyFrames() {
   }
 
-  static ByteBuffer decompress(byte[] source, int limit) throws IOException {
-    byte[] target = new byte[0];
-    int length = 0;
-    if (!startsStream(source, 0)) {
-      return ByteBuffer.wrap(block(source, 0, source.length, target, 0, limit));
+  /** The position of a compressed block. */
+  private record Block(int at, int size) {
+    int end() {
+      return at + size;
     }
-    int at = 0;
-    while (at < source.length) {
-      if (startsStream(source, at)) {
-        at += HEADER_BYTES;
-        continue;
+  }
+
+  /** @param capacity the size of the result if it is known, and otherwise 0 */
+  static ByteBuffer decompress(byte[] source, int capacity, int limit) throws IOException {
+    byte[] target = new byte[capacity];
+    int length = 0;
+    for (Block block = first(source); block != null; block = next(source, block.end())) {
+      int more = uncompressedSize(source, block, length, limit);
+      if (length + more > target.length) {
+        target = Arrays.copyOf(target, (int) Math.min(limit, Math.max(length + more, 2L * length)));
       }
-      if (source.length - at < Integer.BYTES) {
-        throw new IOException("block length is truncated");
+      int actual = Snappy.uncompress(source, block.at(), block.size(), target, length);
+      if (actual != more) {
+        throw new IOException("block decompressed to " + actual + " bytes instead of " + more);
       }
-      int size = ByteBuffer.wrap(source).getInt(at);
-      at += Integer.BYTES;
-      if (size < 0 || size > source.length - at) {
-        throw new IOException("block of " + size + " bytes does not fit the remaining " + (source.length - at));
-      }
-      int before = length;
-      target = block(source, at, size, target, before, limit);
-      length = before + Snappy.uncompressedLength(source, at, size);
-      at += size;
+      length += more;
     }
     return ByteBuffer.wrap(target, 0, length).slice();
+  }
+
+  /** Returns the uncompressed size that the blocks declare. */
+  static int size(byte[] source, int limit) throws IOException {
+    int length = 0;
+    for (Block block = first(source); block != null; block = next(source, block.end())) {
+      length += uncompressedSize(source, block, length, limit);
+    }
+    return length;
+  }
+
+  private static @Nullable Block first(byte[] source) throws IOException {
+    return startsStream(source, 0) ? next(source, 0) : new Block(0, source.length);
+  }
+
+  /** Returns the first block at or after a position in a stream, or null at the end. */
+  private static @Nullable Block next(byte[] source, int from) throws IOException {
+    int at = from;
+    while (startsStream(source, at)) {
+      at += HEADER_BYTES;
+    }
+    if (at == source.length) {
+      return null;
+    }
+    if (source.length - at < Integer.BYTES) {
+      throw new IOException("block length is truncated");
+    }
+    int size = ByteBuffer.wrap(source).getInt(at);
+    at += Integer.BYTES;
+    if (size < 0 || size > source.length - at) {
+      throw new IOException("block of " + size + " bytes does not fit the remaining " + (source.length - at));
+    }
+    return new Block(at, size);
   }
 
   private static boolean startsStream(byte[] source, int at) {
     return source.length - at >= HEADER_BYTES && Arrays.equals(source, at, at + MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  /** Decompresses one block into {@code target} at {@code length}, and returns that array or an enlarged copy. */
-  private static byte[] block(byte[] source, int at, int size, byte[] target, int length, int limit)
-      throws IOException {
-    int more = Snappy.uncompressedLength(source, at, size);
-    if (more < 0 || more > limit - length) {
+  /** @param before the uncompressed size of the earlier blocks */
+  private static int uncompressedSize(byte[] source, Block block, int before, int limit) throws IOException {
+    int size = Snappy.uncompressedLength(source, block.at(), block.size());
+    if (size < 0 || size > limit - before) {
       throw RecordCodec.tooLarge(limit);
     }
-    byte[] grown = target;
-    if (length + more > target.length) {
-      grown = Arrays.copyOf(target, length == 0 ? more : (int) Math.min(limit, Math.max(length + more, 2L * length)));
-    }
-    int actual = Snappy.uncompress(source, at, size, grown, length);
-    if (actual != more) {
-      throw new IOException("block decompressed to " + actual + " bytes instead of " + more);
-    }
-    return grown;
+    return size;
   }
 }

@@ -129,7 +129,7 @@ class CompressionTest {
   @ParameterizedTest
   @EnumSource(value = Compression.class, names = {"GZIP", "LZ4", "ZSTD"})
   void aBombIsGivenUpAtTheLimit(Compression type) {
-    byte[] zeros = new byte[Compression.MAX_UNCOMPRESSED_BYTES + 1];
+    byte[] zeros = new byte[Expansion.USUAL_BYTES + 1];
     byte[] bomb = RecordCodec.compress(type, zeros, 0, zeros.length);
     assertThat(bomb.length).isLessThan(400_000);
     assertThat(refusal(withBody(compressed(type, 60), bomb))).isEqualTo(ErrorCode.RECORD_TOO_LARGE);

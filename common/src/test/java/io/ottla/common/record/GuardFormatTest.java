@@ -63,11 +63,11 @@ class GuardFormatTest {
   @Test
   void aKafkaClientCannotSetTheBitAndItsCopyOfTheHeaderIsOrdinary() {
     ByteBuffer batch = batch(KEY, Compression.NONE);
-    assertThatThrownBy(() -> BatchValidator.checkClientBatch(batch, AppendLimits.DEFAULT, NOW))
+    assertThatThrownBy(() -> BatchValidator.checkClientBatch(batch, AppendLimits.DEFAULT, Expansion.USUAL, NOW))
         .hasMessageContaining("may not set attributes 0x4000");
 
     batch.putShort(BatchFormat.ATTRIBUTES, (short) 0).putInt(BatchFormat.CRC, BatchFormat.computeCrc(batch, 0));
-    BatchValidator.checkClientBatch(batch, AppendLimits.DEFAULT, NOW);
+    BatchValidator.checkClientBatch(batch, AppendLimits.DEFAULT, Expansion.USUAL, NOW);
     assertThat(view(batch).guard()).isNull();
     assertThat(RecordBatches.records(batch, 0, 1).getFirst().headers()).hasSize(2);
   }

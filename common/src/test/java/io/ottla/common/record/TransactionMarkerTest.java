@@ -56,10 +56,10 @@ class TransactionMarkerTest {
 
   @Test
   void aProducerMaySendNeitherAMarkerNorATransactionalBatchWithoutItsId() {
-    BatchValidator.checkClientBatch(transactional(7, NOW), AppendLimits.DEFAULT, NOW);
+    BatchValidator.checkClientBatch(transactional(7, NOW), AppendLimits.DEFAULT, Expansion.USUAL, NOW);
     for (ByteBuffer batch : List.of(transactional(-1, NOW),
         new TransactionMarker(7, (short) 0, 0, 1, true).toBatch(NOW))) {
-      assertThatThrownBy(() -> BatchValidator.checkClientBatch(batch, AppendLimits.DEFAULT, NOW))
+      assertThatThrownBy(() -> BatchValidator.checkClientBatch(batch, AppendLimits.DEFAULT, Expansion.USUAL, NOW))
           .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_REQUEST));
       assertThatThrownBy(() -> BatchValidator.checkForAppend(batch, 0, batch.limit(), AppendLimits.DEFAULT, NOW))
           .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_REQUEST));

@@ -6,9 +6,10 @@ import io.ottla.broker.schema.Violation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.Expansion;
+import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
 import io.ottla.common.record.RecordError;
@@ -36,12 +37,12 @@ final class BatchSchemaCheck {
     long before = memory.bytes();
     try {
       // The decompressed records move to the memory budget, so that a slow validation does not hold a permit.
-      RecordCursor cursor = BatchFormat.compression(batch) == Compression.NONE ? cursor(batch)
-          : decompression.run(() -> {
-            RecordCursor decompressed = cursor(batch);
-            memory.addUpToAll(decompressed.remainingBytes());
-            return decompressed;
-          });
+      RecordBatch records = RecordBatches.verified(batch).getFirst();
+      RecordCursor cursor = records.compression() == Compression.NONE ? records.cursor() : decompression.run(() -> {
+        RecordCursor decompressed = records.cursor(new Expansion(Expansion.MAX_BYTES, memory::addUpToAll));
+        memory.addUpToAll(Math.max(0, before + decompressed.remainingBytes() - memory.bytes()));
+        return decompressed;
+      });
       List<RecordError> rejected = new ArrayList<>();
       while (rejected.size() < BatchValidator.MAX_RECORD_ERRORS && cursor.next()) {
         byte[] value = cursor.value();
@@ -59,9 +60,5 @@ final class BatchSchemaCheck {
       session.releaseMemory();
       memory.tryHold(before);
     }
-  }
-
-  private static RecordCursor cursor(ByteBuffer batch) {
-    return RecordBatches.verified(batch).getFirst().cursor();
   }
 }

@@ -5,7 +5,6 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
-import io.ottla.common.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -79,13 +78,14 @@ public final class TimestampSearch {
 
   private static @Nullable OffsetAtTimestamp findIn(RecordBatch batch, long timestamp,
       long from, long limit) {
-    RecordCursor cursor = batch.cursor();
-    while (cursor.next() && cursor.offset() < limit) {
-      if (cursor.timestamp() >= timestamp && cursor.offset() >= from) {
-        return new OffsetAtTimestamp(cursor.offset(), cursor.timestamp(), batch.partitionLeaderEpoch());
+    return batch.<@Nullable OffsetAtTimestamp, RuntimeException>read(cursor -> {
+      while (cursor.next() && cursor.offset() < limit) {
+        if (cursor.timestamp() >= timestamp && cursor.offset() >= from) {
+          return new OffsetAtTimestamp(cursor.offset(), cursor.timestamp(), batch.partitionLeaderEpoch());
+        }
       }
-    }
-    return null;
+      return null;
+    });
   }
 
   private static RecordBatch read(Segment segment, BatchWalk walk) throws IOException {

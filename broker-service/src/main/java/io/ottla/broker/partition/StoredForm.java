@@ -1,0 +1,70 @@
+package io.ottla.broker.partition;
+
+import io.ottla.broker.log.LogConfig;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.BatchValidator;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.Expansion;
+import io.ottla.common.record.LeaderTime;
+import java.nio.ByteBuffer;
+
+/** Validates a batch that a client has built and converts it to the topic's format, within the request's memory. */
+final class StoredForm {
+  /** The cleaner and reads over HTTP need twice the uncompressed size, which must fit into a heap like this one. */
+  private static final double MAX_SHARE_OF_HOLDING = 0.6;
+  /** Adding timestamps needs the decompressed records, a copy of each value, and a buffer that grows by doubling. */
+  private static final int COPIES_TO_ADD_TIMESTAMPS = 6;
+
+  private StoredForm() {
+  }
+
+  /**
+   * Returns the client's buffer, or a converted copy that is charged to {@code memory}.
+   *
+   * @throws OttlaException if the batch is invalid or too large, or BUSY if there is no memory for it now
+   */
+  @SuppressWarnings("ReferenceEquality") // tests whether the result is still the client's buffer
+  static ByteBuffer of(ByteBuffer sent, LogConfig config, long nowMs, HeldMemory memory) {
+    ByteBuffer stored;
+    if (BatchFormat.compression(sent) == Compression.NONE) {
+      stored = convert(sent, config, Expansion.upTo(Expansion.MAX_BYTES), nowMs);
+    } else {
+      long before = memory.bytes();
+      try {
+        stored = convert(sent, config, expansion(sent, config, memory), nowMs);
+      } finally {
+        memory.tryHold(before);
+      }
+    }
+    if (stored != sent) {
+      memory.add(stored.remaining());
+    }
+    return stored;
+  }
+
+  private static ByteBuffer convert(ByteBuffer sent, LogConfig config, Expansion expansion, long nowMs) {
+    BatchValidator.checkClientBatch(sent, config.limits(), expansion, nowMs);
+    ByteBuffer stored = config.inStoredForm(sent, nowMs);
+    if (stored.remaining() > config.limits().maxBatchBytes()) {
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The batch has " + stored.remaining()
+          + " bytes in the topic's format, but max.message.bytes is " + config.limits().maxBatchBytes() + ".");
+    }
+    if (LeaderTime.isMissing(sent, sent.position()) || (BatchFormat.compression(sent) == Compression.NONE
+        && sent.remaining() > config.limits().maxUncompressedBytes())) {
+      // Adding timestamps or compression can put the records beyond the limit on their uncompressed size.
+      BatchValidator.checkClientBatch(stored, config.limits(), Expansion.upTo(expansion.maxBytes()), nowMs);
+    }
+    return stored;
+  }
+
+  private static Expansion expansion(ByteBuffer sent, LogConfig config, HeldMemory memory) {
+    boolean addsTimestamps = sent.remaining() >= BatchFormat.RECORDS && LeaderTime.isMissing(sent, sent.position());
+    boolean recompresses = config.compression() != null && config.compression() != BatchFormat.compression(sent);
+    long copies = addsTimestamps ? COPIES_TO_ADD_TIMESTAMPS : recompresses ? 2 : 1;
+    double maxBytes = memory.largest() * (addsTimestamps ? 1.0 / copies : MAX_SHARE_OF_HOLDING);
+    return new Expansion((int) maxBytes, bytes -> memory.addUpToAll(copies * bytes));
+  }
+}

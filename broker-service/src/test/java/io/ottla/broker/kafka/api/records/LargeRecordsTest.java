@@ -1,0 +1,115 @@
+package io.ottla.broker.kafka.api.records;
+
+import static io.ottla.broker.kafka.api.records.TestClient.error;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
+import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.Expansion;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A compressed batch may expand to the topic's max.message.bytes. */
+@Timeout(120)
+class LargeRecordsTest {
+  private static final int LIMIT = 18 << 20;
+  private static final String LARGE = '"' + "x".repeat(17 << 20) + '"';
+
+  private final TestBroker broker = new TestBroker();
+  private final TestClient client = new TestClient(broker);
+  /** The budget of the default heap. */
+  private final MemoryBudget budget = new MemoryBudget(128 << 20);
+
+  LargeRecordsTest() {
+    broker.create("t", 1);
+    configure(LIMIT, null);
+    client.memory = budget.open(MemoryUse.PRODUCE);
+  }
+
+  @AfterEach
+  void stop() {
+    broker.close();
+  }
+
+  /** Every batch gets its own segment. */
+  private void configure(int maxMessageBytes, @Nullable Compression codec) {
+    broker.configure("t", 100, new AppendLimits(maxMessageBytes, AppendLimits.DEFAULT.times(), true), codec);
+  }
+
+  private static ByteBuffer batch(Compression codec, String... keysAndValues) {
+    BatchBuilder builder = new BatchBuilder(100);
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      builder.add(TestBroker.NOW + i, keysAndValues[i].getBytes(UTF_8), keysAndValues[i + 1].getBytes(UTF_8),
+          List.of());
+    }
+    return builder.build(codec);
+  }
+
+  private Errors produce(ByteBuffer batch) {
+    return error(client.produce("t", batch));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GZIP", "SNAPPY", "LZ4", "ZSTD"})
+  void anAcceptedBatchStaysReadableAfterTheLimitIsLowered(Compression codec) {
+    ByteBuffer large = batch(codec, "a", "1", "b", LARGE);
+    assertThat(produce(large)).isEqualTo(Errors.NONE);
+    assertThat(client.memory.bytes()).as("the decompressed records are released").isLessThan(1 << 20);
+    configure(LARGE.length(), null);
+    assertThat(produce(large)).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    assertThat(broker.values("t").equals(List.of("1", LARGE))).isTrue();
+  }
+
+  @Test
+  void aLargeBatchIsRecompressedSearchedAndCompacted() {
+    configure(LIMIT, Compression.LZ4);
+    produce(batch(Compression.ZSTD, "a", "1", "b", LARGE));
+    configure(Expansion.USUAL_BYTES / 16, null);
+    produce(batch(Compression.NONE, "a", "2"));
+    produce(batch(Compression.NONE, "c", "3"));
+    assertThat(broker.log("t").offsetForTimestamp(TestBroker.NOW + 1, 4).orElseThrow().offset()).isOne();
+    broker.compact("t");
+    assertThat(broker.values("t")).map(String::length).startsWith(LARGE.length());
+  }
+
+  @Test
+  void theSchemaAppliesToALargeBatch() {
+    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+    broker.metadata.add(new SchemaRecord(broker.id("t", 0).topicId(), 1, "{\"type\":\"string\"}"));
+    String part = '"' + "x".repeat(500_000) + '"';
+    String[] records = new String[70];
+    Arrays.setAll(records, i -> i % 2 == 0 ? "k" : part);
+    assertThat(produce(batch(Compression.ZSTD, records))).isEqualTo(Errors.NONE);
+    records[68] = "k".repeat(part.length());
+    records[69] = "1";
+    assertThat(produce(batch(Compression.ZSTD, records))).isEqualTo(Errors.INVALID_RECORD);
+  }
+
+  @Test
+  void theDecompressedRecordsAreChargedToTheMemoryBudget() {
+    ByteBuffer large = batch(Compression.ZSTD, "b", LARGE);
+    try (HeldMemory other = budget.open(MemoryUse.READ)) {
+      other.holdAnyway(budget.limit() - LIMIT);
+      assertThat(produce(large)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+    assertThat(produce(large)).isEqualTo(Errors.NONE);
+    client.memory = new MemoryBudget(32 << 20).open(MemoryUse.PRODUCE);
+    assertThat(client.produce("t", large).errorMessage()).endsWith("raise the broker's heap size");
+  }
+}
