@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Compressed batches come back as they were, and whatever was done to their bytes ends in a refusal (P2, P6). */
 class CompressionTest {
   private static final long NOW = 1_800_000_000_000L;
-  private static final AppendLimits LIMITS = new AppendLimits(64 * 1024 * 1024, 3_600_000);
+  private static final AppendLimits LIMITS = new AppendLimits(20 * 1024 * 1024, 3_600_000);
 
   private static ByteBuffer compressed(Compression type, int records) {
     ByteBuffer batch = BatchCompression.recompress(
@@ -129,7 +129,7 @@ class CompressionTest {
   @ParameterizedTest
   @EnumSource(value = Compression.class, names = {"GZIP", "LZ4", "ZSTD"})
   void aBombIsGivenUpAtTheLimit(Compression type) {
-    byte[] zeros = new byte[Expansion.USUAL_BYTES + 1];
+    byte[] zeros = new byte[LIMITS.maxUncompressedBytes() + 1];
     byte[] bomb = RecordCodec.compress(type, zeros, 0, zeros.length);
     assertThat(bomb.length).isLessThan(400_000);
     assertThat(refusal(withBody(compressed(type, 60), bomb))).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
