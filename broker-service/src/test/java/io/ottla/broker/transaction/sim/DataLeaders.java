@@ -43,9 +43,12 @@ final class DataLeaders {
   private final Supplier<SimTransactionCoordinators> coordinators;
   private final List<SimPartition> partitions = new ArrayList<>();
   private final Map<SimReplica, VerifiedAppends> verifiers = new HashMap<>();
+  private final List<SentMarker> sentMarkers = new ArrayList<>();
   private final DecompressionLimit decompression = DecompressionLimit.waiting();
   /** Numbers the markers in the order of their arrival, for the bugs that disable the serial numbers. */
   private long arrivals;
+
+  private record SentMarker(int partition, String id, TransactionMarker marker) {}
 
   /** Creates the partitions. All but the first are compacted. */
   DataLeaders(World world, History history, Supplier<SimTransactionCoordinators> coordinators) {
@@ -129,7 +132,7 @@ final class DataLeaders {
   /** Returns a guard that lets the batch open the transaction after the producer's last marker. */
   private @Nullable VerificationGuard ignoringMarkers(SimBatch batch, SimReplica replica) {
     VerificationGuard guard = replica.partition.direct().beginVerification(bytes(batch, replica));
-    ProducerEntry known = replica.log.producers().entry(batch.transaction.producer.id());
+    ProducerEntry known = replica.log.producer(batch.transaction.producer.id());
     return guard == null ? null : guard.verified(known == null ? 1 : known.serial() + 1);
   }
 
@@ -152,7 +155,7 @@ final class DataLeaders {
     ByteBuffer bytes = batch.bytes(batch.sequence, world.now().epochMs());
     ProducerBatch original = world.has(Bug.PRODUCER_STATE_NOT_FROM_THE_LOG) ? replica.log.duplicateOf(bytes) : null;
     if (original != null && replica.log.epochOf(original.firstOffset()) < replica.log.latestEpoch()) {
-      ProducerEntry entry = Objects.requireNonNull(replica.log.producers().entry(batch.transaction.producer.id()));
+      ProducerEntry entry = Objects.requireNonNull(replica.log.producer(batch.transaction.producer.id()));
       return batch.bytes(entry.last().lastSequence() + 1, world.now().epochMs());
     }
     return bytes;
@@ -176,7 +179,20 @@ final class DataLeaders {
     });
   }
 
+  /** Returns the request that writes a marker. */
   Endpoint<Boolean> marker(int partition, String id, TransactionMarker marker) {
+    sentMarkers.add(new SentMarker(partition, id, marker));
+    return write(partition, id, marker);
+  }
+
+  /** Delivers a partition's recent markers again, as a deposed coordinator does that resumes after a pause. */
+  void repeatMarkers(int partition) {
+    sentMarkers.reversed().stream().filter(sent -> sent.partition() == partition).limit(8)
+        .forEach(sent -> world.after(world.about(3), () -> write(partition, sent.id(), sent.marker())
+            .serve(reply -> world.trace(() -> "a copy of " + sent + ": " + reply))));
+  }
+
+  private Endpoint<Boolean> write(int partition, String id, TransactionMarker marker) {
     return respond -> {
       SimReplica replica = partitions.get(partition).route();
       long serial = marker.serial();

@@ -104,7 +104,11 @@ final class History {
         report(Anomaly.SKIPPED_RECORD, entry.value, "at offset " + offset + " is missing from " + page);
       }
     }
-    if (page.next() <= page.from() && page.from() < log.stableOffset(page.highWatermark())) {
+  }
+
+  void onNoProgress(int partition, Page page) {
+    ReferenceLog log = log(partition);
+    if (page.from() < log.stableOffset(page.highWatermark())) {
       world.report(Anomaly.STUCK_READER,
           log + " is stable up to " + log.stableOffset(page.highWatermark()) + ", but returned " + page);
     }

@@ -200,6 +200,19 @@ final class SimReplica implements BrokerStates {
         });
   }
 
+  /** Evicts all producers without an open transaction from memory. */
+  void evictProducers() {
+    world.trace(() -> log + " of broker " + broker + " evicts its producers");
+    log.evictProducers(Long.MAX_VALUE);
+  }
+
+  /** Forgets all producers without an open transaction, including their markers. */
+  void expireProducers() {
+    world.trace(() -> log + " of broker " + broker + " expires its producers");
+    log.expireProducers(Long.MAX_VALUE);
+    expiredAt = Math.max(expiredAt, log.logEndOffset());
+  }
+
   void checkpoint() {
     store.checkpointHighWatermarks(Map.of(log.id(), local.highWatermark()));
     store.checkpointRecoveryPoints();

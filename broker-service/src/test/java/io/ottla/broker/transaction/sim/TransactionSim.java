@@ -63,6 +63,7 @@ final class TransactionSim {
     duringFaults(4, consumers::readAnywhere);
     duringFaults(world.plan.faultMs(), this::injectFault);
     duringFaults(25, this::maintain);
+    duringFaults(world.plan.faultMs(), this::dropProducers);
   }
 
   private void duringFaults(int meanMs, Runnable action) {
@@ -78,7 +79,7 @@ final class TransactionSim {
     SimPartition partition = world.anyOf(cluster.partitions());
     world.<Runnable>anyOf(List.of(partition::failOver, partition::failOver, partition::stall, partition::stall,
         partition::restart, partition::restart, partition::restart, partition::isolateLeader, partition::replaceDisk,
-        cluster.transactions::replaceServer, this::abortAsOperator, this::loseMarkers)).run();
+        cluster.transactions::replaceServer, this::abortAsOperator, this::loseMarkers, this::repeatMarkers)).run();
   }
 
   private void abortAsOperator() {
@@ -99,6 +100,28 @@ final class TransactionSim {
     } else if (world.chance(8)) {
       cluster.leaders.partitions().get(1).purge();
     }
+  }
+
+  /** Producers never expire in the first partition, so that it must recognize every retry. */
+  private void dropProducers() {
+    int number = world.random.nextInt(DataLeaders.PARTITIONS);
+    boolean expire = number > 0 && world.chance(50);
+    for (SimReplica replica : cluster.leaders.partitions().get(number).replicas()) {
+      if (world.chance(70)) {
+        if (expire) {
+          replica.expireProducers();
+        } else {
+          replica.evictProducers();
+        }
+      }
+    }
+  }
+
+  /** Confronts a new leader, which has not opened the partition's transactions itself, with old markers. */
+  private void repeatMarkers() {
+    int number = world.random.nextInt(DataLeaders.PARTITIONS);
+    cluster.leaders.partitions().get(number).failOver();
+    cluster.leaders.repeatMarkers(number);
   }
 
   /** Makes a replica copy a log whose newest markers have just been deleted, and lets it lead soon. */
