@@ -7,6 +7,7 @@ import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.common.record.AppendLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -78,7 +79,9 @@ class ProducerPowerCutTest {
 
   private void work(LogStore store, PartitionLog log) {
     int kind = random.nextInt(100);
-    if (kind < 60) {
+    if (kind < 4) {
+      log.evictProducers(Long.MAX_VALUE);
+    } else if (kind < 60) {
       append(log);
     } else if (kind < 70) {
       log.appendAsLeader(Batches.of("nobody's"), epoch, Batches.NOW);
@@ -104,7 +107,7 @@ class ProducerPowerCutTest {
 
   private void append(PartitionLog log) {
     long producer = random.nextInt(4);
-    ProducerEntry known = log.producers().entry(producer);
+    ProducerEntry known = log.producer(producer);
     boolean bump = random.nextInt(15) == 0;
     int producerEpoch = known == null ? random.nextInt(3) : known.epoch() + (bump ? 1 : 0);
     int sequence = known == null ? random.nextInt(50) : bump ? 0 : known.last().lastSequence() + 1;
@@ -121,12 +124,20 @@ class ProducerPowerCutTest {
     written.removeIf(batch -> batch.firstOffset() >= end);
     if (log.logStartOffset() == end) {
       // The log may have begun inside the batch that went: then it begins anew.
-      written.removeIf(batch -> log.producers().entries().isEmpty());
+      written.removeIf(batch -> known(log).isEmpty());
     }
     if (log.latestEpoch() != epoch) {
       epoch++;
       log.startEpoch(epoch);
     }
+  }
+
+  private static Map<Long, ProducerEntry> known(PartitionLog log) {
+    Map<Long, ProducerEntry> known = new HashMap<>();
+    for (long producer = 0; producer < 4; producer++) {
+      known.computeIfAbsent(producer, log::producer);
+    }
+    return known;
   }
 
   private void verify(PartitionLog log) {
@@ -135,7 +146,7 @@ class ProducerPowerCutTest {
     }
     openReset = -1;
     written.removeIf(batch -> batch.lastOffset() >= log.logEndOffset());
-    Map<Long, ProducerEntry> known = log.producers().entries();
+    Map<Long, ProducerEntry> known = known(log);
     known.forEach((producer, entry) -> entry.batches().forEach(batch -> assertThat(written)
         .as("%s: %s of producer %d was never written", log, batch, producer)
         .contains(new Written(producer, entry.epoch(), batch.firstSequence(),

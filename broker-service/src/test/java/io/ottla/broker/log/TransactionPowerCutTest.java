@@ -115,7 +115,9 @@ class TransactionPowerCutTest {
 
   private void work(LogStore store, PartitionLog log) {
     int kind = random.nextInt(200);
-    if (kind < 140) {
+    if (kind < 5) {
+      log.evictProducers(Long.MAX_VALUE);
+    } else if (kind < 140) {
       append(log);
     } else if (kind < 170) {
       store.flushTogether(List.of(log));
@@ -152,7 +154,7 @@ class TransactionPowerCutTest {
       log.startEpoch(leaderEpoch);
     }
     long producer = random.nextLong(-1, PRODUCERS);
-    ProducerEntry known = log.producers().entry(producer);
+    ProducerEntry known = log.producer(producer);
     short epoch = known == null ? 0 : known.epoch();
     // Producer 0 has long transactions.
     boolean ends = producer >= 0 && random.nextInt(producer == 0 ? 12 : 2) == 0;
@@ -199,14 +201,15 @@ class TransactionPowerCutTest {
 
   private void verifyProducer(PartitionLog log, long producer) {
     List<Written> own = written.stream().filter(batch -> batch.producer() == producer).toList();
-    ProducerEntry entry = log.producers().entry(producer);
+    ProducerEntry entry = log.producer(producer);
     if (own.isEmpty() || own.getLast().marker() != null) {
       assertThat(entry != null && entry.hasOpenTransaction()).as("producer %d hangs in %s", producer, log).isFalse();
     }
     for (Written batch : own) {
       TransactionMarker marker = batch.marker();
       if (marker != null && batch.offset() >= log.logStartOffset()) {
-        assertThat(log.producers().isObsolete(marker)).as("a copy of %s is ignored", marker).isTrue();
+        assertThat(entry != null && (marker.serial() <= entry.serial() || marker.producerEpoch() < entry.epoch()))
+            .as("a copy of %s is ignored", marker).isTrue();
       }
     }
   }

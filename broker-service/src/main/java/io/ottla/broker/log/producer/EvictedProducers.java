@@ -54,7 +54,6 @@ final class EvictedProducers {
     }
     nextNumber = numbers.length == 0 ? 0 : numbers[numbers.length - 1] + 1;
     runs = List.copyOf(valid);
-    truncate(view.logEndOffset());
     return valid.size() == numbers.length;
   }
 
@@ -116,6 +115,11 @@ final class EvictedProducers {
     next.add(EvictedRun.write(directory, nextNumber++, merged, epochs));
     directory.flush();
     publish(next, obsolete);
+  }
+
+  /** Returns whether an entry has a batch or a marker at or above the offset. */
+  boolean reaches(long offset) {
+    return runs.stream().anyMatch(run -> run.lastOffset() >= offset);
   }
 
   /** Removes the batches and markers from {@code offset} on, durably on return. */

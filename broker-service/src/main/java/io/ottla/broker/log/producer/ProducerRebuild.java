@@ -20,6 +20,7 @@ final class ProducerRebuild {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerRebuild.class);
   /** A snapshot with this many producers is loaded regardless of the budget. */
   private static final int SMALL_SNAPSHOT = 1024;
+  private static final long TO_END = Long.MAX_VALUE;
 
   private final PartitionDirectory directory;
   private final LogView view;
@@ -70,9 +71,11 @@ final class ProducerRebuild {
         || epochs.epochOf(snapshot.offset() - 1) == snapshot.epochBefore();
   }
 
-  /** Finds the producers that a snapshot lacks, in the batches from {@code fromOffset} up to the snapshot. */
-  void findMissing(long fromOffset, Snapshot snapshot) throws IOException {
-    replay(fromOffset, snapshot.offset(), null);
+  /** Finds the producers that a snapshot lacks, in about {@code maxBytes} of the batches before the snapshot. */
+  void findMissing(Snapshot snapshot, long maxBytes) throws IOException {
+    long offsets = Math.max(0, snapshot.offset() - view.segments()[0].baseOffset());
+    double share = Math.min(1, maxBytes / (view.sizeInBytes() + 1.0));
+    replay(snapshot.offset() - (long) (offsets * share), snapshot.offset(), null);
     table.replace(table.states().withoutOpenTransactions());
     problem = null; // the snapshot has the transactions
   }
@@ -89,7 +92,7 @@ final class ProducerRebuild {
     table.replace(table.states().updatedBy(
         start.offset() < view.segments()[0].baseOffset() ? start.states().withoutOpenTransactions() : start.states()));
     table.relieve();
-    long bytes = replay(start.offset(), Long.MAX_VALUE, aborts);
+    long bytes = replay(start.offset(), TO_END, aborts);
     if (problem != null) {
       if (table.states().hasTransactions()) {
         throw new MalformedBatchException("the state of the transactions cannot be rebuilt: " + problem);
@@ -110,7 +113,10 @@ final class ProducerRebuild {
         long from = walk.position();
         boolean more = walk.size() > 0 && walk.lastOffset() >= fromOffset;
         for (; more && walk.baseOffset() < toOffset; more = walk.next()) {
-          apply(walk, aborts);
+          // A producer that was evicted before the snapshot is not missing, and its entry already has this batch.
+          if (toOffset == TO_END || !table.isEvictedWithin(walk.producerId(), walk.baseOffset(), toOffset)) {
+            apply(walk, aborts);
+          }
         }
         bytes += walk.endPosition() - from;
         problem = walk.problem() == null ? problem : walk.problem();

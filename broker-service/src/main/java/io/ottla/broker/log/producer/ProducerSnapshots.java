@@ -202,10 +202,17 @@ public final class ProducerSnapshots {
     }
   }
 
+  /** Deletes the snapshots below the given offset. The caller must flush the directory. */
+  static void deleteBelow(PartitionDirectory directory, long offset) throws IOException {
+    for (long one : offsets(directory)) {
+      if (one < offset) {
+        directory.delete(SegmentNames.producers(one));
+      }
+    }
+  }
+
   /** Deletes all snapshots. The caller must flush the directory. */
   public static void deleteAll(PartitionDirectory directory) throws IOException {
-    for (long offset : offsets(directory)) {
-      directory.delete(SegmentNames.producers(offset));
-    }
+    deleteBelow(directory, Long.MAX_VALUE);
   }
 }

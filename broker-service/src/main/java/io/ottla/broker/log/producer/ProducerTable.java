@@ -84,6 +84,13 @@ final class ProducerTable {
     }
   }
 
+  /** Returns whether a producer is evicted, and its last batch or marker is in {@code [fromOffset, toOffset)}. */
+  boolean isEvictedWithin(long producerId, long fromOffset, long toOffset) throws IOException {
+    long[] packed = evictedEntry(states, producerId);
+    long last = packed == null ? -1 : PackedEntry.unpack(packed).lastOffset();
+    return last >= fromOffset && last < toOffset;
+  }
+
   void apply(ProducerHeader header, long writtenMs, long startMs) {
     publish(states.after(header, writtenMs, startMs), writtenMs);
   }

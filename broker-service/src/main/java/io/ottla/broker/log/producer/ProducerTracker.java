@@ -30,8 +30,8 @@ public final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
   /** The number of log bytes between snapshots, which limits how many batch headers a startup must read. */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
-  /** How much of the log the first startup after an upgrade searches for producers that the old version evicted. */
-  private static final long UPGRADE_SCAN_BYTES = 64L * 1024 * 1024;
+  /** How much of the log is searched for producers that an older version or a truncation has dropped. */
+  private static final long SEARCH_BYTES = 64L * 1024 * 1024;
 
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
@@ -88,29 +88,41 @@ public final class ProducerTracker {
   }
 
   private void recover(LogView view) throws IOException {
+    long end = view.logEndOffset();
     List<String> names = directory.list();
-    ProducerSnapshots.deleteBeyond(directory, names, view.logEndOffset());
+    ProducerSnapshots.deleteBeyond(directory, names, end);
     aborts.load(names);
     boolean intact = evicted.load(names, view, budget.nowMs());
     ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
     Snapshot start = rebuild.nearest(snapshot -> snapshot.lastAbort() < view.segments()[0].baseOffset()
         || snapshot.lastAbort() <= aborts.lastOffset());
     aborts.truncate(start.offset());
-    snapshotOutdated = !intact || start.highestEvictedId() > evicted.highestId();
-    if (snapshotOutdated) {
-      double share = intact ? Math.min(1, UPGRADE_SCAN_BYTES / (view.sizeInBytes() + 1.0)) : 1;
-      long first = Math.min(view.segments()[0].baseOffset(), start.offset());
-      rebuild.findMissing(start.offset() - (long) ((start.offset() - first) * share), start);
+    boolean incomplete = !intact || start.highestEvictedId() > evicted.highestId() || evicted.reaches(end);
+    if (incomplete) {
+      rebuild.findMissing(start, intact ? SEARCH_BYTES : Long.MAX_VALUE);
     }
     sinceSnapshot = rebuild.run(start, aborts);
-    undo.restartAt(view.logEndOffset());
-    if (snapshotOutdated || sinceSnapshot >= SNAPSHOT_BYTES) {
-      snapshot(view.logEndOffset(), snapshotOutdated);
+    undo.restartAt(end);
+    if (incomplete) {
+      repairEvicted(end);
+    } else if (sinceSnapshot >= SNAPSHOT_BYTES) {
+      snapshot(end, false);
     }
-    if (!intact && !snapshotOutdated) {
+  }
+
+  /**
+   * Removes the evicted entries that are corrupt or beyond the log's end. The state that replaces them becomes durable
+   * first, so that a crash repeats the repair.
+   */
+  private void repairEvicted(long logEndOffset) throws IOException {
+    boolean saved = snapshot(logEndOffset, true);
+    directory.flush();
+    if (saved) {
+      ProducerSnapshots.deleteBelow(directory, logEndOffset); // they depend on the entries that were lost
       directory.flush();
       evicted.deleteInvalid();
     }
+    evicted.truncate(logEndOffset);
   }
 
   /**
@@ -221,12 +233,13 @@ public final class ProducerTracker {
   public void truncated(LogView view) throws IOException {
     long end = view.logEndOffset();
     ProducerSnapshots.deleteBeyond(directory, directory.list(), end);
-    evicted.truncate(end);
     ProducerStates rolledBack = undo.rollBack(states(), end);
     table.replace(rolledBack == null ? rebuilt(view) : rolledBack);
     snapshotOutdated = true;
     aborts.truncate(end);
-    if (view.logStartOffset() > 0) {
+    if (evicted.reaches(end)) {
+      repairEvicted(end);
+    } else if (view.logStartOffset() > 0) {
       beforeDeletion(end, false); // the truncation may have removed the snapshot that covers deleted markers
     }
   }
@@ -237,7 +250,11 @@ public final class ProducerTracker {
     budget.addEntries(-states().size()); // the rebuild must not evict entries to make room for those that it replaces
     try {
       ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch);
-      sinceSnapshot += rebuild.run(rebuild.nearest(_ -> true), null);
+      Snapshot start = rebuild.nearest(_ -> true);
+      if (evicted.reaches(view.logEndOffset())) {
+        rebuild.findMissing(start, SEARCH_BYTES);
+      }
+      sinceSnapshot += rebuild.run(start, null);
       return scratch.states();
     } finally {
       scratch.replace(ProducerStates.EMPTY);
@@ -285,17 +302,19 @@ public final class ProducerTracker {
     }
   }
 
-  /** Writes a snapshot at the log end offset, so that the next startup need not read batch headers. */
-  private void snapshot(long logEndOffset, boolean flush) throws IOException {
+  /** Writes a snapshot at the log end offset, and returns false if the disk is full. */
+  private boolean snapshot(long logEndOffset, boolean flush) throws IOException {
     try {
       aborts.flush();
       ProducerSnapshots.write(directory, new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states(),
           aborts.lastOffset(), evicted.highestId()), budget.nowMs(), flush);
       sinceSnapshot = 0;
       snapshotOutdated = false;
+      return true;
     } catch (StorageFullException e) {
       LOG.debug("partition={} has no disk space for its producer snapshot: {}", directory.metadata().id(),
           e.getMessage());
+      return false;
     }
   }
 }
