@@ -109,7 +109,7 @@ final class OwnMetrics {
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
     bindQueues(registry);
-    new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0), 0);
+    new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
     new KafkaMetrics(registry, List.of("KAFKA"), 1);
     new ClientSoftware(registry);
     bindSecurity(registry);

@@ -185,7 +185,8 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     String clusterId = known == null ? awaitClusterId() : known;
     requireConfiguredCluster(clusterId);
     server.credentials().belongTo(clusterId);
-    GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS));
+    GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS), config.idempotency().minWindowMs(),
+        clock::millis, () -> now().earliestMs());
     LogBudget budget = new LogBudget(heap.account(HeapShare.SEGMENTS), clock::millis).withGuards(guards)
         .withProducers(producerBudget());
     LogConfig logConfig = new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(),

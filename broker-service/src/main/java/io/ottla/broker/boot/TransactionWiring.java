@@ -8,16 +8,20 @@ import io.ottla.broker.gateway.ClusterTransactionGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.TransactionGateway;
 import io.ottla.broker.gateway.produce.ProducerIdManager;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.TransactionEndpoints;
 import io.ottla.broker.http.outbound.PeerTransactionCalls;
 import io.ottla.broker.metrics.TransactionMetrics;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.IdRetention;
 import io.ottla.broker.transaction.TransactionMemory;
 import io.ottla.broker.txn.LocalMarkers;
 import io.ottla.broker.txn.MarkerWriter;
 import io.ottla.broker.txn.PendingOffsetResolver;
 import io.ottla.broker.txn.TransactionCoordinators;
 import io.ottla.broker.txn.TransactionServices;
+import io.ottla.common.config.IdempotencySettings;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.NodeThreads;
@@ -47,11 +51,16 @@ class TransactionWiring {
         new MarkerWriter(view, local, at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget),
             gateways.groups(List.of(), () -> true), clock);
     TransactionCoordinators coordinators = new TransactionCoordinators(
-        new TransactionServices(view, markers, producerIds, TransactionMemory.forHeap(Runtime.getRuntime().maxMemory()),
+        new TransactionServices(view, markers, producerIds, memory(node.heap(), config.idempotency()),
             config.transactionMaxTimeoutMs(), node::now, THREADS),
         node::leadership);
     node.addRoutes(new TransactionEndpoints(coordinators, local, view)::addTo);
     return coordinators;
+  }
+
+  private static TransactionMemory memory(HeapLedger heap, IdempotencySettings settings) {
+    return new TransactionMemory(heap.account(HeapShare.OPEN_TRANSACTIONS), heap.account(HeapShare.IDLE_TRANSACTIONS),
+        new IdRetention(settings.transactionalIdExpirationMs(), settings.atomicWindowMs(), settings.minWindowMs()));
   }
 
   @Bean

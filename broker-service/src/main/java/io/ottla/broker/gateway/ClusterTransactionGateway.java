@@ -130,7 +130,9 @@ public final class ClusterTransactionGateway implements TransactionGateway {
 
   /** An operator's abort is not repeated after an unknown outcome, because it could abort the next transaction. */
   private static boolean isConclusive(TransactionCall<?> call, ErrorCode code) {
-    return CONCLUSIVE.contains(code) || (call instanceof TransactionCall.Abort && code.outcome() != Outcome.REFUSED);
+    // The coordinator rejects a key for lack of memory only if no attempt with that key is open or has committed.
+    return CONCLUSIVE.contains(code) || (call instanceof TransactionCall.BeginWrite && code == ErrorCode.OVERLOADED)
+        || (call instanceof TransactionCall.Abort && code.outcome() != Outcome.REFUSED);
   }
 
   @Override

@@ -18,9 +18,11 @@ public record ProducerCounts(long remembered, long duplicateBatches, long evicti
    * @param oldestKeyAgeMs the age of the oldest key, or 0 if there is none
    * @param replays the batches and lookups for which this broker, as the leader, found an earlier attempt
    * @param evictions the keys and sessions that a size limit removed before they expired
+   * @param rejections the batches that this broker, as the leader, rejected because their key or session did not fit
    */
-  public record Idempotency(long keys, long sessions, long oldestKeyAgeMs, long replays, long evictions) {}
+  public record Idempotency(long keys, long sessions, long oldestKeyAgeMs, long replays, long evictions,
+      long rejections) {}
 
   /** The value before the broker has started its replicas. */
-  public static final ProducerCounts NONE = new ProducerCounts(0, 0, 0, 0, new Idempotency(0, 0, 0, 0, 0));
+  public static final ProducerCounts NONE = new ProducerCounts(0, 0, 0, 0, new Idempotency(0, 0, 0, 0, 0, 0));
 }

@@ -96,6 +96,10 @@ public final class BrokerMetrics {
     FunctionCounter.builder("ottla.idempotency.evictions", source, from -> from.producers().idempotency().evictions())
         .description("Idempotency keys and producer sessions that a size limit evicted before they expired")
         .register(registry);
+    FunctionCounter.builder("ottla.idempotency.rejections", source, from -> from.producers().idempotency().rejections())
+        .description("Batches that this leader rejected because their idempotency key or producer session did not fit "
+            + "into memory")
+        .register(registry);
   }
 
   private void replicas(String state, ToDoubleFunction<BrokerStatus> value) {

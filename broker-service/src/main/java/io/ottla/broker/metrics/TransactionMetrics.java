@@ -32,6 +32,12 @@ public final class TransactionMetrics {
     counter("ottla.transaction.evictions",
         "Idle transactional ids and keys of atomic writes that the memory limit evicted before they expired",
         Stats::evicted);
+    counter("ottla.transaction.key.rejections",
+        "Atomic writes that were rejected with 429 because their idempotency key did not fit into memory",
+        Stats::rejectedKeys);
+    gauge("ottla.transaction.oldest.key.age.seconds",
+        "Age of the oldest idempotency key of an atomic write on this broker; 0 if there is none",
+        from -> from.oldestKeyAgeMs() / 1_000.0);
   }
 
   private void gauge(String name, String description, ToDoubleFunction<Stats> value) {

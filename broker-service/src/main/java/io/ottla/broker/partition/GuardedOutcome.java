@@ -33,6 +33,13 @@ public sealed interface GuardedOutcome {
   record OffsetMismatch(long endOffset) implements GuardedOutcome {}
 
   /**
+   * Any other outcome, with the partition's window at the time of the response. Used from metadata level 4.
+   *
+   * @param windowMs the partition knows every idempotency key that was received less than this long ago
+   */
+  record WithWindow(GuardedOutcome outcome, long windowMs) implements GuardedOutcome {}
+
+  /**
    * Consecutive records that one batch of a request wrote.
    *
    * @param time the timestamp that the leader assigned, or null if it assigned none or the value is no longer known

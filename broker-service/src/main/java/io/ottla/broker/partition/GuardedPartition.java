@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the guarded appends and lookups for one partition. Under the replica's lock, the leader deduplicates a batch,
- * then checks its routing, then checks its expected offset, and then appends it. A result that depends on records in
- * the log waits until those records are committed, like the duplicate of an idempotent producer.
+ * then checks its routing, its expected offset and the memory for its marker, and then appends it. A result that
+ * depends on records in the log waits until those records are committed, like the duplicate of an idempotent producer.
  */
 public final class GuardedPartition {
 
@@ -71,8 +71,11 @@ public final class GuardedPartition {
     CompletableFuture<GuardedOutcome> result = attempt.run(timeoutMs, () -> {
       LeaderReplica leader = replica.requireLeader();
       Verdict verdict = decide(guard, sent, options);
-      return verdict != null ? attempt.await(verdict, leader)
-          : partition.appendLocked(sent, batch, nowMs, -1, own -> own.append(batch, -1, context.clock().forRecords()));
+      if (verdict != null) {
+        return attempt.await(verdict, leader);
+      }
+      replica.log().guards().admit(guard);
+      return partition.appendLocked(sent, batch, nowMs, -1, own -> own.append(batch, -1, context.clock().forRecords()));
     });
     replica.flushIfDue();
     return result;
@@ -194,10 +197,19 @@ public final class GuardedPartition {
 
     CompletableFuture<GuardedOutcome> run(long timeoutMs, Supplier<DelayedProduce> locked) {
       try {
-        return partition.appendUnflushed(-1, timeoutMs, System.nanoTime(), locked).thenApply(this::outcome);
+        return partition.appendUnflushed(-1, timeoutMs, System.nanoTime(), locked)
+            .thenApply(waited -> withWindow(outcome(waited)));
       } catch (OttlaException e) {
-        return CompletableFuture.completedFuture(new GuardedOutcome.Plain(AppendOutcome.Failed.of(e)));
+        return CompletableFuture.completedFuture(withWindow(new GuardedOutcome.Plain(AppendOutcome.Failed.of(e))));
       }
+    }
+
+    /** Below level 4, a broker that evicts keys at any time can take over, so no window holds. */
+    private GuardedOutcome withWindow(GuardedOutcome outcome) {
+      return guard instanceof WriteGuard.Key key && !key.oneTime()
+          && services.metadata().get().level() >= MetadataLevel.RELEASE_0_3
+              ? new GuardedOutcome.WithWindow(outcome, replica.log().guards().windowMs(context.clock().forRecords()))
+              : outcome;
     }
 
     DelayedProduce await(Verdict verdict, LeaderReplica leader) {

@@ -449,8 +449,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       oldestMs = Math.min(oldestMs, guards.oldestKeyMs());
     }
     return new ProducerCounts(remembered, duplicates.sum(), producerBudget.evictions(), producerBudget.delays(),
-        new ProducerCounts.Idempotency(keys, sessions,
-            nowMs - oldestMs, guardServices.replays().sum(), guardBudget.evictions()));
+        new ProducerCounts.Idempotency(keys, sessions, nowMs - oldestMs, guardServices.replays().sum(),
+            guardBudget.evictions(), guardBudget.rejections()));
   }
 
   /** Returns the number of delayed appends and reads. */

@@ -44,10 +44,15 @@ final class TopicLogConfigs {
 
   private LogConfig read(TopicImage topic, MetadataImage image) {
     TopicSettings settings = image.settings(topic);
-    return configOf(settings, image.level(), ownOr(defaults.segmentBytes(), settings.segmentBytes(), topic, image,
-        TopicConfigs.SEGMENT_BYTES),
+    LogConfig config = configOf(settings, image.level(),
+        ownOr(defaults.segmentBytes(), settings.segmentBytes(), topic, image,
+            TopicConfigs.SEGMENT_BYTES),
         ownOr(defaults.indexIntervalBytes(), settings.indexIntervalBytes(), topic, image,
             TopicConfigs.INDEX_INTERVAL_BYTES));
+    boolean explicit =
+        image.topicConfig(topic, TopicConfigs.IDEMPOTENCY_MAX_KEYS).source() != ConfigValue.Source.DEFAULT;
+    GuardLimits limits = config.guardLimits();
+    return config.withGuardLimits(new GuardLimits(limits.windowMs(), limits.maxKeys(), explicit));
   }
 
   /** Returns {@code effective} if the topic or the cluster overrides the setting, else this broker's default. */

@@ -39,34 +39,38 @@ public final class AtomicWrites {
       context.checkTimeout(timeoutMs);
       TransactionContext.checkSize(participants);
       Transaction value = store.get(id);
-      WriteStart known = value == null ? null : known(value, write);
+      long windowMs = store.keyWindowMs(user, now);
+      WriteStart known = value == null ? null : known(value, write, windowMs);
       if (known != null) {
         return known;
+      }
+      if (write.keyed()) {
+        store.admitKey(user, now);
       }
       Producer producer = pool.isEmpty() ? context.newProducer(true) : pool.getFirst();
       // Each epoch of the producer has one transaction, so the epoch determines the serial number.
       store.put(Transaction.empty(id, user, producer, null, timeoutMs, producer.epoch(), now.epochMs())
           .begun(participants, write, now.epochMs()), now);
       pool.pollFirst();
-      return new WriteStart(producer, null);
+      return new WriteStart(producer, null, windowMs);
     });
   }
 
   /** Returns the response that an earlier attempt determines, or null if that attempt was aborted. */
-  private static @Nullable WriteStart known(Transaction value, AtomicWrite write) {
+  private static @Nullable WriteStart known(Transaction value, AtomicWrite write, long windowMs) {
     AtomicWrite earlier = Objects.requireNonNull(value.write());
     if (value.state().isCommitted()) {
       if (earlier.fingerprint() != write.fingerprint()) {
         throw ErrorCode.IDEMPOTENCY_KEY_REUSED
             .exception("The Idempotency-Key was already used for a different request. Use a new key.");
       }
-      return new WriteStart(null, value.result());
+      return new WriteStart(null, value.result(), windowMs);
     }
     if (earlier.attempt() == write.attempt()) {
       if (value.state().isAborted()) {
         throw TransactionContext.fenced();
       }
-      return new WriteStart(value.producer(), null);
+      return new WriteStart(value.producer(), null, windowMs);
     }
     if (value.state().isOpen()) {
       throw TransactionContext.concurrent();

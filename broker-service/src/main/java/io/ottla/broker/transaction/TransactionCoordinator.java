@@ -140,11 +140,15 @@ public final class TransactionCoordinator {
     return value;
   }
 
-  /** The numbers of ids and of open transactions, and the totals of timeouts and evictions since the load. */
-  public record Counts(int ids, int open, long timedOut, long evicted) {}
+  /**
+   * The numbers of ids and of open transactions, and the totals of timeouts and evictions since the load.
+   *
+   * @param oldestKeyMs the commit time of the oldest idempotency key, or {@link Long#MAX_VALUE} if there is none
+   */
+  public record Counts(int ids, int open, long timedOut, long evicted, long oldestKeyMs) {}
 
   public Counts counts() {
-    return new Counts(store.size(), store.open().size(), timedOut, store.evicted());
+    return new Counts(store.size(), store.open().size(), timedOut, store.evicted(), store.oldestKeyMs());
   }
 
   /** Returns whether the coordinator is closed. If the broker is still the leader, it must load a new coordinator. */

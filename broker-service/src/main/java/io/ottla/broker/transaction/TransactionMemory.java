@@ -1,40 +1,51 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The memory budget of all transaction coordinators on one broker. Open transactions that exceed their limit are
- * rejected, and idle ids that exceed theirs are evicted. Stored state is always loaded. Thread-safe.
+ * rejected, and idle ids that exceed theirs are evicted. An idempotency key is not evicted within the minimum window;
+ * new keys are rejected instead. Stored state is always loaded. Thread-safe.
  */
 public final class TransactionMemory {
-  private static final int OPEN_HEAP_FRACTION = 20;
-  private static final int IDLE_HEAP_FRACTION = 12;
-  private static final int ID_BYTES = 450;
+  private static final int ID_BYTES = 475;
   private static final int PARTICIPANT_BYTES = 100;
   /** Covers the thread that writes an open transaction's markers. */
   private static final int OPEN_BYTES = 4_096;
 
-  private final long openLimit;
-  private final long idleLimit;
-  private final AtomicLong open = new AtomicLong();
-  private final AtomicLong idle = new AtomicLong();
+  private final HeapAccount open;
+  private final HeapAccount idle;
+  private final IdRetention retention;
   private final Map<String, Long> openByUser = new ConcurrentHashMap<>();
+  private final LongAdder rejectedKeys = new LongAdder();
 
-  public TransactionMemory(long openLimit, long idleLimit) {
-    this.openLimit = openLimit;
-    this.idleLimit = idleLimit;
+  public TransactionMemory(HeapAccount open, HeapAccount idle, IdRetention retention) {
+    this.open = open;
+    this.idle = idle;
+    this.retention = retention;
   }
 
-  public static TransactionMemory forHeap(long heapBytes) {
-    return new TransactionMemory(heapBytes / OPEN_HEAP_FRACTION, heapBytes / IDLE_HEAP_FRACTION);
+  public static TransactionMemory unlimited() {
+    return new TransactionMemory(HeapAccount.unlimited(), HeapAccount.unlimited(), IdRetention.DEFAULT);
   }
 
   public long used() {
-    return open.get() + idle.get();
+    return open.used() + idle.used();
+  }
+
+  /** Returns the number of atomic writes that were rejected because their idempotency key did not fit. */
+  public long rejectedKeys() {
+    return rejectedKeys.sum();
+  }
+
+  IdRetention retention() {
+    return retention;
   }
 
   /** Returns the estimated heap size of an id. */
@@ -53,10 +64,10 @@ public final class TransactionMemory {
   void add(Transaction value, int sign) {
     long bytes = sign * sizeOf(value);
     if (value.state().isOpen()) {
-      open.addAndGet(bytes);
+      open.add(bytes);
       openByUser.merge(value.user(), bytes, (a, b) -> a + b == 0 ? null : a + b);
     } else {
-      idle.addAndGet(bytes);
+      idle.add(bytes);
     }
   }
 
@@ -66,8 +77,8 @@ public final class TransactionMemory {
     if (growth <= 0) {
       return;
     }
-    if (open.get() + growth > openLimit
-        || (!after.user().isEmpty() && openByUser.getOrDefault(after.user(), 0L) + growth > openLimit / 2)) {
+    if (!open.fits(growth)
+        || (!after.user().isEmpty() && openByUser.getOrDefault(after.user(), 0L) + growth > open.limit() / 2)) {
       throw ErrorCode.BUSY.exception(
           "The coordinator has no memory for more open transactions. Retry when other transactions have ended, or "
               + "increase the broker's heap.");
@@ -76,6 +87,18 @@ public final class TransactionMemory {
 
   /** Returns whether one of {@code coordinators} coordinators must evict some of its idle ids. */
   boolean mustEvict(long idleBytes, int coordinators) {
-    return idle.get() > idleLimit && idleBytes > idleLimit / coordinators;
+    return !idle.fits(0) && idleBytes > idleShare(coordinators);
+  }
+
+  /** Returns the memory for idle ids that one of {@code coordinators} coordinators can always use. */
+  long idleShare(int coordinators) {
+    return idle.limit() / coordinators;
+  }
+
+  /** Counts the rejection of a new idempotency key, and returns its error. */
+  OttlaException rejectKey() {
+    rejectedKeys.increment();
+    return ErrorCode.OVERLOADED.exception("The coordinator has no memory for more idempotency keys, because it keeps "
+        + "each for at least " + retention.minKeyMs() + " ms. Retry the request, or increase the brokers' heap.");
   }
 }

@@ -34,10 +34,12 @@ final class TransactionStore {
   private final Map<String, Stored> ids = new HashMap<>();
   /** The monotonic time at which each open transaction times out. */
   private final Map<String, Long> deadlines = new LinkedHashMap<>();
-  private final IdleIds idle = new IdleIds();
+  private final IdleIds idle;
   private final Set<String> deferred = new LinkedHashSet<>();
   private long endOffset;
   private long evicted;
+  /** The latest commit time of an idempotency key that this or an earlier coordinator may have evicted, or 0. */
+  private long evictedKeyMs;
   private boolean closed;
 
   TransactionStore(StateLog log, long endOffset, TransactionMemory memory, int coordinators) {
@@ -45,12 +47,15 @@ final class TransactionStore {
     this.endOffset = endOffset;
     this.memory = memory;
     this.coordinators = coordinators;
+    this.idle = new IdleIds(memory.retention());
   }
 
   void restore(Collection<StateRecord> records, Now now) {
     records.stream().map(TransactionRecordFormat::read)
         .sorted(Comparator.comparingLong(Transaction::updatedMs).thenComparing(Transaction::id)).toList()
         .forEach(value -> apply(value, endOffset, now));
+    // The log does not show which keys were evicted, only that none was within the minimum window.
+    evictedKeyMs = endOffset == 0 ? 0 : now.epochMs() - memory.retention().minKeyMs();
   }
 
   @Nullable
@@ -94,7 +99,7 @@ final class TransactionStore {
     records.add(TransactionRecordFormat.write(value.id(), value));
     append(records);
     apply(value, endOffset, now);
-    evict();
+    evict(now);
   }
 
   /** Applies a state that follows from the stored one, and defers its record. */
@@ -106,7 +111,7 @@ final class TransactionStore {
   /** Removes expired ids, and appends the deferred records. */
   void tick(Now now) {
     idle.expired(now.earliestMs()).forEach(this::removeLater);
-    evict();
+    evict(now);
     if (!deferred.isEmpty()) {
       append(deferredRecords(null));
     }
@@ -117,9 +122,37 @@ final class TransactionStore {
     return evicted;
   }
 
-  private void evict() {
+  /** Rejects a user's new idempotency key if it could only displace keys within the minimum window. */
+  void admitKey(String user, Now now) {
+    evict(now);
+    if (memory.mustEvict(idle.bytes(), coordinators) && idle.hasTooManyKeys(user, memory.idleShare(coordinators))) {
+      throw memory.rejectKey();
+    }
+  }
+
+  /** Returns the current window: the store has every key that the user committed less than this long ago. */
+  long keyWindowMs(String user, Now now) {
+    long completeSinceMs = Math.min(evictedKeyMs, idle.oldestKeyMs(user));
+    long keyMs = memory.retention().keyMs();
+    return evictedKeyMs == 0 ? keyMs : Math.clamp(now.epochMs() - completeSinceMs, 1, keyMs);
+  }
+
+  /** Returns the commit time of the oldest idempotency key, or {@link Long#MAX_VALUE} if there is none. */
+  long oldestKeyMs() {
+    return idle.oldestKeyMs();
+  }
+
+  private void evict(Now now) {
     while (memory.mustEvict(idle.bytes(), coordinators)) {
-      removeLater(idle.victim());
+      String id = idle.victim(memory.idleShare(coordinators), now);
+      if (id == null) {
+        return;
+      }
+      Transaction value = Objects.requireNonNull(get(id));
+      if (IdleIds.isKey(value)) {
+        evictedKeyMs = Math.max(evictedKeyMs, value.updatedMs());
+      }
+      removeLater(id);
       evicted++;
     }
   }
@@ -158,7 +191,7 @@ final class TransactionStore {
       deadlines.computeIfAbsent(value.id(), _ -> now.monotonicMs() + leftMs);
     } else {
       deadlines.remove(value.id());
-      idle.add(value);
+      idle.add(value, now);
     }
   }
 

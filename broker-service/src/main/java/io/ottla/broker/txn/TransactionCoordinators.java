@@ -22,9 +22,11 @@ public final class TransactionCoordinators implements TransactionCalls, AutoClos
 
   /**
    * @param ids the transactional ids that this broker coordinates, including idempotency keys
-   * @param committed like the next three values, a total since this broker started
+   * @param committed like the next four values, a total since this broker started
+   * @param oldestKeyAgeMs the age of the oldest idempotency key, or 0 if there is none
    */
-  public record Stats(int ids, int open, long committed, long aborted, long timedOut, long evicted, long memoryBytes) {}
+  public record Stats(int ids, int open, long committed, long aborted, long timedOut, long evicted, long rejectedKeys,
+      long memoryBytes, long oldestKeyAgeMs) {}
 
   /** @param leaderships returns this broker's leadership of a partition, or null if the broker is not the leader */
   public TransactionCoordinators(TransactionServices services,
@@ -61,10 +63,12 @@ public final class TransactionCoordinators implements TransactionCalls, AutoClos
 
   public Stats stats() {
     List<TransactionCoordinator.Counts> counts = shards.shards().stream().map(TransactionShard::counts).toList();
+    long nowMs = services.time().get().epochMs();
+    long oldestKeyMs = counts.stream().mapToLong(TransactionCoordinator.Counts::oldestKeyMs).reduce(nowMs, Math::min);
     return new Stats(counts.stream().mapToInt(TransactionCoordinator.Counts::ids).sum(),
         counts.stream().mapToInt(TransactionCoordinator.Counts::open).sum(),
         totals.committed().sum(), totals.aborted().sum(), totals.timedOut().sum(), totals.evicted().sum(),
-        services.memory().used());
+        services.memory().rejectedKeys(), services.memory().used(), nowMs - oldestKeyMs);
   }
 
   @Override

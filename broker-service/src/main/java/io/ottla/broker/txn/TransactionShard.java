@@ -39,7 +39,7 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
   private final ReentrantLock lock = new ReentrantLock();
   /** For each id whose markers are being written, a future that completes when they are done. */
   private final Map<String, CompletableFuture<Boolean>> ending = new ConcurrentHashMap<>();
-  private volatile TransactionCoordinator.Counts counts = new TransactionCoordinator.Counts(0, 0, 0, 0);
+  private volatile TransactionCoordinator.Counts counts = new TransactionCoordinator.Counts(0, 0, 0, 0, Long.MAX_VALUE);
   private volatile boolean closed;
 
   /** Replays the partition. The first tick or request resumes the markers of the prepared transactions. */

@@ -49,7 +49,7 @@ class PendingOffsetResolverTest {
   private final FakeLeadership offsetsLog = new FakeLeadership(1, List.of());
   private final TransactionCoordinator core = new TransactionCoordinator(
       new TransactionCoordinator.Log(new LeaderStateLog(new FakeLeadership(1, List.of()), () -> 0), 0, 1, 1), List.of(),
-      _ -> 2, TransactionMemory.forHeap(1L << 30), 900_000, now());
+      _ -> 2, TransactionMemory.unlimited(), 900_000, now());
   private final AtomicLong serial = new AtomicLong();
   private final GroupCoordinatorService service = new GroupCoordinatorService(_ -> offsetsLog, this::now,
       (_, _, _) -> true, GroupMemory.unlimited(), _ -> CompletableFuture.completedFuture(serial.get()), Runnable::run,

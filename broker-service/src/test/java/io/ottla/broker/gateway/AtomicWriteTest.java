@@ -125,6 +125,15 @@ class AtomicWriteTest {
     metadata.create("credits", 2, 2);
   }
 
+  @Test
+  void aWriteReportsTheCoordinatorsWindowFromLevelFourAndItsLackOfMemory() {
+    assertThat(write("k", transfer()).windowMs()).isZero();
+    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    assertThat(write("k", transfer()).windowMs()).isEqualTo(86_400_000);
+    transactions.before = failing(TransactionCall.BeginWrite.class, ErrorCode.OVERLOADED);
+    fails(ErrorCode.TOO_MANY_KEYS, () -> write("other", transfer()));
+  }
+
   private void writeMarkers(Decision decision) {
     for (TopicIdPartition partition : decision.participants().partitions()) {
       int leader = metadata.image().partition(partition.topicId(), partition.partition()).orElseThrow().leader();

@@ -46,7 +46,7 @@ final class InMemoryCoordinator implements TransactionGateway {
       }
     };
     core = new TransactionCoordinator(new TransactionCoordinator.Log(log, 0, 0, 1), List.of(), _ -> 2 * producerIds++,
-        TransactionMemory.forHeap(1L << 30), 900_000, now);
+        TransactionMemory.unlimited(), 900_000, now);
   }
 
   @Override

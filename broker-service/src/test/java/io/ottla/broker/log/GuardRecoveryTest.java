@@ -208,7 +208,34 @@ class GuardRecoveryTest {
     assertThat(log.guards().match(last, 1)).isEqualTo(new GuardMatch.Gap(0, 0));
     log.close();
 
-    assertThat(open(LogConfig.DEFAULT).guards().match(last, 1)).isEqualTo(new GuardMatch.Gap(0, 0));
+    PartitionLog recovered = open(LogConfig.DEFAULT);
+    assertThat(recovered.guards().match(last, 1)).isEqualTo(new GuardMatch.Gap(0, 0));
+    assertThatThrownBy(() -> recovered.guards().admit(new WriteGuard.Session(id, Batches.NOW, 0, 0)))
+        .hasMessageContaining("has evicted producer sessions");
+  }
+
+  private static LogConfig withTinyBudget(long nowMs) {
+    return LogConfig.DEFAULT.withGuardLimits(new GuardLimits(86_400_000, 10, false))
+        .within(
+            LogBudget.UNLIMITED.withGuards(new GuardBudget(HeapAccount.fixed(5_000), 60_000, () -> 0, () -> nowMs)));
+  }
+
+  @Test
+  void recoveryKeepsTheKeysOfTheMinimumWindowAndRemembersEarlierEvictions() {
+    LogConfig young = withTinyBudget(Batches.NOW + 59_999);
+    PartitionLog log = open(young);
+    log.updateConfig(young);
+    appendKeys(log, 200);
+    log.close();
+    log = open(young);
+    assertThat(inState(log)).hasSize(200);
+    log.close();
+
+    log = open(withTinyBudget(Batches.NOW + 60_000));
+    assertThat(inState(log)).hasSize(10);
+    log.truncateTo(199); // rewrites the file without the evicted keys
+    log.close();
+    assertThat(open(LogConfig.DEFAULT).guards().windowMs(Batches.NOW + 70_000)).isEqualTo(70_000);
   }
 
   @Test

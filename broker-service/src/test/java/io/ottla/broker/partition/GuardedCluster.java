@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.DirectoryState;
@@ -11,6 +12,7 @@ import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.log.LogStore;
@@ -18,6 +20,7 @@ import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.replica.FetchDecision;
@@ -77,10 +80,17 @@ final class GuardedCluster {
       return new CompletableFuture<Void>();
     }
   };
+  private final long keyBytes;
   private long sequence;
   private int leader = 1;
 
   GuardedCluster() {
+    this(HeapAccount.unlimited().maximum());
+  }
+
+  /** @param keyBytes each broker's memory for idempotency keys */
+  GuardedCluster(long keyBytes) {
+    this.keyBytes = keyBytes;
     metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
     id = new TopicIdPartition(metadata.create("orders", 2, 1, 2, 3), 0);
     IDS.forEach(broker -> nodes.put(broker, new Node(broker, new MemoryDisk())));
@@ -164,7 +174,8 @@ final class GuardedCluster {
     private Node(int broker, MemoryDisk disk) {
       this.broker = broker;
       this.disk = disk;
-      LogStore store = new LogStore(disk, CONFIG);
+      LogStore store = new LogStore(disk, CONFIG.within(LogBudget.UNLIMITED
+          .withGuards(new GuardBudget(HeapAccount.fixed(keyBytes), 60_000, () -> uptimeMs, () -> NOW + uptimeMs))));
       store.start();
       log = store.log(id).orElseGet(() -> store.create(new PartitionMetadata(id, "orders", new UUID(3, ++sequence))));
       log.updateConfig(CONFIG);

@@ -14,6 +14,7 @@ import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class GuardedPartitionTest {
   private static final GuardOptions ANY = new GuardOptions(GuardOptions.ANY_OFFSET, false, 2);
   private static final AssignedTimestamp FILLED = new AssignedTimestamp(NOW, false);
 
-  private final GuardedCluster cluster = new GuardedCluster();
+  private GuardedCluster cluster = new GuardedCluster();
 
   private static WriteGuard key(int id, long fingerprint, int partitions) {
     return new WriteGuard.Key(new UUID(0, id), NOW, 0, fingerprint, 0, partitions, false);
@@ -67,6 +68,24 @@ class GuardedPartitionTest {
     assertThat(code(reused)).isEqualTo(ErrorCode.IDEMPOTENCY_KEY_REUSED);
     assertThat(cluster.leader().log.logEndOffset()).isEqualTo(2);
     assertThat(cluster.replays.sum()).isEqualTo(1);
+  }
+
+  @Test
+  void aFullLeaderRejectsNewKeysAndItsSuccessorRecognizesAllAcceptedOnes() {
+    cluster = new GuardedCluster(3_100);
+    for (int id = 0; id < 10; id++) {
+      assertThat(offset(committed(send(key(id, 7, 2), ANY, "a=" + id)))).isEqualTo(id);
+    }
+    assertThat(code(send(key(10, 7, 2), ANY, "a=10"))).isEqualTo(ErrorCode.OVERLOADED);
+
+    cluster.restart(2, new Random(1));
+    cluster.elect(2);
+    for (int id = 0; id < 10; id++) {
+      assertThat(committed(send(key(id, 7, 2), ANY, "a=" + id))).isInstanceOf(Known.class);
+    }
+    assertThat(code(send(key(10, 7, 2), ANY, "a=10"))).isEqualTo(ErrorCode.OVERLOADED);
+    cluster.leader().uptimeMs += 60_000;
+    assertThat(offset(committed(send(key(10, 7, 2), ANY, "a=10")))).isEqualTo(10);
   }
 
   @Test

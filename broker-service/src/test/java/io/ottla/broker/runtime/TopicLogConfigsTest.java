@@ -10,6 +10,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
@@ -85,6 +86,19 @@ class TopicLogConfigsTest {
       host.manager.metadata().onDelta(MetadataDelta.between(before, metadata.image()));
       assertThat(log.config().limits().maxUncompressedBytes()).isEqualTo(52_428_800);
     }
+  }
+
+  @Test
+  void anExplicitNumberOfKeysIsStrictEvenIfItEqualsTheDefault() {
+    MetadataLog metadata = MetadataLog.withBrokers(1);
+    metadata.create("orders", 1, 1);
+    assertThat(guardLimits(metadata.image())).isEqualTo(new GuardLimits(86_400_000, 100_000, false));
+    metadata.add(new ConfigRecord(ConfigResource.topic("orders"), "idempotency.max.keys", "100000"));
+    assertThat(guardLimits(metadata.image())).isEqualTo(new GuardLimits(86_400_000, 100_000, true));
+  }
+
+  private static GuardLimits guardLimits(MetadataImage image) {
+    return new TopicLogConfigs(OF_BROKER).configOf(image.topic("orders").orElseThrow(), image).guardLimits();
   }
 
   private static long endAfterThreeRecords(LogConfig config) {

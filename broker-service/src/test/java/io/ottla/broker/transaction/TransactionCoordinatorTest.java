@@ -9,11 +9,13 @@ import static io.ottla.common.error.ErrorCode.INVALID_REQUEST;
 import static io.ottla.common.error.ErrorCode.INVALID_TRANSACTION_TIMEOUT;
 import static io.ottla.common.error.ErrorCode.INVALID_TXN_STATE;
 import static io.ottla.common.error.ErrorCode.NOT_ENOUGH_REPLICAS;
+import static io.ottla.common.error.ErrorCode.OVERLOADED;
 import static io.ottla.common.error.ErrorCode.PRODUCER_FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.state.Now;
 import io.ottla.broker.state.Opaque;
 import io.ottla.broker.state.RecordReader;
@@ -48,7 +50,7 @@ class TransactionCoordinatorTest {
   private long nextProducerId;
   private long nowMs = 1_000_000;
   private int maxTimeoutMs = 900_000;
-  private TransactionMemory memory = TransactionMemory.forHeap(1L << 30);
+  private TransactionMemory memory = TransactionMemory.unlimited();
   private TransactionCoordinator core = load();
 
   private static Participants partition(int number) {
@@ -339,7 +341,7 @@ class TransactionCoordinatorTest {
 
     ok(core.writes().end(KEY, producer, "offsets", false, now()));
     rejected(INVALID_TXN_STATE, core.writes().end(KEY, producer, null, false, now()));
-    assertThat(ok(begin(KEY, "", Long.MIN_VALUE, 2))).isEqualTo(new WriteStart(null, "offsets"));
+    assertThat(ok(begin(KEY, "", Long.MIN_VALUE, 2))).isEqualTo(new WriteStart(null, "offsets", 60_000));
     rejected(IDEMPOTENCY_KEY_REUSED, begin(KEY, "", 5, 3));
     writeMarkers();
     assertThat(ok(core.list(false))).isEmpty();
@@ -379,7 +381,8 @@ class TransactionCoordinatorTest {
 
   @Test
   void oneUserCannotTakeTheMemoryOfOthers() {
-    memory = new TransactionMemory(20_000, 10_000);
+    memory =
+        new TransactionMemory(HeapAccount.fixed(20_000), HeapAccount.fixed(10_000), new IdRetention(1_000, 1_000, 0));
     failOver();
     ok(core.clients().init(ID, "greedy", TIMEOUT_MS, null, now()));
     commitWrite(KEY, "modest");
@@ -396,6 +399,77 @@ class TransactionCoordinatorTest {
     ok(begin(KEY + 1, "greedy", 1, 2));
     rejected(BUSY, begin(KEY + 2, "greedy", 1, 2));
     ok(begin(KEY + 2, "modest", 1, 2));
+  }
+
+  private void limitIdleIds(long bytes, IdRetention retention) {
+    memory = new TransactionMemory(HeapAccount.unlimited(), HeapAccount.fixed(bytes), retention);
+    failOver();
+  }
+
+  private void runTransactions(String id, int count) {
+    Producer producer = ok(core.clients().init(id, "", TIMEOUT_MS, null, now()));
+    for (int i = 0; i < count; i++) {
+      ok(core.clients().add(id, producer, FIRST, now()));
+      ok(core.clients().end(id, producer, true, false, now()));
+      writeMarkers();
+    }
+  }
+
+  @Test
+  void aKeyStaysForTheMinimumWindowAndNewKeysAreRejectedInstead() {
+    limitIdleIds(10_000, IdRetention.DEFAULT);
+    runTransactions(ID, 1);
+    int keys = 0;
+    for (; memory.used() <= 10_000; keys++) {
+      commitWrite(KEY + keys, "greedy");
+    }
+    long committedMs = nowMs;
+    tick(59_999);
+    failOver();
+    rejected(OVERLOADED, begin(KEY, "greedy", 1, 1));
+    assertThat(IntStream.range(0, keys)).allMatch(i -> ok(begin(KEY + i, "greedy", 1, 2)).result() != null);
+    commitWrite(KEY + "other", "modest");
+    ok(core.describe(ID));
+    assertThat(memory.rejectedKeys()).isEqualTo(1);
+    assertThat(core.counts().oldestKeyMs()).isEqualTo(committedMs);
+
+    nowMs += 1_001;
+    commitWrite(KEY, "greedy");
+    WriteStart evicted = ok(begin(KEY + 0, "greedy", 1, 2));
+    assertThat(evicted.result()).isNull();
+    assertThat(evicted.windowMs()).isEqualTo(61_000);
+  }
+
+  @Test
+  void idsThatWereUsedAtMostOnceAreEvictedBeforeReusedOnes() {
+    limitIdleIds(50_000, IdRetention.DEFAULT);
+    IntStream.range(0, 70).forEach(i -> runTransactions("reused-" + i, 2));
+    runTransactions(ID, 1);
+    IntStream.range(0, 500).forEach(i -> runTransactions("unused-" + i, 0));
+    ok(core.describe(ID));
+    failOver();
+    IntStream.range(0, 500).forEach(i -> runTransactions("once-" + i, 1));
+    tick(0);
+    IntStream.range(0, 70).forEach(i -> ok(core.describe("reused-" + i)));
+    assertThat(memory.used()).isLessThanOrEqualTo(50_000);
+
+    IntStream.range(70, 500).forEach(i -> runTransactions("reused-" + i, 2));
+    ok(core.describe("reused-499"));
+  }
+
+  @Test
+  void expiredIdsAndKeysAreDeletedFromTheLog() {
+    limitIdleIds(50_000, new IdRetention(5_000, 2_000, 60_000));
+    runTransactions(ID, 2);
+    commitWrite(KEY, "");
+    tick(2_000);
+    assertThat(ok(begin(KEY, "", 1, 2))).isEqualTo(new WriteStart(null, "result", 2_000));
+    tick(1);
+    assertThat(core.counts().ids()).isEqualTo(1);
+    tick(3_000);
+    failOver();
+    assertThat(core.counts().ids()).isZero();
+    assertThat(memory.used()).isZero();
   }
 
   @Test

@@ -92,6 +92,7 @@ public record NodeConfig(
         + "write. The transaction's coordinator enforces it, so it should be the same on all brokers.")
     int transactionMaxTimeoutMs,
     @Valid @Name("") @DefaultValue WebhookSettings webhooks,
+    @Valid @Name("") @DefaultValue IdempotencySettings idempotency,
     @Name("console.enabled") @DefaultValue("true")
     @Doc("Whether a broker serves the web console at `/console` and accepts its session cookies.") boolean console,
     @Name("http.api.dialect")

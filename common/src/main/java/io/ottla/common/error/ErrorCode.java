@@ -104,7 +104,7 @@ public enum ErrorCode {
   NOT_AUTHORIZED(Outcome.REFUSED, false),
   /** A quota is exceeded, or too many authentications have failed. */
   THROTTLED(Outcome.REFUSED, true),
-  /** The broker receives more produce requests than it can serve. */
+  /** The broker receives more produce requests than it can serve, or more idempotency keys than it can keep. */
   OVERLOADED(Outcome.REFUSED, true),
   /** The cluster's metadata level (metadata version) is too low, or a node does not support the requested level. */
   UNSUPPORTED_LEVEL(Outcome.REFUSED, false),
@@ -201,6 +201,8 @@ public enum ErrorCode {
   SESSION_FENCED(Outcome.REFUSED, false),
   /** The request does not have the next sequence number of its producer session. */
   SESSION_SEQUENCE_GAP(Outcome.REFUSED, false),
+  /** A leader or coordinator has no memory for a new idempotency key or producer session, and has sent OVERLOADED. */
+  TOO_MANY_KEYS(Outcome.REFUSED, true),
   /** The partition does not end at the offset that a conditional write expects. */
   OFFSET_MISMATCH(Outcome.REFUSED, false),
   /** Compaction has removed the record at this offset. */

@@ -68,6 +68,7 @@ public record HttpError(int status, int errorCode) {
       case THROTTLED -> new HttpError(429, 42901);
       // Not 503, after which Tomcat closes the connection: reconnecting clients would add to the load.
       case OVERLOADED -> new HttpError(429, 42902);
+      case TOO_MANY_KEYS -> new HttpError(429, 42903);
       case INTERNAL -> new HttpError(500, 500);
       case STORAGE_ERROR -> new HttpError(500, 50002);
       case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT, INDETERMINATE, STORAGE_FULL ->

@@ -16,6 +16,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -116,7 +117,7 @@ public final class AtomicRequest {
         throw rejection(e);
       }
       commit(producer, stored);
-      return new AtomicWriteResult(results, false);
+      return new AtomicWriteResult(results, false, windowMs(start));
     }
   }
 
@@ -163,7 +164,12 @@ public final class AtomicRequest {
 
   private AtomicWriteResult replay(WriteStart start) {
     return new AtomicWriteResult(StoredResult.decode(Objects.requireNonNull(start.result()), command.topics(), routing),
-        true);
+        true, windowMs(start));
+  }
+
+  /** Below level 4, a coordinator that evicts keys at any time can take over, so no window holds. */
+  private long windowMs(WriteStart start) {
+    return router.image().level() >= MetadataLevel.RELEASE_0_3 ? start.windowMs() : 0;
   }
 
   /** Starts the transaction, and waits while an earlier request with the same key is in progress. */
@@ -178,6 +184,9 @@ public final class AtomicRequest {
         return context.transactions().call(new TransactionCall.BeginWrite(id, context.user(), write,
             Math.min(command.timeoutMs(), MAX_TIMEOUT_MS), participants));
       } catch (OttlaException e) {
+        if (e.code() == ErrorCode.OVERLOADED) {
+          throw ErrorCode.TOO_MANY_KEYS.exception(e.getMessage());
+        }
         if (e.code() != ErrorCode.CONCURRENT_TRANSACTIONS) {
           throw rejection(e);
         }

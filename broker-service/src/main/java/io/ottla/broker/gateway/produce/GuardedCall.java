@@ -122,6 +122,10 @@ final class GuardedCall {
   }
 
   private boolean isRetriable(ErrorCode code) {
+    // Memory for a key can take a minute to become free. Only an unknown outcome is worth waiting for.
+    if (code == ErrorCode.OVERLOADED) {
+      return unknown != null;
+    }
     // A batch with a stale partition count has to be routed again, which only the whole request can do.
     return (code != ErrorCode.STALE_PARTITION_COUNT || bytes == 0)
         && (LeaderRouter.isRetriableRejection(code) || LeaderRouter.isRetriableAfterUnknown(code, false));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,8 @@ public final class GuardedRequest {
   private final GuardedRouting routing;
   private final GuardedCalls calls;
   private final GuardedResults outcome;
+  /** The shortest window that a leader has stated. The threads that receive the responses update it. */
+  private final AtomicLong windowMs = new AtomicLong();
   private ProduceCommand command;
   private SchemaCheck schema = SchemaCheck.PASSED;
   /** The reason to reject the whole request, unless it turns out to be a replay. */
@@ -107,7 +110,7 @@ public final class GuardedRequest {
       outcome.failRemaining(ErrorCode.STALE_PARTITION_COUNT,
           "Partitions were added to the topic, and this broker has not yet received them. Retry the request.");
     }
-    return outcome.finish();
+    return outcome.finish(windowMs.get());
   }
 
   private void reserve(HeldMemory memory) {
@@ -230,7 +233,15 @@ public final class GuardedRequest {
     WriteGuard wanted = marker.at(0, count);
     int known = existingPartitions;
     calls.add(new GuardedCall(id, 0, GuardOptions.ANY_OFFSET, false,
-        (leader, timeoutMs) -> leader.lookUp(id, wanted, known, timeoutMs), listener));
+        (leader, timeoutMs) -> leader.lookUp(id, wanted, known, timeoutMs).thenApply(this::unwrap), listener));
+  }
+
+  private GuardedOutcome unwrap(GuardedOutcome response) {
+    if (response instanceof GuardedOutcome.WithWindow(GuardedOutcome inner, long statedMs)) {
+      windowMs.updateAndGet(shortest -> shortest == 0 ? statedMs : Math.min(shortest, statedMs));
+      return inner;
+    }
+    return response;
   }
 
   private void lookedUp(GuardedWrite write, GuardedOutcome found) {
@@ -265,7 +276,7 @@ public final class GuardedRequest {
     GuardOptions options =
         new GuardOptions(expectedOffset(write), count > 0 && count == committedCount, existingPartitions);
     calls.add(new GuardedCall(id, batch.remaining(), options.expectedOffset(), !write.isLastBatch(),
-        (leader, timeoutMs) -> leader.appendGuarded(id, batch.duplicate(), options, timeoutMs),
+        (leader, timeoutMs) -> leader.appendGuarded(id, batch.duplicate(), options, timeoutMs).thenApply(this::unwrap),
         (result, unknown) -> appended(write, options, result,
             unknown != null ? unknown : unknownBeforeReroute.get(write.partition()))));
   }

@@ -66,6 +66,7 @@ final class GuardedResults {
             : "partition " + condition.partition() + " of the topic with id " + condition.topicId(), end);
       }
       case GuardedOutcome.Plain _ -> throw new IllegalArgumentException(decision + " concerns only one batch");
+      case GuardedOutcome.WithWindow _ -> throw new IllegalArgumentException(decision + " is not unwrapped");
     }
   }
 
@@ -103,13 +104,15 @@ final class GuardedResults {
   }
 
   /** Returns the results with their {@link GuardReceipt}, or throws the error of the whole request. */
-  RecordResults finish() {
+  RecordResults finish(long windowMs) {
     if (rejection != null) {
       throw rejection;
     }
     if (original != null) {
-      return original.with(new GuardReceipt(topicId, !mayHaveWritten || original.isEmpty(), supersededBy));
+      return original.with(new GuardReceipt(topicId, !mayHaveWritten || original.isEmpty(), supersededBy, windowMs));
     }
+    boolean mayExist = mayHaveWritten || IntStream.range(0, results.size()).mapToObj(results::failure)
+        .anyMatch(failed -> failed == null || failed.code().outcome() != Outcome.REFUSED);
     boolean found = false;
     boolean complete = !revalidated;
     for (int i = 0; i < results.size(); i++) {
@@ -117,13 +120,19 @@ final class GuardedResults {
       if (failed == null) {
         found = true;
       } else if (failed.code() == ErrorCode.IDEMPOTENCY_KEY_IN_USE
-          || (failed.code() == ErrorCode.IDEMPOTENCY_KEY_REUSED && !mayHaveWritten)) {
-        throw failed.code().exception(failed.message());
+          || (failed.code() == ErrorCode.IDEMPOTENCY_KEY_REUSED && !mayHaveWritten)
+          || (failed.code() == ErrorCode.OVERLOADED && !mayExist)) {
+        throw new KeyRejection(failed, windowMs);
       } else {
+        if (failed.code() == ErrorCode.OVERLOADED) {
+          // Clients expect that 429 has written nothing, and retry single records only after a 503 code.
+          results.failed(i, new RecordResult.Failed(failed.partition(), ErrorCode.BUSY, failed.message()));
+        }
         // A record that is permanently rejected was not part of the original write either.
         complete &= failed.code().outcome() == Outcome.REFUSED && !failed.code().retriable();
       }
     }
-    return results.with(new GuardReceipt(topicId, found && complete && !mayHaveWritten, GuardReceipt.NOT_SUPERSEDED));
+    return results
+        .with(new GuardReceipt(topicId, found && complete && !mayHaveWritten, GuardReceipt.NOT_SUPERSEDED, windowMs));
   }
 }

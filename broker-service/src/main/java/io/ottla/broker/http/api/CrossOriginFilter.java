@@ -26,8 +26,9 @@ public final class CrossOriginFilter extends CorsFilter {
       "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Last-Stable-Offset",
       "Log-Start-Offset",
       "Unavailable-Partitions", "Metadata-Level",
-      "Group-Generation", "Offset-Reset", "Offset-Skip", "Poll-Id", "Idempotency-Replayed", "Producer-Epoch",
-      "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location", "Schema-Version");
+      "Group-Generation", "Offset-Reset", "Offset-Skip", "Poll-Id", "Idempotency-Replayed", GuardHeaders.WINDOW,
+      "Producer-Epoch", "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location",
+      "Schema-Version");
 
   /** Request attribute that is set if a web page of an origin that is not allowed tries to change something. */
   private static final String FOREIGN = "io.ottla.origin.foreign";

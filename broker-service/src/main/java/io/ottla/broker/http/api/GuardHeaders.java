@@ -3,6 +3,7 @@ package io.ottla.broker.http.api;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.produce.GuardReceipt;
 import io.ottla.broker.gateway.produce.GuardRejection;
+import io.ottla.broker.gateway.produce.KeyRejection;
 import io.ottla.broker.gateway.produce.ProduceCommand;
 import io.ottla.broker.gateway.produce.ProduceGuard;
 import io.ottla.broker.gateway.produce.RecordResult;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class GuardHeaders {
   private static final String KEY = "Idempotency-Key";
   public static final String REPLAYED = "Idempotency-Replayed";
+  public static final String WINDOW = "Idempotency-Window-Ms";
   private static final String ID = "Producer-Id";
   private static final String EPOCH = "Producer-Epoch";
   private static final String SEQUENCE = "Producer-Seq";
@@ -137,6 +139,7 @@ public final class GuardHeaders {
     if (receipt.replayed()) {
       response.setHeader(REPLAYED, "true");
     }
+    setWindow(receipt.windowMs(), response);
     int last = results.size() - 1;
     boolean written = last >= 0 && results.failure(last) == null;
     if (session != null && (written || receipt.isSuperseded())) {
@@ -149,6 +152,9 @@ public final class GuardHeaders {
   }
 
   private void describe(OttlaException failure, HttpServletResponse response) {
+    if (failure instanceof KeyRejection rejection) {
+      setWindow(rejection.windowMs(), response);
+    }
     if (failure.code() == ErrorCode.IDEMPOTENCY_KEY_IN_USE) {
       response.setHeader("Retry-After", "1");
     } else if (failure instanceof GuardRejection rejection) {
@@ -160,6 +166,12 @@ public final class GuardHeaders {
         response.setHeader("Producer-Expected-Seq", Long.toString(rejection.current()));
         response.setHeader("Producer-Received-Seq", Long.toString(Objects.requireNonNull(session).sequence()));
       }
+    }
+  }
+
+  private void setWindow(long windowMs, HttpServletResponse response) {
+    if (key != null) {
+      response.setHeader(WINDOW, Long.toString(windowMs));
     }
   }
 

@@ -104,6 +104,8 @@ final class ForwardedGuardedAppend {
       case GuardedOutcome.SequenceGap(long expected) -> response(Response.SEQUENCE_GAP, expected);
       case GuardedOutcome.Fenced(long epoch) -> response(Response.FENCED, epoch);
       case GuardedOutcome.OffsetMismatch(long endOffset) -> response(Response.OFFSET_MISMATCH, endOffset);
+      case GuardedOutcome.WithWindow(GuardedOutcome inner, long windowMs) ->
+          GuardedMessages.write(new GuardedMessages.WithWindow(windowMs, encode(inner)));
     };
   }
 

@@ -7,13 +7,22 @@ import io.ottla.common.wire.replica.GuardedMessages;
 import io.ottla.common.wire.replica.GuardedMessages.Response;
 import java.io.IOException;
 
-/** Converts a leader's {@link Response} to the outcome of a guarded append or lookup. */
+/** Converts a leader's response to the outcome of a guarded append or lookup. */
 final class GuardedResponses {
 
   private GuardedResponses() {
   }
 
   static GuardedOutcome parse(byte[] body) {
+    GuardedMessages.WithWindow wrapped = GuardedMessages.withWindow(body);
+    return wrapped == null ? parseUnwrapped(body)
+        : new GuardedOutcome.WithWindow(parseUnwrapped(wrapped.response().array()), wrapped.windowMs());
+  }
+
+  private static GuardedOutcome parseUnwrapped(byte[] body) {
+    if (!GuardedMessages.isGuarded(body)) {
+      return new GuardedOutcome.Plain(PeerPartitionService.appendOutcome(body));
+    }
     try {
       Response response = GuardedMessages.response(body);
       return switch (response.kind()) {

@@ -116,7 +116,7 @@ public final class PeerPartitionService implements PartitionService {
         options.knownPartitions(), clients);
     return peer.call(ReplicaCalls.GUARDED_APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
         _ -> new ByteBuffer[] {GuardedMessages.write(request), payload}).handle((response, failure) -> {
-          if (response != null && response.ok() && GuardedMessages.isGuarded(response.body())) {
+          if (response != null && response.ok()) {
             return GuardedResponses.parse(response.body());
           }
           // A lookup has no side effects, so a lost response is the same as an unreachable leader.
@@ -137,8 +137,12 @@ public final class PeerPartitionService implements PartitionService {
       ErrorReply error = response.error();
       return new AppendOutcome.Failed(error.code(), error.message());
     }
+    return appendOutcome(response.body());
+  }
+
+  static AppendOutcome appendOutcome(byte[] body) {
     try {
-      List<ForwardAppendResponse.Item> items = BinaryHeaders.appendResponse(response.body()).items();
+      List<ForwardAppendResponse.Item> items = BinaryHeaders.appendResponse(body).items();
       if (items.size() != 1) {
         throw new IOException("expected one result for one batch, but got " + items.size());
       }

@@ -90,8 +90,7 @@ public final class GuardFile {
         if (chunk.get() == MARK) {
           mark = new Mark(chunk.getLong(), chunk.getInt());
           markEnd = slots * SLOT_BYTES;
-          state.restoreBounds(new GuardState.Bounds(new GuardLimits(chunk.getLong(), chunk.getInt()), chunk.getLong(),
-              chunk.getLong()));
+          state.restoreBounds(readBounds(chunk));
         } else {
           restoreEntry(chunk, state);
         }
@@ -100,6 +99,16 @@ public final class GuardFile {
       appendable = markEnd == file.size();
     }
     return mark;
+  }
+
+  /** Earlier releases wrote zeros after the high watermark, and ignore those bytes. */
+  private static GuardState.Bounds readBounds(ByteBuffer slot) {
+    long windowMs = slot.getLong();
+    int maxKeys = slot.getInt();
+    long expiredAtMs = slot.getLong();
+    long highWatermark = slot.getLong();
+    return new GuardState.Bounds(new GuardLimits(windowMs, maxKeys, slot.get() == 0), expiredAtMs, highWatermark,
+        slot.getLong(), slot.getLong());
   }
 
   private static void restoreEntry(ByteBuffer slot, GuardState state) {
@@ -169,7 +178,8 @@ public final class GuardFile {
     GuardState.Bounds bounds = state.bounds();
     seal(nextSlot(chunks).put(MARK).putLong(mark.offset()).putInt(mark.epochBefore())
         .putLong(bounds.limits().windowMs()).putInt(bounds.limits().maxKeys()).putLong(bounds.expiredAtMs())
-        .putLong(bounds.highWatermark()));
+        .putLong(bounds.highWatermark()).put((byte) (bounds.limits().strict() ? 0 : 1))
+        .putLong(bounds.forgottenKeyMs()).putLong(bounds.evictedSessionMs()));
     return chunks;
   }
 

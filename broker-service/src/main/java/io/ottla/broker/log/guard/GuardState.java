@@ -1,5 +1,8 @@
 package io.ottla.broker.log.guard;
 
+import io.ottla.broker.log.guard.MinimumWindow.Young;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.WriteGuard;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -7,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The deduplication state of one log: an in-memory index of the markers of its guarded batches. Every replica derives
  * it from its own log, so a new leader needs no scan. Replicas differ only in the entries that they have evicted.
+ * No replica evicts an entry within the {@link MinimumWindow}; the leader {@linkplain #admit rejects} new ones instead.
  *
  * <p>Thread-safe, because the cleaner, the retention thread and the appends of other logs also use it. No method
  * performs I/O.
@@ -16,19 +20,24 @@ public final class GuardState {
   /** The minimum time for which a key stays in memory. It exceeds the time for which a broker retries a batch. */
   static final long RETRY_MS = 15 * 60_000L;
   private static final int MAX_ONE_TIME_KEYS = 100_000;
-  /**
-   * Under memory pressure, the one-time keys beyond this number are evicted first. After that, the largest table of the
-   * log evicts entries.
-   */
+  /** Under memory pressure, the one-time keys beyond this number are evicted first. */
   private static final int RESERVED_ONE_TIME_KEYS = 1_000;
+  /** A user with fewer keys in a log, or a log with fewer sessions, may use the budget's reserve. */
+  static final int LIGHT_ENTRIES = 64;
 
   private final GuardBudget budget;
   private final long seed;
+  private final MinimumWindow window;
   private @Nullable Tables tables;
   private GuardLimits limits = GuardLimits.NONE;
   private long expiredAtMs;
   /** The highest base offset of a request whose session was evicted, or -1. */
   private long evictedSessionOffset = -1;
+  /** The latest time of a request whose session was evicted, or 0. */
+  private long evictedSessionMs;
+  /** The latest receipt time of a key that was removed, except by a truncation, or 0. */
+  private long forgottenKeyMs;
+  private long sessionBytes;
   private volatile long highWatermark;
   private volatile long bytes;
 
@@ -49,7 +58,8 @@ public final class GuardState {
    *
    * @param expiredAtMs the time of the last call of {@link #expire}
    */
-  record Bounds(GuardLimits limits, long expiredAtMs, long highWatermark) {}
+  record Bounds(GuardLimits limits, long expiredAtMs, long highWatermark, long forgottenKeyMs,
+      long evictedSessionMs) {}
 
   /**
    * The size of the state, for metrics.
@@ -64,6 +74,7 @@ public final class GuardState {
   public GuardState(GuardBudget budget, long seed) {
     this.budget = budget;
     this.seed = seed;
+    this.window = new MinimumWindow(budget);
   }
 
   /**
@@ -79,7 +90,46 @@ public final class GuardState {
     };
   }
 
-  /** Adds the batch at the end of the log, and evicts the entries that exceed a limit. */
+  /**
+   * Checks that a leader may append a batch that {@link #match} has found to be new.
+   *
+   * @throws OttlaException OVERLOADED if the batch starts a key or a session that the state cannot take
+   */
+  public void admit(WriteGuard guard) {
+    budget.enforce();
+    String reason = rejection(guard);
+    if (reason != null) {
+      budget.rejected();
+      throw ErrorCode.OVERLOADED.exception(reason);
+    }
+  }
+
+  private synchronized @Nullable String rejection(WriteGuard guard) {
+    if (guard instanceof WriteGuard.Key key) {
+      KeyTable keys = tables == null ? null : tables.of(key);
+      return (keys != null && keys.contains(key.digest()))
+          || budget.hasRoom(keys == null || keys.keysOf(key.user()) < LIGHT_ENTRIES) ? null
+              : "The leader has no memory for more idempotency keys and conditional writes, because it keeps each for "
+                  + "at least " + budget.minWindowMs() + " ms. Retry the request, or increase the brokers' heap.";
+    }
+    if (tables != null && tables.sessions().contains(guard.digest())) {
+      return null;
+    }
+    if (evictedSessionMs > 0 && guard.timeMs() - evictedSessionMs < SessionTable.IDLE_MS) {
+      return "The leader has evicted producer sessions for lack of memory, so it cannot tell a new Producer-Id from a "
+          + "retry until they have expired. Use an idempotency key, or increase the brokers' heap.";
+    }
+    return budget.hasRoomForSession(tables == null || tables.sessions().sessions() < LIGHT_ENTRIES) ? null
+        : "The leader has no memory for more producer sessions. Retry the request, reuse a Producer-Id with a higher "
+            + "epoch, or increase the brokers' heap.";
+  }
+
+  /** Returns the window that currently holds: the state has every key that was received less than this long ago. */
+  public synchronized long windowMs(long nowMs) {
+    return forgottenKeyMs == 0 ? limits.windowMs() : Math.clamp(nowMs - forgottenKeyMs, 1, limits.windowMs());
+  }
+
+  /** Adds the batch at the end of the log, and evicts the entries that exceed a limit. Never fails and never waits. */
   public void add(GuardEntry entry) {
     int evicted = insert(entry);
     if (evicted > 0) {
@@ -102,45 +152,60 @@ public final class GuardState {
       case WriteGuard.Key key -> tables.of(key).add(key, entry.baseOffset(), entry.count());
       case WriteGuard.Session _ -> tables.sessions().add(entry, highWatermark);
     }
+    window.added(entry);
     return applyLimits(tables);
   }
 
-  /** Returns the number of clients' keys and sessions that it has evicted. */
+  /** Returns the number of clients' keys that it has evicted. */
   private int applyLimits(Tables all) {
     int evicted = 0;
-    for (; all.keys().keys() > limits.maxKeys(); evicted++) {
-      all.keys().evict();
+    while (all.keys().keys() > limits.maxKeys()
+        && all.keys().evictFromLargest(limits.strict() ? Young.NONE : window.young(limits.windowMs()))) {
+      evicted++;
     }
-    for (; all.sessions().sessions() > SessionTable.MAX_SESSIONS; evicted++) {
-      evictSession(all);
-    }
-    while (all.oneTimeKeys().keys() > MAX_ONE_TIME_KEYS) {
-      all.oneTimeKeys().evict();
+    boolean progress = true;
+    while (progress && all.oneTimeKeys().keys() > MAX_ONE_TIME_KEYS) {
+      progress = all.oneTimeKeys().evictFromLargest(window.young(RETRY_MS));
     }
     account();
     return evicted;
   }
 
-  /** Evicts about 1% of the state, and at least one entry, because the broker's budget is exceeded. */
-  synchronized void shrink() {
+  /**
+   * Evicts about 1% of the state, and at least one entry, because the broker's budget is full. Returns false if it has
+   * run out of entries that may be evicted.
+   */
+  synchronized boolean shrink() {
     long target = bytes - Math.max(1, bytes / 100);
-    while (tables != null && tables.bytes() > Math.max(0, target)) {
-      if (tables.oneTimeKeys().keys() > RESERVED_ONE_TIME_KEYS
-          || tables.oneTimeKeys().bytes() >= Math.max(tables.keys().bytes(), tables.sessions().bytes())) {
-        tables.oneTimeKeys().evict();
-      } else if (tables.sessions().bytes() > tables.keys().bytes()) {
-        evictSession(tables);
-        budget.evicted(1);
-      } else {
-        tables.keys().evict();
-        budget.evicted(1);
-      }
+    Young keys = window.young(limits.windowMs());
+    Young others = window.young(Long.MAX_VALUE);
+    boolean progress = tables != null;
+    while (progress && tables != null && tables.bytes() > target) {
+      KeyTable oneTime = tables.oneTimeKeys();
+      boolean oneTimeFirst = oneTime.keys() > RESERVED_ONE_TIME_KEYS || oneTime.bytes() >= tables.keys().bytes();
+      progress =
+          (oneTimeFirst && oneTime.evictAny(others)) || (budget.mustEvictSessions() && evictSession(tables, others))
+              || evictKey(tables, keys) || oneTime.evictAny(others);
+      account();
     }
-    account();
+    return progress;
   }
 
-  private void evictSession(Tables all) {
-    evictedSessionOffset = Math.max(evictedSessionOffset, all.sessions().evict());
+  private boolean evictKey(Tables all, Young young) {
+    boolean evicted = all.keys().evictAny(young);
+    budget.evicted(evicted ? 1 : 0);
+    return evicted;
+  }
+
+  private boolean evictSession(Tables all, Young young) {
+    GuardEntry last = all.sessions().evict(young);
+    if (last == null) {
+      return false;
+    }
+    evictedSessionOffset = Math.max(evictedSessionOffset, last.baseOffset());
+    evictedSessionMs = Math.max(evictedSessionMs, last.guard().timeMs());
+    budget.evicted(1);
+    return true;
   }
 
   /** Returns whether a session was evicted that may have had a request at or after the offset. */
@@ -149,6 +214,14 @@ public final class GuardState {
   }
 
   private void account() {
+    if (tables != null) {
+      forgottenKeyMs = Math.max(forgottenKeyMs, tables.keys().forgottenMs());
+    }
+    long sessions = tables == null ? 0 : tables.sessions().bytes();
+    if (sessions != sessionBytes) {
+      budget.addSessionBytes(sessions - sessionBytes);
+      sessionBytes = sessions;
+    }
     long before = bytes;
     long after = tables == null ? 0 : tables.bytes();
     if (after != before) {
@@ -182,8 +255,10 @@ public final class GuardState {
    * @param nowMs the lower bound of the current time
    */
   public synchronized void expire(long nowMs) {
+    window.tick();
     if (tables != null) {
-      tables.sessions().prune(highWatermark);
+      tables.sessions().prune(highWatermark, budget.mustTrimSessions() ? window.young(Long.MAX_VALUE) : Young.ALL);
+      budget.evicted(applyLimits(tables));
     }
     removeExpired(nowMs);
   }
@@ -210,6 +285,7 @@ public final class GuardState {
   synchronized void truncate(long offset) {
     highWatermark = Math.min(highWatermark, offset);
     evictedSessionOffset = Math.min(evictedSessionOffset, offset - 1);
+    window.truncate(offset);
     if (tables != null) {
       tables.keys().truncate(offset);
       tables.oneTimeKeys().truncate(offset);
@@ -222,12 +298,20 @@ public final class GuardState {
   synchronized void clear() {
     highWatermark = 0;
     evictedSessionOffset = -1;
+    window.truncate(0);
     tables = null;
     account();
   }
 
-  /** Returns whether the state contains the batch at this offset, in which case compaction must keep its marker. */
+  /**
+   * Returns whether compaction must keep the marker of the batch at this offset. It also keeps the markers of evicted
+   * sessions until they expire, so that a replica that copies the log learns their last requests.
+   */
   public synchronized boolean holds(WriteGuard guard, long baseOffset) {
+    if (guard instanceof WriteGuard.Session && guard.timeMs() <= evictedSessionMs
+        && guard.timeMs() >= expiredAtMs - SessionTable.IDLE_MS) {
+      return true;
+    }
     return tables != null && (guard instanceof WriteGuard.Key key ? tables.of(key).holds(key.digest(), baseOffset)
         : tables.sessions().holds(guard.digest(), baseOffset));
   }
@@ -247,7 +331,7 @@ public final class GuardState {
   }
 
   synchronized Bounds bounds() {
-    return new Bounds(limits, expiredAtMs, highWatermark);
+    return new Bounds(limits, expiredAtMs, highWatermark, forgottenKeyMs, evictedSessionMs);
   }
 
   /**
@@ -255,6 +339,8 @@ public final class GuardState {
    */
   synchronized void restoreBounds(Bounds bounds) {
     highWatermark = bounds.highWatermark();
+    forgottenKeyMs = Math.max(forgottenKeyMs, bounds.forgottenKeyMs());
+    evictedSessionMs = Math.max(evictedSessionMs, bounds.evictedSessionMs());
     configure(bounds.limits());
     removeExpired(bounds.expiredAtMs());
     limits = GuardLimits.NONE;

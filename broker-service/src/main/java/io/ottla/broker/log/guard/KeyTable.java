@@ -1,5 +1,6 @@
 package io.ottla.broker.log.guard;
 
+import io.ottla.broker.log.guard.MinimumWindow.Young;
 import io.ottla.common.record.WriteGuard;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +35,7 @@ final class KeyTable {
   private int keys;
   /** All runs before this one are tombstones. */
   private int first;
+  private long forgottenMs;
 
   /** One user's number of keys, and the ends of the queue of that user's runs. */
   private static final class Owner {
@@ -57,6 +59,20 @@ final class KeyTable {
 
   long bytes() {
     return keys == 0 ? 0 : BASE_BYTES + (long) runs.live() * RUN_BYTES + (long) owners.size() * USER_BYTES;
+  }
+
+  int keysOf(int user) {
+    Owner owner = owners.get(user);
+    return owner == null ? 0 : owner.keys;
+  }
+
+  boolean contains(UUID digest) {
+    return runs.newest(digest) != NONE;
+  }
+
+  /** Returns the latest receipt time of a run that was evicted, has expired or was deleted, or 0 if there is none. */
+  long forgottenMs() {
+    return forgottenMs;
   }
 
   /** Returns the receipt time of the first key in log order, or {@link Long#MAX_VALUE} if there is no key. */
@@ -150,17 +166,42 @@ final class KeyTable {
     return run != NONE;
   }
 
-  /** Removes the oldest key of the user with the most keys, with all of its runs. The table must not be empty. */
-  void evict() {
-    Owner owner = evictionOrder.first();
+  /** Removes the oldest key of the user with the most keys, unless it is young. Returns whether it removed the key. */
+  boolean evictFromLargest(Young young) {
+    return keys > 0 && evict(evictionOrder.first(), young);
+  }
+
+  /** Like {@link #evictFromLargest}, but continues with the next user as long as the key is young. */
+  boolean evictAny(Young young) {
+    for (Owner owner : evictionOrder) {
+      if (evict(owner, young)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean evict(Owner owner, Young young) {
     while (!runs.isLive(owner.oldest)) {
       owner.oldest = runs.nextOfUser(owner.oldest);
     }
-    for (int run = runs.newestLike(owner.oldest); run != NONE; run = runs.older(run)) {
-      runs.remove(run);
+    int newest = runs.newestLike(owner.oldest);
+    for (int run = newest; run != NONE; run = runs.older(run)) {
+      if (young.contains(runs.timeMs(run), runs.baseOffset(run))) {
+        return false;
+      }
+    }
+    for (int run = newest; run != NONE; run = runs.older(run)) {
+      forget(run);
     }
     countKey(runs.user(owner.oldest), -1);
     tidy();
+    return true;
+  }
+
+  private void forget(int run) {
+    forgottenMs = Math.max(forgottenMs, runs.timeMs(run));
+    runs.remove(run);
   }
 
   /** Removes the leading runs that were received before the given time. */
@@ -176,7 +217,7 @@ final class KeyTable {
   private void removeLeading(IntPredicate obsolete) {
     for (; first < runs.size() && (!runs.isLive(first) || obsolete.test(first)); first++) {
       if (runs.isLive(first)) {
-        runs.remove(first);
+        forget(first);
         if (runs.newestLike(first) == NONE) {
           countKey(runs.user(first), -1);
         }

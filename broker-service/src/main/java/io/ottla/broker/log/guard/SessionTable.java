@@ -1,5 +1,6 @@
 package io.ottla.broker.log.guard;
 
+import io.ottla.broker.log.guard.MinimumWindow.Young;
 import io.ottla.common.record.WriteGuard;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The producer sessions of one log, in least-recently-written order. Each session keeps its last five committed
@@ -14,7 +16,6 @@ import java.util.function.Consumer;
  */
 final class SessionTable {
 
-  static final int MAX_SESSIONS = 10_000;
   static final long IDLE_MS = 86_400_000L;
   /** The number of most recent requests for which a retry gets the original offsets. */
   static final int REPLAYED = 5;
@@ -36,6 +37,10 @@ final class SessionTable {
 
   long bytes() {
     return (long) sessions.size() * SESSION_BYTES + (long) requests * REQUEST_BYTES;
+  }
+
+  boolean contains(UUID digest) {
+    return sessions.containsKey(digest);
   }
 
   GuardMatch match(WriteGuard.Session request) {
@@ -75,23 +80,31 @@ final class SessionTable {
     sessions.putLast(digest, history);
     history.add(entry);
     requests++;
-    prune(history, highWatermark);
+    prune(history, REPLAYED, highWatermark);
   }
 
-  private void prune(List<GuardEntry> history, long highWatermark) {
-    while (history.size() > MAX_HISTORY
-        || (history.size() > REPLAYED && history.get(REPLAYED).endOffset() <= highWatermark)) {
+  private void prune(List<GuardEntry> history, int kept, long highWatermark) {
+    while (history.size() > MAX_HISTORY || (history.size() > kept && history.get(kept).endOffset() <= highWatermark)) {
       history.removeFirst();
       requests--;
     }
   }
 
-  /** Removes the requests that no truncation can make relevant again. */
-  void prune(long highWatermark) {
+  /**
+   * Removes the requests that no truncation can make relevant again.
+   *
+   * @param active selects the sessions that keep five committed requests. The others keep only the last one, which is
+   *     enough to recognize every retry.
+   */
+  void prune(long highWatermark, Young active) {
     for (ArrayList<GuardEntry> history : sessions.values()) {
-      prune(history, highWatermark);
+      prune(history, isYoung(history, active) ? REPLAYED : 1, highWatermark);
       history.trimToSize();
     }
+  }
+
+  private static boolean isYoung(List<GuardEntry> history, Young young) {
+    return young.contains(history.getLast().guard().timeMs(), history.getLast().baseOffset());
   }
 
   boolean holds(UUID digest, long baseOffset) {
@@ -99,19 +112,20 @@ final class SessionTable {
     return history != null && history.stream().anyMatch(entry -> entry.baseOffset() == baseOffset);
   }
 
-  /**
-   * Removes the session that has been idle longest, and returns the base offset of its last request. The table must not
-   * be empty.
-   */
-  long evict() {
+  /** Removes the session that has been idle longest, unless it is young. Returns its last request, or null. */
+  @Nullable
+  GuardEntry evict(Young young) {
+    if (sessions.isEmpty() || isYoung(sessions.firstEntry().getValue(), young)) {
+      return null;
+    }
     List<GuardEntry> history = sessions.pollFirstEntry().getValue();
     requests -= history.size();
-    return history.getLast().baseOffset();
+    return history.getLast();
   }
 
   void expire(long nowMs) {
     while (!sessions.isEmpty() && sessions.firstEntry().getValue().getLast().guard().timeMs() < nowMs - IDLE_MS) {
-      evict();
+      evict(Young.NONE);
     }
   }
 

@@ -119,6 +119,12 @@ class AtomicWriteApiTest {
   }
 
   @Test
+  void onlyAKeyedResponseStatesTheWindow() throws Exception {
+    assertThat(post("", ONE, "Idempotency-Key", "k").headers().firstValue("Idempotency-Window-Ms")).contains("90000");
+    assertThat(post("", ONE).headers().firstValue("Idempotency-Window-Ms")).isEmpty();
+  }
+
+  @Test
   void theFingerprintCoversTheBodyAndTheKeyFormatButNotTheTimeout() throws Exception {
     post("", ONE, "Idempotency-Key", "k");
     assertThat(post("?timeout=9", ONE, "Idempotency-Key", "\"k\"").headers().firstValue("Idempotency-Replayed"))
@@ -138,7 +144,7 @@ class AtomicWriteApiTest {
   @CsvSource({"IDEMPOTENCY_KEY_IN_USE,40910,unknown,1", "CONCURRENT_TRANSACTIONS,40913,refused,1",
       "ILLEGAL_GROUP_STATE,40903,refused,never",
       "INDETERMINATE,50003,unknown,1", "IDEMPOTENCY_KEY_REUSED,42210,refused,never",
-      "UNKNOWN_TOPIC,40401,refused,never"})
+      "UNKNOWN_TOPIC,40401,refused,never", "TOO_MANY_KEYS,42903,refused,1"})
   void anErrorReportsItsOutcomeAndWhetherToRetry(ErrorCode code, int number, String outcome, String retryAfter)
       throws Exception {
     cluster.failure = code.exception("This is why.");

@@ -273,7 +273,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     boolean replayed = command.key() != null && atomicWrites.stream().anyMatch(one -> command.key().equals(one.key()));
     atomicWrites.add(command);
     return new AtomicWriteResult(RecordResults.of(IntStream.range(0, command.records().size())
-        .mapToObj(i -> append(logOf(command.topics().get(i)), command.records().get(i))).toList()), replayed);
+        .mapToObj(i -> append(logOf(command.topics().get(i)), command.records().get(i))).toList()), replayed, 90_000);
   }
 
   private List<Record> logOf(String topic) {

@@ -37,7 +37,7 @@ final class FakeTransactions implements TransactionGateway {
       }
     };
     core = new TransactionCoordinator(new TransactionCoordinator.Log(log, 0, 0, 1), List.of(), _ -> nextProducerId++,
-        TransactionMemory.forHeap(1L << 30), 900_000, now());
+        TransactionMemory.unlimited(), 900_000, now());
   }
 
   private Now now() {

@@ -8,6 +8,7 @@ import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -37,6 +38,7 @@ class SafeRetriesApiTest {
   private static final String TWO = "{\"records\":[{\"value\":2},{\"value\":3}]}";
   private static final String KEY = "Idempotency-Key: k";
   private static final String REPLAYED = "Idempotency-Replayed";
+  private static final String WINDOW = "Idempotency-Window-Ms";
 
   @TempDir
   private Path root;
@@ -110,6 +112,36 @@ class SafeRetriesApiTest {
       assertError(post(route.getFirst(), route.getLast().replace('1', '7'), key), 422, 42210);
     }
     assertThat(broker.values()).hasSize(routes.size()).containsOnly("1");
+  }
+
+  @Test
+  void aKeyedResponseStatesTheWindowFromLevelFour() throws Exception {
+    assertThat(header(post(PARTITION, ONE, KEY), WINDOW)).isEqualTo("0");
+    broker.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    assertThat(header(post(PARTITION, ONE, KEY), WINDOW)).isEqualTo("86400000");
+    assertThat(header(post(PARTITION, TWO, KEY), WINDOW)).isEqualTo("86400000");
+    broker.set("idempotency.window.ms", "3600000");
+    assertThat(header(post(V3, "{\"value\":{\"data\":1}}", KEY + 2), WINDOW)).isEqualTo("3600000");
+    assertThat(header(session(0, 0, ONE), WINDOW)).isEqualTo("absent");
+
+    broker.set("idempotency.max.keys", "1");
+    assertThat(Long.parseLong(header(post(PARTITION, ONE, KEY + 3), WINDOW))).isBetween(1L, 3_599_999L);
+  }
+
+  @Test
+  void aKeyThatDoesNotFitIsRejectedWith429UnlessOtherRecordsWereWritten() throws Exception {
+    broker.failing.put(0, ErrorCode.OVERLOADED);
+    for (HttpResponse<String> rejected : List.of(post(PARTITION, ONE, KEY), session(0, 0, ONE),
+        post(V3, "{\"partition_id\":0,\"value\":{\"data\":1}}", KEY))) {
+      assertError(rejected, 429, 42903);
+      assertThat(rejected.body()).contains("\"outcome\":\"refused\"");
+      assertThat(header(rejected, "Retry-After")).isEqualTo("1");
+    }
+    String both = "{\"records\":[{\"partition\":0,\"value\":1},{\"partition\":1,\"value\":2}]}";
+    assertThat(post(TOPIC, both, KEY).body()).contains("\"error_code\":50302", "\"partition\":1,\"offset\":0");
+    broker.failing.clear();
+    assertThat(post(TOPIC, both, KEY).body()).doesNotContain("50302");
+    assertThat(broker.values()).containsExactly("1", "2");
   }
 
   @Test

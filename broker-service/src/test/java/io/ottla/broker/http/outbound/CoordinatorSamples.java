@@ -134,7 +134,10 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.transaction("end", new TransactionCall.End(ID, PRODUCER, true, true), next);
     exchanges.transaction("begin-write",
         new TransactionCall.BeginWrite(ID, USER, new AtomicWrite(true, -21, 22, 23), 60_000, PARTICIPANTS),
-        new WriteStart(PRODUCER, "result"));
+        new WriteStart(PRODUCER, "result", 0));
+    exchanges.transaction("begin-write with window",
+        new TransactionCall.BeginWrite(ID, USER, new AtomicWrite(true, -21, 22, 23), 60_000, PARTICIPANTS),
+        new WriteStart(PRODUCER, null, 61_000));
     exchanges.transaction("end-write", new TransactionCall.EndWrite(ID, PRODUCER, "result", true), true);
     exchanges.transaction("abort", new TransactionCall.Abort(ID), true);
     exchanges.transaction("describe", new TransactionCall.Describe(ID), description);

@@ -116,6 +116,11 @@ record ReplicaSamples(GoldenFile golden) {
     outcome("fenced", rejection(GuardedMessages.Response.FENCED), new GuardedOutcome.Fenced(9));
     outcome("offset mismatch", rejection(GuardedMessages.Response.OFFSET_MISMATCH),
         new GuardedOutcome.OffsetMismatch(9));
+    golden.check("guarded-append response with window",
+        (GuardedOutcome) new GuardedOutcome.WithWindow(new GuardedOutcome.Fenced(9), 61_000),
+        _ -> bytes(GuardedMessages.write(
+            new GuardedMessages.WithWindow(61_000, GuardedMessages.write(rejection(GuardedMessages.Response.FENCED))))),
+        GuardedResponses::parse);
   }
 
   private void guard(String name, WriteGuard sample) {

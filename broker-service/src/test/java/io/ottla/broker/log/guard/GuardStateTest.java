@@ -139,15 +139,6 @@ class GuardStateTest {
   }
 
   @Test
-  void theLongestIdleSessionIsEvicted() {
-    IntStream.range(0, SessionTable.MAX_SESSIONS).forEach(id -> add(session(id, 0, 0)));
-    add(session(0, 0, 1));
-    add(session(-1, 0, 0));
-    assertThat(List.of(knows(session(0, 0, 0)), knows(session(1, 0, 0)), knows(session(2, 0, 0))))
-        .containsExactly(true, false, true);
-  }
-
-  @Test
   void theBudgetEvictsFromTheLogThatHoldsTheMost() {
     GuardBudget budget = new GuardBudget(HeapAccount.fixed(200_000));
     GuardState small = new GuardState(budget, 1);

@@ -76,7 +76,7 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
     records.forEach(record -> latest.put(ByteBuffer.wrap(record.key()), record));
     latest.values().removeIf(record -> record.value() == null);
     return new TransactionCoordinator(new TransactionCoordinator.Log(log, leadership.start(), leadership.epoch(), 1),
-        latest.values(), this::newProducerId, TransactionMemory.forHeap(1L << 30), 900_000, world.now());
+        latest.values(), this::newProducerId, TransactionMemory.unlimited(), 900_000, world.now());
   }
 
   @Override

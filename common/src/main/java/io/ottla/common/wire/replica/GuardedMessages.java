@@ -4,6 +4,7 @@ import io.ottla.common.security.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of {@link ReplicaCalls#GUARDED_APPEND} and their codec. Every broker that knows this request type reads
  * binary headers, so there is no JSON form. If the leader appended the batch or failed, it responds with a
- * {@link ForwardedMessages.ForwardAppendResponse}, and otherwise with a {@link Response}.
+ * {@link ForwardedMessages.ForwardAppendResponse}, and otherwise with a {@link Response}. From metadata level 4, a
+ * {@link WithWindow} wraps either of them.
  */
 public final class GuardedMessages {
 
   private static final byte MAGIC = (byte) 0xB2;
+  private static final byte WINDOW_MAGIC = (byte) 0xB3;
+  private static final int WINDOW_BYTES = 1 + Long.BYTES;
 
   private GuardedMessages() {
   }
@@ -49,6 +53,21 @@ public final class GuardedMessages {
   /** One batch of an earlier attempt. The time fields are those of an append response. */
   public record Run(int firstOrdinal, int count, long baseOffset, int partitionCount, @Nullable Long timeMs,
       boolean timeToAll) {}
+
+  /** An encoded response, and the window of the partition's idempotency keys. */
+  public record WithWindow(long windowMs, ByteBuffer response) {}
+
+  public static ByteBuffer write(WithWindow wrapped) {
+    return ByteBuffer.allocate(WINDOW_BYTES + wrapped.response().remaining()).put(WINDOW_MAGIC)
+        .putLong(wrapped.windowMs()).put(wrapped.response().duplicate()).flip();
+  }
+
+  /** Returns null if the body is a response without a window. */
+  public static @Nullable WithWindow withWindow(byte[] body) {
+    return body.length < WINDOW_BYTES || body[0] != WINDOW_MAGIC ? null
+        : new WithWindow(ByteBuffer.wrap(body).getLong(1),
+            ByteBuffer.wrap(Arrays.copyOfRange(body, WINDOW_BYTES, body.length)));
+  }
 
   public static ByteBuffer write(Request request) {
     FieldWriter out = new FieldWriter().int8(MAGIC).string(request.clusterId()).uuid(request.topicId())

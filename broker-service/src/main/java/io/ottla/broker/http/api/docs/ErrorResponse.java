@@ -61,7 +61,7 @@ public enum ErrorResponse {
       + "have the next sequence number of its producer session (40911), or the cluster's metadata level is below 3 "
       + "(40901).", ErrorCode.IDEMPOTENCY_KEY_IN_USE,
       "An earlier request with this key is still in progress. Retry the request.", RETRY_AFTER,
-      ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ),
+      ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ, ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   WRITE_TARGET_NOT_FOUND("A topic (40401), a partition (40402) or the consumer (40403) does not exist.",
       ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
   WRITE_CONFLICT(
@@ -79,7 +79,8 @@ public enum ErrorResponse {
       ResponseHeader.ETAG),
   KEY_REUSED("A value is missing or invalid (422), the body is empty (42206), the idempotency key was used for a "
       + "different request (42210), or a value does not match the topic's schema (42211).",
-      ErrorCode.IDEMPOTENCY_KEY_REUSED, "The idempotency key was used for a different request. Use a new key."),
+      ErrorCode.IDEMPOTENCY_KEY_REUSED, "The idempotency key was used for a different request. Use a new key.",
+      ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   TRIMMED("The offset is before the log start (41001). Continue at `Log-Start-Offset`.", ErrorCode.OFFSET_TRIMMED,
       "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK,
       LAST_STABLE_OFFSET),
@@ -133,9 +134,10 @@ public enum ErrorResponse {
       "The record at offset 7 cannot be represented in the format json. Read it with format=auto."),
   UNDECODABLE_IN_POLL(undecodable("The consumer's position stays before it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("seek to offset 8"), ResponseHeader.OFFSET_RESET),
-  THROTTLED("A quota is exceeded or too many authentications have failed (42901), or the broker receives more "
-      + "produce requests than it can serve (42902).", ErrorCode.THROTTLED,
-      "The quota producer_byte_rate is exceeded. Retry in 3 s.", RETRY_AFTER),
+  THROTTLED("A quota is exceeded or too many authentications have failed (42901), the broker receives more "
+      + "produce requests than it can serve (42902), or it has no memory for a new idempotency key or producer "
+      + "session (42903).", ErrorCode.THROTTLED,
+      "The quota producer_byte_rate is exceeded. Retry in 3 s.", RETRY_AFTER, ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   FAILED("An internal error. The broker's log has the details under `request_id`.", ErrorCode.INTERNAL,
       "Internal server error."),
   UNAVAILABLE("The leader or the controller is not available (50302). Or too few replicas are in sync, or the "
@@ -193,7 +195,11 @@ public enum ErrorResponse {
     for (ErrorResponse error : errors) {
       String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource"
           : types.contains(MediaTypes.JSON) ? produce + "Json" : types.size() > 1 ? "Records" : produce);
-      components.addResponses(name, error.response(types, produce + "Error"));
+      ApiResponse response = error.response(types, produce + "Error");
+      if (!produce.isEmpty()) {
+        ResponseHeader.IDEMPOTENCY_WINDOW_MS.addTo(response); // the failure of a record can have any status
+      }
+      components.addResponses(name, response);
       operation.getResponses().put("" + HttpError.of(error.code).status(), new ApiResponse().$ref(name));
     }
   }

@@ -32,6 +32,7 @@ final class GuardDocs {
         + "returns the original offsets. 1 to 255 visible ASCII characters. Enter `order-1042` and execute twice.");
     for (ApiResponse success : operation.getResponses().values()) {
       ResponseHeader.IDEMPOTENCY_REPLAYED.addTo(success);
+      ResponseHeader.IDEMPOTENCY_WINDOW_MS.addTo(success);
       if (toPartition) {
         List.of(ResponseHeader.PRODUCER_EPOCH, ResponseHeader.PRODUCER_SEQ, ResponseHeader.ETAG)
             .forEach(header -> header.addTo(success));

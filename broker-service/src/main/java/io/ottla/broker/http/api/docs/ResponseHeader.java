@@ -28,6 +28,9 @@ public enum ResponseHeader {
   GROUP_GENERATION("int64", true, "The version of the consumer's assignment. It increases with every change."),
   WARNING("", false, "One for each given setting that is stored but has no effect, with the reason."),
   IDEMPOTENCY_REPLAYED("", false, "`true` if an earlier request wrote the records and this request wrote nothing."),
+  IDEMPOTENCY_WINDOW_MS("int64", false, "With an `Idempotency-Key`: the milliseconds for which keys are currently "
+      + "remembered. A retry of an older request may be written again. 0 if the window is not known, as below "
+      + "metadata level 4."),
   PRODUCER_EPOCH("int64", false, "In a producer session: the current epoch."),
   PRODUCER_SEQ("int64", false, "In a producer session: the request's sequence number, or the last one with 204."),
   PRODUCER_EXPECTED_SEQ("int64", false, "The sequence number that the partition expects from the session."),

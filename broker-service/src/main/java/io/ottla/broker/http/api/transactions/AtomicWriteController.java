@@ -101,6 +101,9 @@ public final class AtomicWriteController {
     if (result.replayed()) {
       response.setHeader(GuardHeaders.REPLAYED, "true");
     }
+    if (command.key() != null) {
+      response.setHeader(GuardHeaders.WINDOW, Long.toString(result.windowMs()));
+    }
     JsonBytes body = json(command.topics(), result.records());
     response.setContentType(MediaTypes.JSON);
     response.setContentLength(body.length());
