@@ -126,7 +126,7 @@ final class BatchSender {
       String reachedLimit = client.usesKeys() ? reachedKeyLimit(request, firstSentNs) : null;
       boolean keyMayExpire = reachedLimit != null;
       if (keyMayExpire && mustKeepKey(left)) {
-        attempt = giveUp(left, attempt.reason() + "; the topic's " + reachedLimit + " for another retry",
+        attempt = giveUp(left, attempt.reason() + "; " + reachedLimit + " for another retry",
             ExitCode.UNKNOWN_OUTCOME);
         break;
       }
@@ -134,7 +134,10 @@ final class BatchSender {
         request = client.request(left);
         firstSentNs = System.nanoTime();
       }
-      attempt = settle(request, left, client.send(request, serverOffset));
+      Delivery delivery = client.send(request, serverOffset);
+      attempt = mustKeepKey(left) && cameTooLate(delivery, firstSentNs)
+          ? settleLate(request, left, (Delivery.Responded) delivery)
+          : settle(request, left, delivery);
     }
     retrying.set(false);
     return attempt.again();
@@ -145,9 +148,36 @@ final class BatchSender {
    * limit is used. The other half allows for delays, clock skew and other clients.
    */
   private @Nullable String reachedKeyLimit(Request request, long firstSentNs) {
-    if (Duration.ofNanos(System.nanoTime() - firstSentNs).compareTo(policy.keyWindow().dividedBy(2)) > 0)
-      return "idempotency.window.ms is too short";
-    return client.requestsAfter(request) > policy.maxKeys() / 2 ? "idempotency.max.keys is too low" : null;
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - firstSentNs);
+    if (elapsed.compareTo(policy.keyWindow().dividedBy(2)) > 0)
+      return "the topic's idempotency.window.ms is too short";
+    Duration stated = client.statedWindow();
+    if (stated != null && elapsed.compareTo(stated.dividedBy(2)) > 0)
+      return "the cluster remembers idempotency keys for only " + stated.toMillis() + " ms, which is too short";
+    return client.requestsAfter(request) > policy.maxKeys() / 2 ? "the topic's idempotency.max.keys is too low" : null;
+  }
+
+  /** Returns whether the cluster may have forgotten the request's key before it handled this retry. */
+  private static boolean cameTooLate(Delivery delivery, long firstSentNs) {
+    return delivery instanceof Delivery.Responded(_, Duration window) && window != null
+        && Duration.ofNanos(System.nanoTime() - firstSentNs).compareTo(window) >= 0;
+  }
+
+  /** Ends the run after a retry that may have written records a second time. */
+  private Attempt settleLate(Request request, List<InputRecord> left, Delivery.Responded responded) {
+    Set<InputRecord> open = identitySet(left);
+    for (int i = 0; i < responded.entries().size(); i++) {
+      InputRecord input = request.records().get(i);
+      Entry entry = responded.entries().get(i);
+      if (entry.fate() == Fate.WRITTEN && !maybeWritten.contains(input) && open.remove(input)) {
+        tally.acknowledged(input);
+        onAcknowledged.accept(input, entry);
+      } else if (entry.fate() == Fate.UNKNOWN) {
+        maybeWritten.add(input);
+      }
+    }
+    return giveUp(left.stream().filter(open::contains).toList(), "a retry arrived after the cluster may have forgotten "
+        + "its idempotency key, so records may have been written twice", ExitCode.UNKNOWN_OUTCOME);
   }
 
   /** Returns whether a new request could write one of these records twice against the user's wish. */

@@ -1,13 +1,19 @@
 package io.ottla.cli.produce;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The result of one attempt to send a batch. */
 sealed interface Delivery {
-  /** The server returned a result for each record, in the order in which the records were sent. */
-  record Responded(List<Entry> entries) implements Delivery {}
+  /**
+   * The server returned a result for each record, in the order in which the records were sent.
+   *
+   * @param keyWindow how long the cluster remembered idempotency keys when it wrote the records; null if it has not
+   *     stated that, or if the response is a replay
+   */
+  record Responded(List<Entry> entries, @Nullable Duration keyWindow) implements Delivery {}
 
   /** No record was written, and a retry of the same request may succeed. */
   record NotWritten(String reason) implements Delivery {}

@@ -43,6 +43,7 @@ final class ProduceClient {
   private final Duration delay;
   private final boolean usesKeys;
   private final AtomicLong requests = new AtomicLong();
+  private volatile @Nullable Duration statedWindow;
 
   /** @param usesKeys whether every request has an {@code Idempotency-Key} */
   ProduceClient(ClusterClient client, String topic, String acks, Duration delay, boolean usesKeys) {
@@ -63,6 +64,12 @@ final class ProduceClient {
   /** Returns how many requests this client has created after the given one. */
   long requestsAfter(Request request) {
     return requests.get() - request.number();
+  }
+
+  /** Returns how long the cluster remembers a key according to its latest statement, or null if it has made none. */
+  @Nullable
+  Duration statedWindow() {
+    return statedWindow;
   }
 
   boolean usesKeys() {
@@ -87,7 +94,16 @@ final class ProduceClient {
     };
   }
 
+  /** Returns null without the header, and for the value 0, with which a cluster states that it knows no window. */
+  private static @Nullable Duration window(Reply reply) {
+    return reply.headers().firstValue("Idempotency-Window-Ms").filter(text -> text.matches("[1-9][0-9]{0,17}"))
+        .map(text -> Duration.ofMillis(Long.parseLong(text))).orElse(null);
+  }
+
   private Delivery classify(Reply reply, int count) {
+    Duration window = window(reply);
+    if (window != null)
+      statedWindow = window;
     if (reply.status() == UNPROCESSABLE && reply.hasErrorField("errors")) {
       SortedMap<Integer, String> violations = violations(reply, count);
       if (!violations.isEmpty())
@@ -148,7 +164,8 @@ final class ProduceClient {
     if (entries.size() != count) {
       return new Delivery.Unknown(count + " records were sent, but the response has " + entries.size() + " results");
     }
-    return new Delivery.Responded(entries);
+    boolean replayed = reply.headers().firstValue("Idempotency-Replayed").isPresent();
+    return new Delivery.Responded(entries, replayed ? null : window(reply));
   }
 
   private static Entry entry(JsonNode offset) {
@@ -166,7 +183,7 @@ final class ProduceClient {
   /** Classifies an error by whether the record may have been written and whether it can be retried. */
   static Fate fate(int errorCode, int status, String outcome) {
     if ("refused".equalsIgnoreCase(outcome))
-      return status >= 500 ? Fate.NOT_WRITTEN : Fate.REJECTED;
+      return status >= 500 || status == 429 ? Fate.NOT_WRITTEN : Fate.REJECTED;
     if ("unknown".equalsIgnoreCase(outcome) || errorCode == AMBIGUOUS || errorCode == KEY_IN_USE)
       return Fate.UNKNOWN;
     if (status == 429 || status == 503)

@@ -23,6 +23,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -218,6 +219,42 @@ class ProduceRetriesTest {
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
     assertThat(outcome.err()).contains("idempotency.window.ms is too short");
     assertThat(requests()).hasSize(1);
+  }
+
+  private static ResponseDefinitionBuilder window(long ms, ResponseDefinitionBuilder response) {
+    return response.withHeader("Idempotency-Window-Ms", Long.toString(ms));
+  }
+
+  @Test
+  void aRequestIsNotRetriedBeyondTheStatedWindow() throws InterruptedException {
+    responses(window(10, results(at(0), TIMED_OUT)), results(at(0), at(1)));
+    Outcome outcome = sendBatch(2, false, true);
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(outcome.err()).contains("remembers idempotency keys for only 10 ms");
+    assertThat(requests()).hasSize(1);
+  }
+
+  @Test
+  void aRetryThatWasWrittenBeyondTheStatedWindowIsReported() {
+    responses(LOST, window(10, results(at(0))));
+    Outcome outcome = produce("a\n");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(outcome.err()).contains("may have been written twice");
+  }
+
+  @Test
+  void aReplayIsCertainWhateverTheWindowAndAWindowOfZeroIsUnknown() throws InterruptedException {
+    responses(window(0, results(at(0), TIMED_OUT)),
+        window(1, results(at(0), at(1))).withHeader("Idempotency-Replayed", "true"));
+    assertThat(sendBatch(2, false, true).exitCode()).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
+  void aKeyForWhichTheClusterHasNoMemoryIsRetried() throws InterruptedException {
+    responses(window(60_000, json(429, "{'error_code':42903,'message':'full','outcome':'refused'}")),
+        results(at(0), "{'error_code':42902,'error':'full','outcome':'refused'}"), results(at(0), at(1)));
+    assertThat(sendBatch(2, false, true)).isEqualTo(new Outcome(ExitCode.OK, "1@0\n2@1\n", ""));
+    assertThat(Set.copyOf(keys())).hasSize(1);
   }
 
   @Test
