@@ -165,6 +165,24 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="BrokerOverloaded",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: IdempotencyKeysRejected
+    interval: 1m
+    input_series:
+      - {series: 'ottla_idempotency_rejections_total{cluster="ill",instance="1"}', values: '0x15 3x45'}
+      - {series: 'ottla_idempotency_rejections_total{cluster="well",instance="1"}', values: '0 3x59'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="IdempotencyKeysRejected",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: AtomicWriteKeysRejected
+    interval: 1m
+    input_series:
+      - {series: 'ottla_transaction_key_rejections_total{cluster="ill",instance="1"}', values: '0x15 3x45'}
+      - {series: 'ottla_transaction_key_rejections_total{cluster="well",instance="1"}', values: '0 3x59'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="AtomicWriteKeysRejected",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: SlowWrites
     interval: 1m
     input_series:

@@ -125,6 +125,18 @@ groups:
         annotations:
           summary: A broker is overloaded and rejects requests with status 429 (error code 42902).
           remedy: Throttle the busiest producers with quotas, or add brokers and reassign partitions to them.
+      - alert: IdempotencyKeysRejected
+        expr: sum by (cluster, instance) (increase(ottla_idempotency_rejections_total[10m])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: A broker has no memory for new [idempotency keys](../reference/safe-retries.md#key-retention) or producer sessions, and rejects them.
+          remedy: Give all brokers a larger heap, send more records per request, or lower `idempotency.min.window.ms`. If `ottla_idempotency_sessions` is high, make clients reuse their `Producer-Id`.
+      - alert: AtomicWriteKeysRejected
+        expr: sum by (cluster, instance) (increase(ottla_transaction_key_rejections_total[10m])) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: A broker has no memory for the idempotency keys of new atomic writes, and rejects them with status 429 (error code 42903).
+          remedy: Give all brokers a larger heap, add brokers, or lower `idempotency.min.window.ms`.
       - alert: SlowWrites
         expr: >-
           histogram_quantile(0.99, sum by (cluster, le) (
