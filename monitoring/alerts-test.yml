@@ -324,6 +324,28 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="ClockWrong",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: CompactionBehind
+    interval: 1m
+    input_series:
+      - {series: 'ottla_log_cleaner_max_compaction_delay_seconds{cluster="ill",instance="1"}', values: '600+60x60'}
+      - {series: 'ottla_log_cleaner_time_since_last_run_seconds{cluster="ill",instance="2"}', values: '3600+60x60'}
+      - {series: 'ottla_log_cleaner_uncleanable_partitions{cluster="ill",instance="3"}', values: '1x60'}
+      - {series: 'ottla_log_cleaner_max_compaction_delay_seconds{cluster="well",instance="1"}', values: '5x60'}
+      - {series: 'ottla_log_cleaner_time_since_last_run_seconds{cluster="well",instance="1"}', values: '0+60x60'}
+      - {series: 'ottla_log_cleaner_uncleanable_partitions{cluster="well",instance="1"}', values: '0x10 1x3 0x45'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="CompactionBehind",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{cluster="ill"}', value: 3}]
+  - name: CompactionAwaitsReplica
+    interval: 1m
+    input_series:
+      - {series: 'ottla_log_cleaner_partitions_awaiting_replicas{cluster="ill",instance="1"}', values: '2x70'}
+      - {series: 'ottla_log_cleaner_partitions_awaiting_replicas{cluster="well",instance="1"}', values: '0x40 2x30'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="CompactionAwaitsReplica",alertstate="firing"})
+        eval_time: 62m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: QueueBacklogGrows
     interval: 1m
     input_series:

@@ -236,6 +236,20 @@ groups:
         annotations:
           summary: A broker's clock differs from the clocks of most other brokers. The broker uses their time for record timestamps.
           remedy: Correct the clock of the broker's host, and check that time synchronization works (`timedatectl`, `chronyc tracking`).
+      - alert: CompactionBehind
+        expr: ottla_log_cleaner_max_compaction_delay_seconds > 600 or ottla_log_cleaner_time_since_last_run_seconds > 3600 or ottla_log_cleaner_uncleanable_partitions > 0
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: A broker's compaction passes fail, take more than an hour, or miss `max.compaction.lag.ms` by more than ten minutes. Compacted topics grow, and deleted values stay readable.
+          remedy: Free disk space if the log has `event=cleaning_put_off`. Otherwise, see [Compaction](operations.md#compaction).
+      - alert: CompactionAwaitsReplica
+        expr: ottla_log_cleaner_partitions_awaiting_replicas > 0
+        for: 1h
+        labels: {severity: warn}
+        annotations:
+          summary: A leader keeps expired tombstones or transaction markers, because an assigned replica does not have them yet.
+          remedy: Restore the broker of the under-replicated partitions, or decommission it.
 
   - name: queues
     rules:

@@ -19,7 +19,9 @@ import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.kafka.ClientSoftware;
 import io.ottla.broker.kafka.KafkaMetrics;
 import io.ottla.broker.lifecycle.HealthSource;
+import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.metrics.BrokerMetrics;
+import io.ottla.broker.metrics.CleanerMetrics;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
@@ -109,6 +111,7 @@ final class OwnMetrics {
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
     bindQueues(registry);
+    new CleanerMetrics(registry, () -> CleanerStats.NONE);
     new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
     new KafkaMetrics(registry, List.of("KAFKA"), 1);
     new ClientSoftware(registry);

@@ -34,6 +34,7 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.producer.ProducerBudget;
+import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LogDir;
@@ -219,7 +220,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       TransactionVerifier transactions = call -> verifier.join(call);
       ReplicaManager manager = new ReplicaManager(new ReplicaManager.Parts(logDirs, logConfig, config.broker(),
           session, controllers, new PeerFetchCalls(peers), time, random, this::fail, memory, observer,
-          peers.eventLoop(), transactions));
+          peers.eventLoop(), transactions, config.cleaner(), heap.account(HeapShare.COMPACTION)));
       replicas = manager;
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
@@ -364,6 +365,11 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   public List<LogDirReport> logDirReports() {
     ReplicaManager manager = replicas;
     return manager == null ? List.of() : manager.logDirReports();
+  }
+
+  public CleanerStats cleanerStats() {
+    ReplicaManager manager = replicas;
+    return manager == null ? CleanerStats.NONE : manager.cleanerStats();
   }
 
   /** Returns the service for the partitions that this broker leads, or null before the broker has started. */

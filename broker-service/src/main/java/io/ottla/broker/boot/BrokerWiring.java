@@ -17,6 +17,7 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
 import io.ottla.broker.http.outbound.PeerPartitionService;
+import io.ottla.broker.metrics.CleanerMetrics;
 import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.HeapMetrics;
@@ -171,6 +172,11 @@ public class BrokerWiring {
   GroupMetrics groupMetrics(MeterRegistry registry, BrokerView view, BrokerNode node, ClusterRecordGateway records) {
     return new GroupMetrics(registry, view,
         () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::forMonitoring).orElse(null), records);
+  }
+
+  @Bean
+  CleanerMetrics cleanerMetrics(MeterRegistry registry, BrokerNode node) {
+    return new CleanerMetrics(registry, node::cleanerStats);
   }
 
   @Bean

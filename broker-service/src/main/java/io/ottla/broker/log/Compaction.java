@@ -4,7 +4,8 @@ package io.ottla.broker.log;
  * The settings for log compaction, which keeps the newest record of each key.
  *
  * @param minDirtyRatio compaction is due when this fraction of the cleanable log has not been compacted yet
- * @param tombstoneRetentionMs how long a tombstone is retained after its first compaction
+ * @param tombstoneRetentionMs how long a tombstone is retained after its first compaction, and a transaction marker
+ *     after the removal of its last record
  * @param minLagMs segments that contain a record younger than this are not compacted
  * @param maxLagMs compaction is due, regardless of the dirty ratio, when an uncompacted record is older than this
  */
@@ -20,6 +21,10 @@ public record Compaction(double minDirtyRatio, long tombstoneRetentionMs, long m
           "invalid compaction settings: dirty ratio " + minDirtyRatio + ", tombstone retention "
               + tombstoneRetentionMs + " ms, lag " + minLagMs + " to " + maxLagMs + " ms");
     }
+  }
+
+  public boolean hasMaxLag() {
+    return maxLagMs != Long.MAX_VALUE;
   }
 
   /** Returns when tombstones that are first compacted at {@code nowMs} may be removed, capped to avoid overflow. */

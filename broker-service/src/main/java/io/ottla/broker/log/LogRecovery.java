@@ -332,9 +332,10 @@ final class LogRecovery {
     }
     directory.flush();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
-    ProducerTracker producers = ProducerTracker.recover(directory, view, epochs, config.budget().producers());
+    CleanerPoint cleaned = CleanerPoint.load(directory, endOffset);
+    ProducerTracker producers =
+        ProducerTracker.recover(directory, view, epochs, config.budget().producers(), cleaned.removalHorizon());
     try {
-      CleanerPoint cleaned = CleanerPoint.load(directory, endOffset);
       GuardTracker guards = new GuardTracker(directory, epochs, config.budget().guards());
       guards.recover(view);
       return new PartitionLog(new LogSegments(directory, view, config, journal), epochs, producers, guards,

@@ -76,7 +76,7 @@ final class LogTruncation {
       epochs.truncateFromEnd(segments.view().logEndOffset());
       if (segments.view().logEndOffset() < before.logEndOffset()) {
         guards.truncated(segments.view().logEndOffset());
-        producers.truncated(segments.view());
+        producers.truncated(segments.view(), cleaned.removalHorizon());
       }
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot truncate to " + offset, e);
@@ -97,6 +97,7 @@ final class LogTruncation {
     }
     int position = (int) walk.position();
     try {
+      cleaned.limitRemovalHorizon(newEnd);
       lowerCheckpoints(newEnd);
       segments.publishShorter(before.truncated(i, position, newEnd));
     } catch (StorageFullException e) {

@@ -39,7 +39,7 @@ public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
         new ProducerTracker(directory, epochs, config.budget().producers()),
         new GuardTracker(directory, epochs, config.budget().guards()), recoveryPoint,
-        new CleanerPoint(directory, 0),
+        new CleanerPoint(directory),
         margin);
   }
 }

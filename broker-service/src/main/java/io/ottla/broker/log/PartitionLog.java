@@ -314,6 +314,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       margin.admitAppend(segments.directory().metadata().topicName(), batches);
       truncation.finishReset();
       epochs.save();
+      cleaned.save();
       guards.beforeAppend(batches, logEndOffset());
       producers.beforeAppend(batches);
     } catch (StorageFullException e) {
@@ -361,6 +362,21 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot read the aborted transactions from offset " + fromOffset, e);
     }
+  }
+
+  /**
+   * Like {@link #abortedTransactions}, for a slice that the caller has read. The range starts at the slice's first
+   * transactional records, because the index can still list earlier transactions whose markers have been removed.
+   *
+   * @param firstOffset the last offset of the slice's first batch with transactional records
+   * @throws SliceGoneException if that batch has been compacted meanwhile, and its entry may be gone
+   */
+  public List<AbortedTransaction> abortedTransactionsOf(long firstOffset, LogSlice slice) {
+    List<AbortedTransaction> found = abortedTransactions(firstOffset, slice.nextOffset());
+    if (firstOffset < producers.aborts().compactedBelow()) {
+      throw new SliceGoneException(slice + " was compacted while being read");
+    }
+    return found;
   }
 
   /**
@@ -486,6 +502,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   public void startEpoch(int epoch) {
     segments.checkUsable();
     try {
+      cleaned.limitRemovalHorizon(logEndOffset());
       epochs.assignLeaderEpoch(epoch, logEndOffset());
     } catch (IOException e) {
       throw segments.failed("cannot record the start of epoch " + epoch, e);
@@ -501,6 +518,36 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   @Override
   public void resetTo(long newStartOffset) {
     truncation.resetTo(newStartOffset);
+  }
+
+  // ---- removal horizon
+
+  @Override
+  public long removalHorizon() {
+    return cleaned.removalHorizon();
+  }
+
+  @Override
+  public void setRemovalHorizon(long offset) {
+    segments.checkUsable();
+    try {
+      cleaned.setRemovalHorizon(offset);
+      producers.aborts().compactBelow(Math.min(offset, cleaned.resolvedOffset()));
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot move the removal horizon to " + offset, e);
+    }
+  }
+
+  @Override
+  public boolean advanceRemovalHorizon(long offset) {
+    long next = Math.min(offset, cleaned.resolvedOffset());
+    boolean advances = next > removalHorizon();
+    if (advances) {
+      setRemovalHorizon(next);
+    }
+    return advances;
   }
 
   // ---- log start offset

@@ -101,6 +101,28 @@ public interface ReplicaLog {
   default void onLeaderHighWatermark(long offset) {
   }
 
+  /**
+   * Returns the removal horizon. Below it, the log may lack tombstones and transaction markers, and has no record that
+   * depends on them. From it on, the log lacks none. The horizon exceeds the log end offset only while a follower
+   * copies a compacted log, and {@link #startEpoch} lowers it to that offset.
+   */
+  long removalHorizon();
+
+  /**
+   * Durably sets the removal horizon of a follower's log before it copies records from below the leader's horizon.
+   *
+   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space; the horizon is unchanged
+   */
+  void setRemovalHorizon(long offset);
+
+  /**
+   * Durably advances the removal horizon towards an offset, as far as the log has been compacted.
+   *
+   * @return whether the horizon has advanced
+   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space; the horizon is unchanged
+   */
+  boolean advanceRemovalHorizon(long offset);
+
   /** Tells the log the high watermark, so that it can drop state that only a truncation would need. */
   default void onCommitted(long highWatermark) {
   }

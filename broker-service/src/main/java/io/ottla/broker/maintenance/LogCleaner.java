@@ -1,48 +1,89 @@
 package io.ottla.broker.maintenance;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.log.CleanedGroup;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.cleaner.CleaningStatus;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.config.CleanerSettings;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.time.TimeInterval;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log cleaner, which compacts logs in the background, starting with the highest dirty ratio. Its I/O rate and
- * memory are limited so that it does not starve other work. Every replica compacts its own log. Each log directory has
- * its own cleaner with one platform thread, so a hung disk stops only that cleaner. The cleaners share the broker's key
- * memory and I/O rate equally.
+ * The log cleaner, which compacts logs in the background, starting with the highest dirty ratio. Every replica compacts
+ * its own log. Each log directory has its own cleaner with one platform thread, so a hung disk stops only that cleaner.
+ * The cleaners share the broker's key memory and I/O rate.
  */
 public final class LogCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
-  private static final int PERIOD_MS = 5_000;
-  private static final long BYTES_PER_SECOND = 64L * 1024 * 1024;
-  private static final int PAUSES_PER_SECOND = 50;
-  private static final long KEY_MEMORY_BYTES = 16L * 1024 * 1024;
+  private static final String WORK = "cleaning";
 
-  private final Supplier<? extends Iterable<LocalReplica>> replicas;
+  private final Supplier<? extends Collection<LocalReplica>> replicas;
+  private final Shared shared;
   private final BrokerClock clock;
-  private final CleaningLimits limits;
-  private final long bytesPerSecond;
+  private final RandomSource random = new SecureRandomSource();
   private final LoopThread thread = new LoopThread(work -> new Thread(work, "ottla-cleaner"), this::run);
-  private long sincePause;
+  /** The last check of each compacted log. */
+  private final Map<LocalReplica, Check> checks = new ConcurrentHashMap<>();
+  private final Set<LocalReplica> uncleanable = ConcurrentHashMap.newKeySet();
+  private final LongAdder passes = new LongAdder();
+  private final LongAdder partialPasses = new LongAdder();
+  private final LongAdder ioBytes = new LongAdder();
+  private volatile long checkedAtMs;
 
-  /**
-   * @param cleaners the number of cleaners on this broker, which share the memory and I/O limits
-   */
-  public LogCleaner(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock, int cleaners) {
+  private record Check(LocalReplica replica, CleaningStatus status, long atMs) {}
+
+  /** The settings and resources that all cleaners of a broker share. */
+  public static final class Shared {
+    private final CleanerSettings settings;
+    private final HeapAccount memory;
+    private final long maxBytes;
+    private final CleanerThrottle throttle;
+    private final IntSupplier metadataLevel;
+
+    public Shared(CleanerSettings settings, HeapAccount memory, IntSupplier metadataLevel) {
+      this.settings = settings;
+      this.memory = memory;
+      this.maxBytes = Objects.requireNonNullElse(settings.dedupeBufferBytes(), memory.maximum());
+      this.throttle = new CleanerThrottle(Objects.requireNonNullElse(settings.maxBytesPerSecond(), Double.MAX_VALUE));
+      this.metadataLevel = metadataLevel;
+      if (maxBytes > memory.maximum()) {
+        LOG.warn("event=dedupe_buffer_capped configured={} effective={} remedy=\"raise the heap, or lower "
+            + "log.cleaner.dedupe.buffer.size\"", maxBytes, memory.maximum());
+      }
+    }
+
+    /** Returns whether every replica resets its log if it has missed the removal of a tombstone or marker. */
+    private boolean replicasDetectRemovals() {
+      return metadataLevel.getAsInt() >= MetadataLevel.RELEASE_0_3;
+    }
+  }
+
+  public LogCleaner(Supplier<? extends Collection<LocalReplica>> replicas, BrokerClock clock, Shared shared) {
     this.replicas = replicas;
     this.clock = clock;
-    this.limits = new CleaningLimits(KEY_MEMORY_BYTES / cleaners, this::throttle);
-    this.bytesPerSecond = BYTES_PER_SECOND / cleaners;
+    this.shared = shared;
+    this.checkedAtMs = clock.millis();
   }
 
   public void start() {
@@ -50,55 +91,75 @@ public final class LogCleaner implements AutoCloseable {
   }
 
   private void run() {
-    while (thread.pause(PERIOD_MS)) {
-      Set<LocalReplica> done = new HashSet<>();
-      for (LocalReplica next = dirtiest(done); next != null && thread.pause(0); next = dirtiest(done)) {
-        clean(next);
-        // Clean each log at most once per round, so that a log that cannot be cleaned does not starve the others.
-        done.add(next);
-      }
+    boolean unfinished = false;
+    while (thread.pause(unfinished ? 0 : shared.settings.backoffMs())) {
+      unfinished = cleanDueLogs();
     }
   }
 
-  private @Nullable LocalReplica dirtiest(Set<LocalReplica> done) {
-    LocalReplica most = null;
-    double ratio = -1;
-    for (LocalReplica replica : replicas.get()) {
-      double due = done.contains(replica) ? -1 : due(replica);
-      if (due > ratio) {
-        ratio = due;
-        most = replica;
+  /**
+   * Runs one pass over each log that is due, so that a log that cannot be cleaned does not starve the others.
+   *
+   * @return whether a pass has left records for the next one because its offset map was full
+   */
+  public boolean cleanDueLogs() {
+    Set<LocalReplica> compacted = new HashSet<>(replicas.get());
+    compacted.removeIf(replica -> replica.log().config().compaction() == null || !isUsable(replica));
+    checks.keySet().retainAll(compacted);
+    compacted.forEach(this::check);
+    checkedAtMs = clock.millis();
+    List<Check> due = new ArrayList<>(checks.values());
+    due.removeIf(check -> !check.status().isDue());
+    due.sort(Comparator.comparingDouble(check -> -check.status().priority()));
+    uncleanable.retainAll(new HashSet<>(due.stream().map(Check::replica).toList()));
+    long partialBefore = partialPasses.sum();
+    for (Check check : due) {
+      if (thread.pause(0) && isUsable(check.replica())) {
+        clean(check.replica());
+        check(check.replica());
       }
     }
-    return most;
+    return partialPasses.sum() > partialBefore;
   }
 
-  /** Returns the log's dirty ratio, from 0 to 1, or -1 if compaction is not due. */
-  private double due(LocalReplica replica) {
-    double[] due = {-1};
-    if (!replica.log().hasFailed() && replica.serves()) {
-      replica.maintain("cleaning",
-          () -> due[0] = Cleaning.dueRatio(replica.log(), replica.highWatermark(), clock.now().earliestMs()));
-    }
-    return due[0];
+  private static boolean isUsable(LocalReplica replica) {
+    return replica.serves() && !replica.log().hasFailed();
+  }
+
+  private void check(LocalReplica replica) {
+    long absenceMs = shared.replicasDetectRemovals() ? shared.settings.absentReplicaTimeoutMs() : Long.MAX_VALUE;
+    replica.maintain(WORK, () -> replica.advanceRemovalHorizon(absenceMs));
+    replica.maintain(WORK, () -> checks.put(replica, new Check(replica,
+        CleaningStatus.of(replica.log(), replica.highWatermark(), clock.now().earliestMs()), clock.millis())));
   }
 
   /** Runs one compaction pass. Copies records outside the replica's lock, and takes the lock to swap in segments. */
   private void clean(LocalReplica replica) {
-    if (replica.serves()) {
-      replica.maintain("cleaning", () -> {
-        PartitionLog log = replica.log();
-        TimeInterval now = clock.now();
-        replica.changeLog(highWatermark -> {
-          Cleaning.rollIfOverdue(log, highWatermark, now.earliestMs());
-          return true;
-        });
-        Cleaning.begin(log, replica.highWatermark(), now, limits).ifPresent(cleaning -> clean(replica, cleaning));
+    boolean[] failed = {true};
+    replica.maintain(WORK, () -> {
+      PartitionLog log = replica.log();
+      TimeInterval now = clock.now();
+      replica.changeLog(highWatermark -> {
+        Cleaning.rollIfOverdue(log, highWatermark, now.earliestMs());
+        return true;
       });
+      CleaningLimits limits = new CleaningLimits(shared.memory, shared.maxBytes, random.nextLong(),
+          shared.replicasDetectRemovals(), this::throttle);
+      Cleaning.begin(log, replica.highWatermark(), now, limits).ifPresent(cleaning -> {
+        try (cleaning) {
+          clean(replica, cleaning);
+        }
+      });
+      failed[0] = false;
+    });
+    if (failed[0]) {
+      uncleanable.add(replica);
+    } else {
+      uncleanable.remove(replica);
     }
   }
 
-  private static void clean(LocalReplica replica, Cleaning cleaning) {
+  private void clean(LocalReplica replica, Cleaning cleaning) {
     long freed = 0;
     while (cleaning.hasNext()) {
       Optional<CleanedGroup> group = cleaning.next();
@@ -107,23 +168,37 @@ public final class LogCleaner implements AutoCloseable {
       }
       freed += group.get().bytesFreed();
     }
+    cleaning.close(); // outside the lock, because it may delete a large file
     replica.changeLog(highWatermark -> {
       cleaning.finish();
       return true;
     });
+    passes.increment();
+    partialPasses.add(cleaning.isPartial() ? 1 : 0);
     LOG.info("event=log_cleaned partition={} topic={} upTo={} bytesFreed={}", replica.id(), replica.topic(),
         cleaning.endOffset(), freed);
   }
 
   /** Sleeps as long as needed to stay within the I/O rate limit. Returns false if the cleaner has been closed. */
   private boolean throttle(long bytes) {
-    sincePause += bytes;
-    if (sincePause < bytesPerSecond / PAUSES_PER_SECOND) {
-      return thread.pause(0);
+    ioBytes.add(bytes);
+    return thread.pause(shared.throttle.pauseMs(bytes, clock.millis()));
+  }
+
+  /** Returns the results of the last checks. Takes no lock, and may be called on any thread. */
+  public CleanerStats stats() {
+    long nowMs = clock.millis();
+    long dirtyBytes = 0;
+    long delayMs = 0;
+    int awaiting = 0;
+    for (Check check : checks.values()) {
+      CleaningStatus status = check.status();
+      dirtyBytes += status.dirtyBytes();
+      delayMs = Math.max(delayMs, status.overdueMs() == 0 ? 0 : status.overdueMs() + nowMs - check.atMs());
+      awaiting += status.awaitsReplicas() && check.replica().leads() ? 1 : 0;
     }
-    long waitMs = sincePause * 1_000 / bytesPerSecond;
-    sincePause = 0;
-    return thread.pause(waitMs);
+    return new CleanerStats(dirtyBytes, delayMs, nowMs - checkedAtMs, uncleanable.size(), awaiting, passes.sum(),
+        partialPasses.sum(), ioBytes.sum());
   }
 
   @Override

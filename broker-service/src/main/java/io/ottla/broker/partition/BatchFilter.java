@@ -26,6 +26,16 @@ final class BatchFilter {
     return producers;
   }
 
+  /** Returns the last offset of the first batch that has transactional records, or -1 if there is none. */
+  static long firstTransactional(ByteBuffer batches) {
+    for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
+      if (BatchFormat.isTransactional(batches, at) && BatchFormat.hasData(batches, at)) {
+        return BatchFormat.lastOffset(batches, at);
+      }
+    }
+    return -1;
+  }
+
   /** Returns the base offset of the first batch that has records and is not aborted, or -1 if there is none. */
   static long firstVisible(ByteBuffer batches, AbortedRanges aborted) {
     for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {

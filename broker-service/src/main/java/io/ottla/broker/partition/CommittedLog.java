@@ -101,7 +101,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
         return null;
       }
       memory.add(slice.sizeInBytes());
-      return found(offset, visible(slice, offset, isolation, memory));
+      return found(offset, visible(slice, isolation, memory));
     } catch (SliceGoneException e) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "the leadership ended");
     }
@@ -112,9 +112,9 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    * result extends towards the next record, so that a read with a small size limit does not need one request for each
    * hidden batch.
    */
-  private ByteBuffer visible(LogSlice slice, long offset, Isolation isolation, HeldMemory memory) {
+  private ByteBuffer visible(LogSlice slice, Isolation isolation, HeldMemory memory) {
     ByteBuffer batches = log.verified(slice);
-    AbortedRanges aborted = aborted(batches, offset, slice, isolation);
+    AbortedRanges aborted = aborted(batches, slice, isolation);
     if (!BatchFilter.vacateHidden(batches, aborted) || RecordBatches.anyData(batches)) {
       return batches;
     }
@@ -135,7 +135,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
       }
       try {
         ByteBuffer batches = log.verified(slice);
-        long visible = BatchFilter.firstVisible(batches, aborted(batches, next, slice, Isolation.READ_COMMITTED));
+        long visible = BatchFilter.firstVisible(batches, aborted(batches, slice, Isolation.READ_COMMITTED));
         if (visible >= 0) {
           return Math.max(next, visible);
         }
@@ -152,16 +152,18 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    * Returns the aborted transactions that have records in a slice. A slice without transactional records costs no
    * lookup.
    *
-   * @param batches the slice's batches, which were read from {@code offset}
-   * @throws OttlaException OFFSET_TRIMMED if the offset was deleted meanwhile
+   * @param batches the slice's batches
+   * @throws OttlaException OFFSET_TRIMMED if the batches were deleted meanwhile
+   * @throws SliceGoneException if the batches were compacted meanwhile
    */
-  AbortedRanges aborted(ByteBuffer batches, long offset, LogSlice slice, Isolation isolation) {
+  AbortedRanges aborted(ByteBuffer batches, LogSlice slice, Isolation isolation) {
     Set<Long> producers =
         isolation == Isolation.READ_COMMITTED ? BatchFilter.transactionalProducers(batches) : Set.of();
     if (producers.isEmpty()) {
       return AbortedRanges.NONE;
     }
-    List<AbortedTransaction> overlapping = log.abortedTransactions(offset, slice.nextOffset());
+    List<AbortedTransaction> overlapping =
+        log.abortedTransactionsOf(BatchFilter.firstTransactional(batches), slice);
     return new AbortedRanges(overlapping.stream().filter(one -> producers.contains(one.producerId())).toList());
   }
 

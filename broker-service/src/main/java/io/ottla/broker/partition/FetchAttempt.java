@@ -128,7 +128,7 @@ public final class FetchAttempt {
       ByteBuffer batches = source.committed().log().verified(slice);
       if (BatchFilter.removeEmpty(batches) || slice.nextOffset() >= source.limit()) {
         return found(source.committed(), batches,
-            source.committed().aborted(batches, offset, slice, source.position().isolation()));
+            source.committed().aborted(batches, slice, source.position().isolation()));
       }
       memory.hold(held);
       offset = source.committed().log().skipEmpty(slice.nextOffset(), source.limit());

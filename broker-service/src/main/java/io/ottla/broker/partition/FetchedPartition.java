@@ -14,22 +14,24 @@ import org.jspecify.annotations.Nullable;
  * @param error the error, or null if the fetch succeeded
  * @param diverged the epoch and offset to which the follower must truncate, or null if the logs do not diverge
  * @param records the batches to send, or null if there are none
+ * @param removalHorizon the log's removal horizon, or null if the follower does not need it
  */
 public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch,
-    long highWatermark, long logStartOffset, @Nullable EpochEnd diverged, @Nullable ByteBuffer records) {
+    long highWatermark, long logStartOffset, @Nullable EpochEnd diverged, @Nullable ByteBuffer records,
+    @Nullable Long removalHorizon) {
 
   public static FetchedPartition failed(FetchRequest.Partition requested, ErrorCode code) {
     return new FetchedPartition(requested.topicId(), requested.partition(), code, requested.currentLeaderEpoch(), -1,
-        -1, null,
-        null);
+        -1, null, null, null);
   }
 
   FetchedPartition failed(ErrorCode code) {
-    return new FetchedPartition(topicId, partition, code, leaderEpoch, -1, -1, null, null);
+    return new FetchedPartition(topicId, partition, code, leaderEpoch, -1, -1, null, null, null);
   }
 
   FetchedPartition with(ByteBuffer batches) {
-    return new FetchedPartition(topicId, partition, null, leaderEpoch, highWatermark, logStartOffset, null, batches);
+    return new FetchedPartition(topicId, partition, null, leaderEpoch, highWatermark, logStartOffset, null, batches,
+        removalHorizon);
   }
 
   public int sizeInBytes() {
@@ -42,6 +44,6 @@ public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode 
         ? null
         : new FetchResponse.Diverging(diverged.epoch(), diverged.endOffset());
     return new FetchResponse.Partition(topicId, partition, error, leaderEpoch, highWatermark, logStartOffset, diverging,
-        sizeInBytes());
+        sizeInBytes(), removalHorizon);
   }
 }

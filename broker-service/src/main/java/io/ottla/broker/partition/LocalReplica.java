@@ -159,6 +159,10 @@ public final class LocalReplica {
       try {
         FollowerStep step = follower == null ? FollowerStep.STALE : follower.onFetchResponse(response);
         diskFull = false;
+        if (step == FollowerStep.RESET) {
+          LOG.warn("event=replica_missed_removals partition={} topic={} leo={} removalHorizon={} "
+              + "effect=\"the log is copied again\"", id, topic, response.fetchOffset(), response.removalHorizon());
+        }
         return step;
       } catch (OttlaException e) {
         boolean full = e.code() == ErrorCode.STORAGE_FULL;
@@ -293,6 +297,15 @@ public final class LocalReplica {
         settle(); // notify the followers of the new log start offset
       }
       return changed;
+    });
+  }
+
+  /** See {@link PartitionReplica#advanceRemovalHorizon}. A leader reports the new horizon to its followers. */
+  public void advanceRemovalHorizon(long absenceMs) {
+    lock.run(() -> {
+      if (serves() && !roleUnknown && core.advanceRemovalHorizon(context.clock().millis(), absenceMs)) {
+        waiters.wakeFetchesSoon();
+      }
     });
   }
 

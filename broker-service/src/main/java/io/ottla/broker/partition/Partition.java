@@ -439,15 +439,15 @@ public final class Partition {
           LOG.debug("event=fetch_refused partition={} follower={} code={} reason=\"{}\"", id, request.brokerId(), code,
               message);
           // Include the log start offset in the error. Otherwise the follower would request the deleted offset forever.
-          yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, code, null)
+          yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, requested, code, null)
               : FetchedPartition.failed(requested, code);
         }
-        case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, null, end);
+        case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, requested, null, end);
         case FetchDecision.Serve(long from) -> {
           if (leader.maximalIsr().size() < leader.view().state().replicas().size()) {
             replica.propose(leader);
           }
-          yield log.logEndOffset() > from ? fetched(leader, null, null) : delay(fetch);
+          yield log.logEndOffset() > from ? fetched(leader, requested, null, null) : delay(fetch);
         }
       };
     });
@@ -456,7 +456,8 @@ public final class Partition {
   private @Nullable FetchedPartition delay(DelayedFetch fetch) {
     replica.waiters().add(fetch);
     FetchRequest.Partition requested = fetch.requested();
-    if (replica.highWatermark() > requested.knownHighWatermark() || log.logStartOffset() > requested.logStartOffset()) {
+    if (replica.highWatermark() > requested.knownHighWatermark() || log.logStartOffset() > requested.logStartOffset()
+        || requested.lacksRemovalHorizon(log.removalHorizon())) {
       fetch.wakeSoon();
     }
     return null;
@@ -472,7 +473,7 @@ public final class Partition {
       LeaderReplica leader = replica.leader();
       return leader == null || leader.leaderEpoch() != requested.currentLeaderEpoch()
           ? FetchedPartition.failed(requested, replica.notLeading(requested.currentLeaderEpoch()))
-          : fetched(leader, null, null);
+          : fetched(leader, requested, null, null);
     }, () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
   }
 
@@ -513,9 +514,11 @@ public final class Partition {
     }
   }
 
-  private FetchedPartition fetched(LeaderReplica leader, @Nullable ErrorCode error, @Nullable EpochEnd diverged) {
+  private FetchedPartition fetched(LeaderReplica leader, FetchRequest.Partition requested, @Nullable ErrorCode error,
+      @Nullable EpochEnd diverged) {
     rotation.isr(leader.maximalIsr());
     return new FetchedPartition(id.topicId(), id.partition(), error, leader.leaderEpoch(), replica.highWatermark(),
-        log.logStartOffset(), diverged, null);
+        log.logStartOffset(), diverged, null,
+        requested.lacksRemovalHorizon(log.removalHorizon()) ? log.removalHorizon() : null);
   }
 }

@@ -84,6 +84,11 @@ final class Waiters {
     }
   }
 
+  /** Completes the waiting fetches after a short delay, so that the followers learn a new removal horizon. */
+  void wakeFetchesSoon() {
+    fetches.forEach(DelayedFetch::wakeSoon);
+  }
+
   private Consumers consumers(Isolation isolation) {
     return isolation == Isolation.READ_COMMITTED ? stable : uncommitted;
   }

@@ -59,6 +59,10 @@ final class FollowerProgress {
     return fetchOffset >= leaderEndOffset || nowMs - caughtUpAtMs <= lagMaxMs;
   }
 
+  long fetchedAtMs() {
+    return fetchedAtMs;
+  }
+
   long brokerEpoch() {
     return brokerEpoch;
   }

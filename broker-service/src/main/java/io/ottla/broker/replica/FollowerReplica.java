@@ -20,6 +20,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   private final ReplicationSettings settings;
   private final ReplicaAlarms alarms;
   private PartitionView view;
+  /** The removal horizon in the leader's last response. */
+  private long leaderHorizon;
 
   FollowerReplica(ReplicaContext context, PartitionView view) {
     this.log = context.log();
@@ -33,9 +35,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    * The follower's position, which it sends in its next fetch request.
    *
    * @param lastFetchedEpoch the epoch of the follower's last record
+   * @param leaderHorizon the leader's removal horizon, as far as the follower knows it
    */
   public record Position(UUID incarnation, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long durableOffset,
-      long highWatermark, long logStartOffset) {}
+      long highWatermark, long logStartOffset, long leaderHorizon) {}
 
   @Override
   public int leaderEpoch() {
@@ -59,7 +62,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   public Position position() {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),
-        settings.flushBeforeAck() ? log.durableOffset() : end, highWatermark.value(), log.logStartOffset());
+        settings.flushBeforeAck() ? log.durableOffset() : end, highWatermark.value(), log.logStartOffset(),
+        leaderHorizon);
   }
 
   /**
@@ -83,12 +87,48 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     if (diverged != null) {
       return truncate(diverged);
     }
+    if (missedRemovals(response.removalHorizon())) {
+      return copyAgain(response);
+    }
+    followHorizon(response.removalHorizon());
     boolean records = response.batches().hasRemaining();
     if (records) {
       append(response);
     }
     followOffsets(response);
     return records ? FollowerStep.APPENDED : FollowerStep.UNCHANGED;
+  }
+
+  /**
+   * Returns whether this log may have records whose tombstones or markers the leader has removed. The leader waits for
+   * its followers, so this replica was not assigned at the time, was absent for too long, or has lost records. It lacks
+   * committed records, so it is not in the ISR.
+   */
+  boolean missedRemovals(long horizon) {
+    return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.removalHorizon()) < horizon;
+  }
+
+  private FollowerStep copyAgain(LeaderResponse response) {
+    long start = Math.max(response.logStartOffset(), log.logStartOffset());
+    log.resetTo(start);
+    highWatermark.limitTo(start);
+    highWatermark.advanceTo(start);
+    followHorizon(response.removalHorizon());
+    return FollowerStep.RESET;
+  }
+
+  /** The records that a follower is about to copy are only as complete, and as compacted, as the leader's. */
+  private void followHorizon(long horizon) {
+    long end = log.logEndOffset();
+    if (end < Math.max(horizon, log.removalHorizon())) {
+      log.setRemovalHorizon(Math.max(horizon, end));
+    }
+    leaderHorizon = horizon;
+  }
+
+  /** Advances the log's removal horizon towards the leader's, and returns whether it has advanced. */
+  public boolean advanceRemovalHorizon() {
+    return log.advanceRemovalHorizon(leaderHorizon);
   }
 
   private void append(LeaderResponse response) {

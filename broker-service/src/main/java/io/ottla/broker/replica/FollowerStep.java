@@ -8,6 +8,8 @@ public enum FollowerStep {
   APPENDED,
   /** The log was truncated or reset, possibly without removing records. The follower fetches again immediately. */
   TRUNCATED,
+  /** The log was emptied because it had missed the removal of tombstones or markers. The follower copies it again. */
+  RESET,
   /** The response had no records, but the high watermark may have advanced. */
   UNCHANGED,
   /** The response reported an error or could not be applied. The follower retries after a back-off. */

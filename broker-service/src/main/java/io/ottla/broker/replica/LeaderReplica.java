@@ -239,7 +239,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       progress.markCaughtUpAt(lastStallEndMs);
       followers.put(fetch.brokerId(), progress);
     }
-    if (!progress.update(fetch, context.log().logEndOffset(), nowMs)) {
+    boolean mayHaveReset = progress.fetchOffset() < context.log().removalHorizon();
+    if (!progress.update(fetch, context.log().logEndOffset(), nowMs) && !mayHaveReset) {
       context.alarms().raise(Kind.FOLLOWER_WENT_BACK, "follower " + fetch.brokerId() + " now at " + fetch);
     }
     advanceHighWatermark();
@@ -356,6 +357,26 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       }
     }
     return end - slowest;
+  }
+
+  /**
+   * Advances the log's removal horizon towards the offset that all assigned replicas have reached, and returns whether
+   * it has advanced.
+   *
+   * @param absenceMs how long to wait for a replica outside the ISR that does not fetch; such a replica resets its log
+   *     when it returns
+   */
+  public boolean advanceRemovalHorizon(long nowMs, long absenceMs) {
+    long reached = context.highWatermark().value();
+    for (int replica : view.state().replicas()) {
+      FollowerProgress progress = followers.get(replica);
+      boolean absent = !isr.maximal().contains(replica)
+          && nowMs - (progress == null ? electedAtMs : progress.fetchedAtMs()) > absenceMs;
+      if (replica != context.brokerId() && !absent) {
+        reached = Math.min(reached, progress == null ? 0 : progress.durableOffset());
+      }
+    }
+    return context.log().advanceRemovalHorizon(reached);
   }
 
   /** Applies the result of a proposal. Ignores the result unless it belongs to the in-flight proposal. */

@@ -17,7 +17,13 @@ import io.ottla.broker.log.EpochEnd;
  * @param diverged non-null if the follower must truncate, in which case there are no records
  * @param trimmed whether the requested offset is below the leader's log start offset
  * @param batches the record batches; may be empty
+ * @param removalHorizon the removal horizon of the leader's log, or 0 if the leader's version has none
  */
 public record LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
-    long logStartOffset,
-    @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches) {}
+    long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches, long removalHorizon) {
+  /** Creates the response of a leader that has removed no tombstones or markers. */
+  public LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
+      long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches) {
+    this(leaderEpoch, fetchOffset, lastFetchedEpoch, highWatermark, logStartOffset, diverged, trimmed, batches, 0);
+  }
+}

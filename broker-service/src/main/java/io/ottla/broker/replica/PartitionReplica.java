@@ -114,6 +114,12 @@ public final class PartitionReplica {
     return Transition.BECAME_FOLLOWER;
   }
 
+  /** See {@link LeaderReplica#advanceRemovalHorizon} and {@link FollowerReplica#advanceRemovalHorizon}. */
+  public boolean advanceRemovalHorizon(long nowMs, long absenceMs) {
+    return role instanceof LeaderReplica leader ? leader.advanceRemovalHorizon(nowMs, absenceMs)
+        : role instanceof FollowerReplica follower && follower.advanceRemovalHorizon();
+  }
+
   /** Returns the acknowledgement state of an append that was made in the given leader epoch. */
   public AckState ackState(int leaderEpoch, long endOffset, int acks) {
     LeaderReplica leader = leader();

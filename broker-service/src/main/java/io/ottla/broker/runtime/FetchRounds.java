@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -130,7 +131,7 @@ final class FetchRounds {
     followed.requested = at;
     parts.add(new FetchRequest.Partition(id.topicId(), id.partition(), at.incarnation(), at.leaderEpoch(),
         at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
-        services.settings().maxPartitionBytes()));
+        services.settings().maxPartitionBytes(), at.leaderHorizon()));
     return followed.isKnownToBeDurable();
   }
 
@@ -242,7 +243,8 @@ final class FetchRounds {
     FetchResponse.Diverging diverging = part.diverging();
     FollowerStep step = followed.replica.onFetchResponse(new LeaderResponse(requested.leaderEpoch(),
         requested.fetchOffset(), requested.lastFetchedEpoch(), part.highWatermark(), part.logStartOffset(),
-        diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), error != null, records));
+        diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), error != null, records,
+        Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon())));
     if (step == FollowerStep.BACK_OFF) {
       followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
     } else {

@@ -215,13 +215,14 @@ final class FetcherLoop implements AutoCloseable {
 
   /**
    * Returns whether the event loop may process the response. It must be small, report no error, and neither end the
-   * session nor truncate a log.
+   * session, truncate a log nor change a removal horizon.
    */
   private static boolean isShort(LeaderFetchCalls.Reply reply) {
     List<FetchResponse.Partition> parts = reply.header().partitions();
     return reply.batches().remaining() <= EventLoop.MAX_BYTES && parts.size() <= EventLoop.MAX_TASKS
         && reply.header().sessionGoesOn()
-        && parts.stream().allMatch(part -> part.error() == null && part.diverging() == null);
+        && parts.stream().allMatch(part -> part.error() == null && part.diverging() == null
+            && part.removalHorizon() == null);
   }
 
   private long apply(LeaderFetchCalls.Reply reply) {

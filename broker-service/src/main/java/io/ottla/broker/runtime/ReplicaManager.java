@@ -1,5 +1,6 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
@@ -15,6 +16,7 @@ import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.maintenance.CheckpointWriter;
+import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.maintenance.LogCleaner;
 import io.ottla.broker.maintenance.LogRetention;
 import io.ottla.broker.maintenance.MisplacedReplicas;
@@ -45,6 +47,7 @@ import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.runtime.FetchServices.FetchSettings;
+import io.ottla.common.config.CleanerSettings;
 import io.ottla.common.config.NodeConfig.BrokerSettings;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
@@ -110,11 +113,13 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
    * @param memory the memory budget for requests from clients and other nodes
    * @param observer receives partition events for metrics
    * @param loop the event loop, which runs small appends, fetches and flushes
+   * @param cleanerMemory the account for the offset maps of the log cleaners
    */
   public record Parts(List<LogDir> dirs, LogConfig logDefaults, BrokerSettings settings, BrokerSession session,
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
-      PartitionObserver observer, EventLoop loop, TransactionCheck transactions) {}
+      PartitionObserver observer, EventLoop loop, TransactionCheck transactions, CleanerSettings cleaner,
+      HeapAccount cleanerMemory) {}
 
   /** Creates the manager without starting its threads; see {@link #start}. */
   public ReplicaManager(Parts parts) {
@@ -155,7 +160,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock())).toList();
     this.producerCleanup =
         dirs.stream().map(dir -> new ProducerCleanup(producerBudget, this::hosted, () -> hostedIn(dir))).toList();
-    this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), dirs.size())).toList();
+    LogCleaner.Shared cleaning =
+        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), () -> metadata.image().level());
+    this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), cleaning)).toList();
   }
 
   private Workers threads(Parts parts, boolean sync) {
@@ -451,6 +458,10 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return new ProducerCounts(remembered, duplicates.sum(), producerBudget.evictions(), producerBudget.delays(),
         new ProducerCounts.Idempotency(keys, sessions, nowMs - oldestMs, guardServices.replays().sum(),
             guardBudget.evictions(), guardBudget.rejections()));
+  }
+
+  public CleanerStats cleanerStats() {
+    return cleaners.stream().map(LogCleaner::stats).reduce(CleanerStats.NONE, CleanerStats::plus);
   }
 
   /** Returns the number of delayed appends and reads. */

@@ -41,7 +41,7 @@ public final class Batches {
   }
 
   /** One batch of {@code key=value} records; a key alone is a tombstone, a value alone has no key. */
-  static ByteBuffer keyed(Compression compression, long timestamp, String... records) {
+  public static ByteBuffer keyed(Compression compression, long timestamp, String... records) {
     BatchBuilder builder = new BatchBuilder(64);
     for (String record : records) {
       int equals = record.indexOf('=');

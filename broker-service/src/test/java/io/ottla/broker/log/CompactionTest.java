@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.producer.ProducerBudget;
+import io.ottla.broker.log.cleaner.CleaningStatus;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
@@ -72,6 +73,7 @@ class CompactionTest {
       groups++;
     }
     cleaning.finish();
+    log.advanceRemovalHorizon(log.logEndOffset());
     return groups;
   }
 
@@ -142,12 +144,12 @@ class CompactionTest {
     log.updateConfig(patient);
     append(Compression.NONE, NOW + 1_000, "b=2");
     long end = log.logEndOffset();
-    assertThat(Cleaning.dueRatio(log, end, NOW + 5_000)).isEqualTo(-1);
-    assertThat(Cleaning.dueRatio(log, end, NOW + 1_000_005_001L)).as("older than that").isEqualTo(1);
+    assertThat(CleaningStatus.of(log, end, NOW + 5_000).priority()).isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, end, NOW + 1_000_005_001L).priority()).as("older than that").isEqualTo(1);
     Cleaning.rollIfOverdue(log, end, NOW + 1_000_005_001L);
     clean(log, NOW + 1_000_005_001L, UNLIMITED);
     assertThat(shown(records(log))).containsExactly("2:active=segment", "4:a=3", "5:b=2");
-    assertThat(Cleaning.dueRatio(log, end, NOW + 2_000_000_000L)).as("nothing is new").isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, end, NOW + 2_000_000_000L).priority()).as("nothing is new").isEqualTo(-1);
   }
 
   @Test
@@ -157,17 +159,18 @@ class CompactionTest {
     append("c=1", "a=3", "b=2");
     append("d=1");
     roll();
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW)).isEqualTo(1.0);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).isEqualTo(1.0);
     clean(log, NOW, UNLIMITED);
 
     assertThat(shown(records(log))).containsExactly("3:c=1", "4:a=3", "5:b=2", "6:d=1", "7:active=segment");
     assertThat(log.logStartOffset()).isZero();
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW)).isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).isEqualTo(-1);
     assertThat(log.read(0, 100, 8).baseOffset()).isZero();
     assertThat(log.offsetForTimestamp(NOW, 8).map(OffsetAtTimestamp::offset)).contains(3L);
     restart();
     assertThat(shown(records(log))).hasSize(5);
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW)).as("how far it was cleaned is known").isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).as("how far it was cleaned is known")
+        .isEqualTo(-1);
     assertThat(log.epochs()).containsExactly(new EpochEntry(1, 0));
   }
 
@@ -175,9 +178,9 @@ class CompactionTest {
   void nothingAtOrAboveTheHighWatermarkAndNothingOfTheActiveSegmentIsTouched() {
     append("a=1");
     append("a=2");
-    assertThat(Cleaning.dueRatio(log, 2, NOW)).as("the active segment").isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, 2, NOW).priority()).as("the active segment").isEqualTo(-1);
     roll();
-    assertThat(Cleaning.dueRatio(log, 1, NOW)).as("not committed").isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, 1, NOW).priority()).as("not committed").isEqualTo(-1);
     Cleaning cleaning = Cleaning.begin(log, 1, TimeInterval.exactly(NOW), UNLIMITED).orElseThrow();
     assertThat(cleaning.hasNext()).isFalse();
     clean(log, NOW, UNLIMITED);
@@ -191,10 +194,10 @@ class CompactionTest {
     append("a=2");
     roll();
     log.updateConfig(LogConfigs.with(CONFIG, new Compaction(0.5, 1_000, 500)));
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW + 500)).isEqualTo(-1);
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW + 501)).isEqualTo(1.0);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW + 500).priority()).isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW + 501).priority()).isEqualTo(1.0);
     log.updateConfig(LogConfigs.with(CONFIG, (Compaction) null));
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW + 501)).isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW + 501).priority()).isEqualTo(-1);
     assertThat(Cleaning.begin(log, log.logEndOffset(), TimeInterval.exactly(NOW + 501), UNLIMITED)).isEmpty();
   }
 
@@ -268,9 +271,9 @@ class CompactionTest {
       append("key-" + random.nextInt(60) + "=" + i);
     }
     roll();
-    CleaningLimits tight = new CleaningLimits(10 * 166, bytes -> true);
+    CleaningLimits tight = new CleaningLimits(10 * 40, bytes -> true);
     int rounds = 0;
-    while (Cleaning.dueRatio(log, log.logEndOffset(), NOW) > 0) {
+    while (CleaningStatus.of(log, log.logEndOffset(), NOW).priority() > 0) {
       clean(log, NOW, tight);
       assertThat(state(records(log))).isEqualTo(state(written.values()));
       rounds++;
@@ -348,7 +351,7 @@ class CompactionTest {
     assertThat(shown(records(log))).containsExactly("0:z=1");
     assertThat(directory().list()).noneMatch(name -> name.endsWith(".cleaned"));
     roll();
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW)).isEqualTo(1.0);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).isEqualTo(1.0);
   }
 
   @Test

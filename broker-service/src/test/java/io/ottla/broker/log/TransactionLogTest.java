@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.heap.HeapAccount;
-import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.CleaningStatus;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
@@ -456,7 +456,7 @@ class TransactionLogTest {
     write(batch(4, 0, 0, "a=open"));
     compact();
     assertThat(Batches.values(log)).containsExactly("1", "1", "2", "open");
-    assertThat(Cleaning.dueRatio(log, log.logEndOffset(), NOW)).isEqualTo(-1);
+    assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).isEqualTo(-1);
 
     end(4, 1, 1, false);
     compact();

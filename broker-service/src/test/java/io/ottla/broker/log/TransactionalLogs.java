@@ -11,8 +11,10 @@ import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.time.TimeInterval;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -43,7 +45,12 @@ public final class TransactionalLogs {
       ByteBuffer bytes = log.verified(slice);
       Queue<AbortedTransaction> aborted =
           new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-      aborted.addAll(log.abortedTransactions(BatchFormat.baseOffset(bytes, 0), slice.nextOffset()));
+      for (RecordBatch batch : RecordBatches.verified(bytes)) {
+        if (batch.isTransactional() && !batch.isControl() && batch.count() > 0) {
+          aborted.addAll(log.abortedTransactionsOf(batch.lastOffset(), slice));
+          break;
+        }
+      }
       Set<Long> aborting = new HashSet<>();
       for (RecordBatch batch : RecordBatches.verified(bytes)) {
         while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset()) {
@@ -58,6 +65,18 @@ public final class TransactionalLogs {
       }
     }
     return records.tailMap(from, true);
+  }
+
+  /** Returns the offsets of the log's transaction markers. */
+  public static List<Long> markers(PartitionLog log) {
+    List<Long> offsets = new ArrayList<>();
+    for (LogSlice slice = log.read(log.logStartOffset(), 1 << 20, Long.MAX_VALUE); !slice.isEmpty();
+        slice = log.read(slice.nextOffset(), 1 << 20, Long.MAX_VALUE)) {
+      RecordBatches.verified(slice.readFully()).stream()
+          .filter(batch -> TransactionMarker.read(batch.bytes(), 0) != null)
+          .forEach(batch -> offsets.add(batch.baseOffset()));
+    }
+    return offsets;
   }
 
   private static String text(Record record) {

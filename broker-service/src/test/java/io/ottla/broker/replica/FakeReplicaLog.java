@@ -41,6 +41,7 @@ class FakeReplicaLog implements ReplicaLog {
   private final List<EpochStart> epochs = new ArrayList<>();
   private long start;
   private long durable;
+  private long removalHorizon;
   private ProducerStates producers = ProducerStates.EMPTY;
 
   FakeReplicaLog(UUID incarnation) {
@@ -255,5 +256,23 @@ class FakeReplicaLog implements ReplicaLog {
     epochs.clear();
     start = offset;
     durable = offset;
+  }
+
+  @Override
+  public long removalHorizon() {
+    return removalHorizon;
+  }
+
+  @Override
+  public void setRemovalHorizon(long offset) {
+    removalHorizon = offset;
+  }
+
+  /** Treats the whole log as compacted. */
+  @Override
+  public boolean advanceRemovalHorizon(long offset) {
+    long before = removalHorizon;
+    removalHorizon = Math.max(before, Math.min(offset, logEndOffset()));
+    return removalHorizon > before;
   }
 }

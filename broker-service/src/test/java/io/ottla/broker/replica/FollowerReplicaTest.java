@@ -7,6 +7,7 @@ import io.ottla.broker.log.EpochEnd;
 import io.ottla.common.error.OttlaException;
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -38,9 +39,9 @@ class FollowerReplicaTest {
   @Test
   void asksFromItsEndAndSaysWhatIsDurable() {
     FollowerReplica follower = fixture.follow(3);
-    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 0, -1, 0, 0, 0));
+    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 0, -1, 0, 0, 0, 0));
     follower.onFetchResponse(answer(follower, 0, null, records(0, 2, 3)));
-    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 2, 3, 0, 0, 0));
+    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 2, 3, 0, 0, 0, 0));
     fixture.log.force();
     assertThat(follower.position().durableOffset()).isEqualTo(2);
   }
@@ -193,5 +194,29 @@ class FollowerReplicaTest {
     assertThat(fixture.replica.apply(ReplicaFixture.view(1, 3, 4, 2, 1), 0)).isEqualTo(Transition.IGNORED);
     assertThat(fixture.replica.apply(ReplicaFixture.view(1, 3, 6, 2, 1, 3), 0)).isEqualTo(Transition.UPDATED);
     assertThat(leader.isrState().committed()).containsExactly(1, 3);
+  }
+
+  @Test
+  void aFollowerCopiesItsLogAgainOnlyIfTheRemovalHorizonHasPassedIt() {
+    ReplicaFixture own = new ReplicaFixture(true);
+    FakeReplicaLog source = new FakeReplicaLog(new UUID(2, 2));
+    for (int i = 0; i < 20; i++) {
+      source.appendAsLeader(FakeReplicaLog.batch(i), 1, 0);
+    }
+    FollowerReplica follower = own.follow(1);
+    LongFunction<FollowerStep> fetch = horizon -> follower.onFetchResponse(new LeaderResponse(1,
+        own.log.logEndOffset(), own.log.lastEpoch(), 20, 0, null, false, source.bytesFrom(own.log.logEndOffset(), 2),
+        horizon));
+    assertThat(fetch.apply(10)).isEqualTo(FollowerStep.APPENDED);
+    assertThat(fetch.apply(10)).as("it copies what was already compacted").isEqualTo(FollowerStep.APPENDED);
+    assertThat(fetch.apply(0)).as("a leader whose log may not be compacted").isEqualTo(FollowerStep.APPENDED);
+    assertThat(fetch.apply(10)).isEqualTo(FollowerStep.RESET);
+    assertThat(own.log.logEndOffset()).isZero();
+    assertThat(own.replica.highWatermark()).isZero();
+    for (int i = 0; i < 6; i++) {
+      assertThat(fetch.apply(10)).isEqualTo(FollowerStep.APPENDED);
+    }
+    assertThat(fetch.apply(12)).as("it has everything below the horizon").isEqualTo(FollowerStep.APPENDED);
+    assertThat(own.alarms).isEmpty();
   }
 }

@@ -410,4 +410,18 @@ class LeaderReplicaTest {
     fixture.write(leader, 1);
     assertThat(leader.isIdle()).as("both lag").isFalse();
   }
+
+  @Test
+  void theRemovalHorizonWaitsForEveryAssignedReplicaUntilItHasBeenAbsentForTooLong() {
+    ReplicaFixture own = new ReplicaFixture(true);
+    LeaderReplica leader = own.lead(1, 1, 1, 2);
+    own.write(leader, 10);
+    own.fetched(leader, 2, 10, 8);
+    assertThat(leader.advanceRemovalHorizon(5_000, 5_000)).as("broker 3 has not fetched").isFalse();
+    own.fetched(leader, 3, 6, 4);
+    assertThat(leader.advanceRemovalHorizon(5_000, 5_000)).isTrue();
+    assertThat(own.log.removalHorizon()).isEqualTo(4);
+    assertThat(leader.advanceRemovalHorizon(5_001, 5_000)).isTrue();
+    assertThat(own.log.removalHorizon()).as("what is durable in the ISR").isEqualTo(8);
+  }
 }

@@ -161,6 +161,35 @@ class ReplicationSimulationTest {
     });
   }
 
+  @Tag("simulation")
+  @Test
+  void compactedReplicasAgreeOnEveryKeyAndTransaction() {
+    LongAdder resets = new LongAdder();
+    SEEDS.forEach(seed -> resets.add(new CompactionSim(seed, SOUND).run()));
+    if (SEEDS.checksCoverage()) {
+      assertThat(resets.sum()).as("followers that copied their log again").isPositive();
+    }
+  }
+
+  @Test
+  void findsAFollowerThatKeepsItsLogAfterMissedRemovals() {
+    PartitionReplica.Roles injected = roles(LeaderReplica::new, (context, view) -> new FollowerReplica(context, view) {
+      @Override
+      boolean missedRemovals(long horizon) {
+        return false;
+      }
+    });
+    long detecting = DETECTING_SEEDS.find("MISSED_REMOVALS_IGNORED", seed -> {
+      try {
+        new CompactionSim(seed, injected).run();
+        return false;
+      } catch (AssertionError expected) {
+        return true;
+      }
+    });
+    new CompactionSim(detecting, SOUND).run();
+  }
+
   private static void assertFound(String bug, PartitionReplica.Roles injected) {
     assertFound(bug, injected, FakeReplicaLog::new);
   }

@@ -2,6 +2,7 @@ package io.ottla.broker.runtime;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
@@ -132,7 +133,7 @@ final class TestHost implements AutoCloseable {
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
-        (_, _, _, _) -> new CompletableFuture<>()));
+        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited()));
     manager.onStorageChange(news::release);
     manager.start();
   }
@@ -146,6 +147,7 @@ final class TestHost implements AutoCloseable {
     values.put("log.dirs", root.toString());
     values.put("durability", durability);
     values.put("broker.session.timeout.ms", "600000"); // nobody sends heartbeats here
+    values.put("log.cleaner.backoff.ms", "600000"); // tests run their own cleaner
     return NodeSettings.read(values);
   }
 

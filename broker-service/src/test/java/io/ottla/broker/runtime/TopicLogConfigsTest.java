@@ -9,6 +9,7 @@ import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.cleaner.CleaningStatus;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
@@ -115,7 +116,7 @@ class TopicLogConfigsTest {
       }
       long end = log.logEndOffset();
       Cleaning.rollIfOverdue(log, end, NOW + 10);
-      Cleaning.dueRatio(log, end, NOW + 10);
+      CleaningStatus.of(log, end, NOW + 10);
       Cleaning.begin(log, end, TimeInterval.exactly(NOW + 10), new CleaningLimits(1 << 20, bytes -> true))
           .ifPresent(cleaning -> clean(log, cleaning));
       RetentionPlan.of(log, end, NOW + 10).apply(log, end);

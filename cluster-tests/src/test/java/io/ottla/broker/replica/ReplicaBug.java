@@ -336,7 +336,7 @@ public enum ReplicaBug {
         public Position position() {
           Position at = super.position();
           return new Position(at.incarnation(), at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
-              at.fetchOffset(), at.highWatermark(), at.logStartOffset());
+              at.fetchOffset(), at.highWatermark(), at.logStartOffset(), at.leaderHorizon());
         }
       };
     }
@@ -502,6 +502,21 @@ public enum ReplicaBug {
     @Override
     public void resetTo(long offset) {
       log.resetTo(offset);
+    }
+
+    @Override
+    public long removalHorizon() {
+      return log.removalHorizon();
+    }
+
+    @Override
+    public void setRemovalHorizon(long offset) {
+      log.setRemovalHorizon(offset);
+    }
+
+    @Override
+    public boolean advanceRemovalHorizon(long offset) {
+      return log.advanceRemovalHorizon(offset);
     }
   }
 }

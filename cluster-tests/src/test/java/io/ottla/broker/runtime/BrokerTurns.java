@@ -1,5 +1,6 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.DirectoryState;
@@ -107,7 +108,7 @@ public final class BrokerTurns {
         new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SessionTurns.NOBODY,
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
             parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop,
-            (_, _, _, _) -> new CompletableFuture<>()),
+            (_, _, _, _) -> new CompletableFuture<>(), parts.config().cleaner(), HeapAccount.unlimited()),
         new Workers(purgatory, this::requestFlush,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
             new Aside(parts.timer()), (_, actions) -> {

@@ -80,6 +80,7 @@ public record NodeConfig(
     @Nullable Path metadataDir,
     @Valid @Name("") @DefaultValue MetadataLog metadataLog,
     @Valid @Name("") @DefaultValue BrokerSettings broker,
+    @Valid @Name("") @DefaultValue CleanerSettings cleaner,
     @Valid @Name("") @DefaultValue QuorumTiming quorum,
     @Valid @Name("") @DefaultValue TopicDefaults topics,
     @Valid @Name("") @DefaultValue GroupDefaults groups,

@@ -27,6 +27,8 @@ final class SettingAdvice {
       new Rule("authorizer\\.class\\.name", "use authorizer=acl"),
       new Rule("socket\\.request\\.max\\.bytes", "use http.max.body.bytes"),
       new Rule("max\\.connections(\\..*)?", "Ottla derives its connection limits from the heap size" + REMOVE),
+      new Rule("log\\.cleaner\\.io\\.buffer\\.(size|load\\.factor)",
+          "the log cleaner sizes its buffers automatically, within log.cleaner.dedupe.buffer.size" + REMOVE),
       new Rule("num\\..*threads.*|num\\.replica\\.fetchers|socket\\..*buffer\\.bytes|queued\\.max\\..*",
           "Ottla sizes its threads and buffers automatically" + REMOVE),
       new Rule("(transaction|share\\.coordinator)\\..*|group\\.initial\\.rebalance\\.delay\\.ms"

@@ -70,6 +70,13 @@ public final class BatchCleaning {
     return withChecksum(empty);
   }
 
+  /** Returns a copy of a whole batch without the transactional flag, so that it no longer depends on a marker. */
+  public static ByteBuffer decided(ByteBuffer batch) {
+    ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(0, batch, batch.position(), batch.remaining());
+    copy.putShort(BatchFormat.ATTRIBUTES, (short) (BatchFormat.attributes(copy, 0) & ~BatchFormat.TRANSACTIONAL_BIT));
+    return withChecksum(copy);
+  }
+
   /**
    * Returns a control batch that preserves the marker of a batch without retained records. Consumers skip control
    * batches. The offset range, the epoch and the largest timestamp, on which retention depends, are preserved.

@@ -1,10 +1,10 @@
 package io.ottla.broker.log.cleaner;
 
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.log.CleanedGroup;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.log.cleaner.RecordFilter.LatestOffsets;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.Segment;
@@ -14,15 +14,12 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
-import io.ottla.common.record.RecordCursor;
 import io.ottla.common.time.TimeInterval;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,58 +32,31 @@ import org.slf4j.LoggerFactory;
  * another record and are always removed.
  *
  * <p>The pass reads only sealed segments, so only {@link #swap} and {@link #finish} must be serialized with the other
- * changes to the log. An instance is used by one thread, and a log has at most one pass at a time.
+ * changes to the log. An instance is used by one thread, and a log has at most one pass at a time. A
+ * pass that is not {@linkplain #finish finished} must be closed.
  */
-public final class Cleaning {
+public final class Cleaning implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cleaning.class);
 
   private final PartitionLog log;
   private final LogConfig config;
-  private final Compaction compaction;
   private final CleaningScope scope;
   private final CleaningLimits limits;
-  private final TimeInterval now;
-  private final LatestOffsets latest;
-  private final AbortedBatches aborted;
-  private final Map<Long, Long> lastBatchOfProducer = new HashMap<>();
-  private long endOffset;
+  private final OffsetMap latest;
+  private final RecordFilter filter;
+  private boolean partial;
   private int next;
   private int end;
 
-  private Cleaning(PartitionLog log, LogConfig config, Compaction compaction, CleaningScope scope,
-      CleaningLimits limits, TimeInterval now) {
+  private Cleaning(PartitionLog log, LogConfig config, Compaction compaction, long highWatermark, CleaningLimits limits,
+      TimeInterval now) {
     this.log = log;
     this.config = config;
-    this.compaction = compaction;
-    this.scope = scope;
+    this.scope = CleaningScope.of(log.segments().view(), compaction, log.cleaned().offset(),
+        log.lastStableOffset(highWatermark), now.earliestMs());
     this.limits = limits;
-    this.now = now;
-    this.aborted = new AbortedBatches(log);
-    this.latest = new LatestOffsets(limits.keyMemoryBytes());
-    this.endOffset = scope.firstDirtyOffset();
-  }
-
-  /**
-   * Returns the dirty ratio, which is the fraction of the cleanable log that has not been compacted yet, if compaction
-   * is due. Returns 1 if only the maximum compaction lag makes it due, and -1 if it is not due or the log is not
-   * compacted.
-   */
-  public static double dueRatio(PartitionLog log, long highWatermark, long nowMs) {
-    Compaction compaction = log.config().compaction();
-    if (compaction == null) {
-      return -1;
-    }
-    double ratio = CleaningScope
-        .of(log.segments().view(), compaction, log.cleaned().offset(), log.lastStableOffset(highWatermark), nowMs)
-        .dirtyRatio();
-    return ratio > 0 && ratio >= compaction.minDirtyRatio() ? ratio
-        : overdue(log, compaction, highWatermark, nowMs) >= 0 ? 1 : -1;
-  }
-
-  private static int overdue(PartitionLog log, Compaction compaction, long highWatermark, long nowMs) {
-    return log.segments().reading("cannot check for records that are overdue for compaction",
-        view -> CleaningScope.overdue(view, compaction, log.cleaned().offset(), log.lastStableOffset(highWatermark),
-            nowMs));
+    this.latest = new OffsetMap(log.segments().directory(), limits);
+    this.filter = new RecordFilter(log, compaction, scope, latest, highWatermark, limits, now);
   }
 
   /**
@@ -94,10 +64,7 @@ public final class Cleaning {
    * compaction lag. The caller must serialize this call with the other changes to the log.
    */
   public static void rollIfOverdue(PartitionLog log, long highWatermark, long nowMs) {
-    log.segments().checkUsable();
-    Compaction compaction = log.config().compaction();
-    int active = log.segments().view().segments().length - 1;
-    if (compaction != null && active >= 0 && overdue(log, compaction, highWatermark, nowMs) == active) {
+    if (CleaningStatus.of(log, highWatermark, nowMs).rollDue()) {
       log.segments().roll();
     }
   }
@@ -116,16 +83,26 @@ public final class Cleaning {
     if (compaction == null) {
       return Optional.empty();
     }
-    Cleaning cleaning = new Cleaning(log, config, compaction,
-        CleaningScope.of(log.segments().view(), compaction, log.cleaned().offset(), log.lastStableOffset(highWatermark),
-            now.earliestMs()),
-        limits, now);
-    return cleaning.work(cleaning::readKeys).filter(done -> done).map(done -> cleaning);
+    Cleaning cleaning = new Cleaning(log, config, compaction, highWatermark, limits, now);
+    boolean begun = false;
+    try {
+      begun = cleaning.work(cleaning::readKeys).orElse(false);
+      return begun ? Optional.of(cleaning) : Optional.empty();
+    } finally {
+      if (!begun) {
+        cleaning.close();
+      }
+    }
   }
 
   /** Returns the offset below which the log is compacted once this pass completes. The next pass starts there. */
   public long endOffset() {
-    return endOffset;
+    return filter.endOffset();
+  }
+
+  /** Returns whether the pass ends early because its offset map is full. */
+  public boolean isPartial() {
+    return partial;
   }
 
   public boolean hasNext() {
@@ -163,8 +140,17 @@ public final class Cleaning {
       LOG.debug("log={} was modified during compaction", log.id(), e);
       return Optional.empty();
     } catch (IOException | MalformedBatchException e) {
+      if (wasTruncated()) {
+        LOG.debug("log={} was truncated during compaction", log.id(), e);
+        return Optional.empty();
+      }
       throw log.segments().failed("cannot compact the log", e);
     }
+  }
+
+  /** Returns whether the segments of this pass may have lost records, or may contain new ones. */
+  private boolean wasTruncated() {
+    return scope.view().generation() != log.segments().view().generation();
   }
 
   /**
@@ -176,7 +162,7 @@ public final class Cleaning {
   public boolean swap(CleanedGroup group) {
     log.segments().checkUsable();
     try {
-      boolean swapped = log.segments().replace(group);
+      boolean swapped = !wasTruncated() && log.segments().replace(group);
       if (!swapped) {
         group.fresh().delete(log.segments().directory());
       }
@@ -187,16 +173,17 @@ public final class Cleaning {
   }
 
   /**
-   * Advances the cleaner checkpoint to the end of this pass, after all groups have been swapped in. The caller must
-   * serialize this call with the other changes to the log.
+   * Advances the cleaner checkpoint to the end of this pass, after all groups have been swapped in, and closes the
+   * pass. The caller must serialize this call with the other changes to the log.
    */
   public void finish() {
+    close();
     log.segments().checkUsable();
-    if (scope.view().generation() != log.segments().view().generation()) {
-      return; // The log was truncated, so the range of this pass may now contain new, uncompacted records.
+    if (wasTruncated()) {
+      return;
     }
     try {
-      log.cleaned().moveTo(endOffset);
+      log.cleaned().moveTo(endOffset(), next == 0 ? 0 : scope.view().endOf(next - 1), filter.pending());
     } catch (StorageFullException e) {
       throw log.segments().full(e);
     } catch (IOException e) {
@@ -204,62 +191,39 @@ public final class Cleaning {
     }
   }
 
+  /** Releases the offset map. Repeating the call changes nothing. */
+  @Override
+  public void close() {
+    try {
+      latest.close();
+    } catch (IOException e) {
+      LOG.warn("partition={} cannot delete the keys of its compaction pass; the next start deletes them", log.id(), e);
+    }
+  }
+
   /** Builds the offset map from the dirty segments. Returns false if the throttler aborted the pass. */
   private boolean readKeys() throws IOException {
-    int i = 0;
-    for (; i < scope.endIndex(); i++) {
-      boolean dirty = scope.view().endOf(i) > scope.firstDirtyOffset();
-      if (!dirty) {
-        recordProducers(scope.view().segments()[i]);
+    for (; end < scope.endIndex(); end++) {
+      if (scope.view().endOf(end) <= endOffset()) {
         continue;
       }
-      SegmentBatches batches = new SegmentBatches(scope.view().segments()[i]);
+      Segment segment = scope.view().segments()[end];
+      SegmentBatches batches = new SegmentBatches(segment, segment.walkTo(endOffset(), segment.size()).position());
       for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {
-        if (latest.isFull() && batch.nextOffset() > endOffset) {
-          end = endOffset > scope.view().segments()[i].baseOffset() ? i + 1 : i;
+        boolean stable = batch.nextOffset() <= scope.stableOffset();
+        partial = stable && endOffset() > scope.firstDirtyOffset() && !latest.makeRoom();
+        if (partial || !stable) {
+          end += endOffset() > segment.baseOffset() ? 1 : 0;
           return true;
         }
-        addToOffsetMap(batch);
+        filter.cover(batch);
         if (!limits.throttler().throttle(batch.sizeInBytes())) {
           return false;
         }
       }
     }
-    end = i;
+    latest.makeRoom();
     return true;
-  }
-
-  /**
-   * Records the last batch of each producer in a segment that is already compacted. The keys of such a segment are not
-   * needed, so only the batch headers are read.
-   */
-  private void recordProducers(Segment segment) throws IOException {
-    BatchWalk walk = new BatchWalk(segment.file(), 0, segment.size());
-    while (walk.next()) {
-      if (walk.producerId() >= 0 && !walk.isTransactionMarker()) {
-        lastBatchOfProducer.put(walk.producerId(), walk.lastOffset());
-      }
-    }
-  }
-
-  private void addToOffsetMap(RecordBatch batch) {
-    if (batch.producerId() >= 0 && !batch.isControl()) {
-      lastBatchOfProducer.put(batch.producerId(), batch.lastOffset());
-    }
-    if (batch.nextOffset() <= scope.firstDirtyOffset()) {
-      return;
-    }
-    endOffset = batch.nextOffset();
-    if (batch.isControl() || aborted.contains(batch)) {
-      return;
-    }
-    RecordCursor cursor = batch.cursor();
-    while (cursor.next()) {
-      byte[] key = cursor.key();
-      if (key != null && cursor.offset() >= scope.firstDirtyOffset()) {
-        latest.put(key, cursor.offset());
-      }
-    }
   }
 
   /**
@@ -272,9 +236,7 @@ public final class Cleaning {
         SegmentNames.CLEANED_SUFFIX);
     boolean done = false;
     try {
-      GroupWriter writer = new GroupWriter(fresh, new RecordFilter(latest, aborted, lastBatchOfProducer, compaction,
-          log, log.guards(), scope.view().logStartOffset(), endOffset, now), config.indexIntervalBytes());
-      done = copy(old, writer);
+      done = copy(old, new GroupWriter(fresh, filter, config.indexIntervalBytes()));
     } finally {
       if (!done) {
         fresh.delete(log.segments().directory());
@@ -286,7 +248,7 @@ public final class Cleaning {
 
   private boolean copy(List<Segment> old, GroupWriter writer) throws IOException {
     for (Segment segment : old) {
-      SegmentBatches batches = new SegmentBatches(segment);
+      SegmentBatches batches = new SegmentBatches(segment, 0);
       for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {
         writer.write(batch);
         if (!limits.throttler().throttle(2L * batch.sizeInBytes())) {
@@ -318,11 +280,29 @@ public final class Cleaning {
   /**
    * The resource limits of a compaction pass.
    *
-   * @param keyMemoryBytes the memory for the offset map; if the keys do not fit, the pass covers less of the log and
-   *     the next pass continues from there
+   * @param memory the account of the offset maps of all concurrent passes; if the keys do not fit, the pass covers less
+   *     of the log and the next pass continues from there
+   * @param maxBytes a further limit for those offset maps together
+   * @param hashSeed a secret random number, so that clients cannot choose colliding keys
+   * @param removesMarkers whether all replicas support the removal of transaction markers
    * @param throttler the throttler to which the pass reports its I/O
    */
-  public record CleaningLimits(long keyMemoryBytes, Throttler throttler) {
+  public record CleaningLimits(HeapAccount memory, long maxBytes, long hashSeed, boolean removesMarkers,
+      Throttler throttler) {
+    /** A pass can always use the inverse of this number of the memory, even if a pass on a hung disk holds the rest. */
+    private static final int MIN_SHARE_DIVISOR = 16;
+
+    /** Creates the limits of a deterministic pass that shares its memory with no other pass. */
+    public CleaningLimits(long keyMemoryBytes, Throttler throttler) {
+      this(HeapAccount.fixed(keyMemoryBytes), keyMemoryBytes, 0x2545F4914F6CDD1DL, true, throttler);
+    }
+
+    /** Returns the current size limit of an offset map that has charged {@code ownBytes}. */
+    long availableBytes(long ownBytes) {
+      long total = Math.min(memory.limit(), maxBytes);
+      return Math.max(total / MIN_SHARE_DIVISOR, total - (memory.used() - ownBytes));
+    }
+
     @FunctionalInterface
     public interface Throttler {
       /**
@@ -340,9 +320,9 @@ public final class Cleaning {
     private final BatchWalk walk;
     private ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
 
-    SegmentBatches(Segment segment) {
+    SegmentBatches(Segment segment, long position) {
       this.segment = segment;
-      this.walk = new BatchWalk(segment.file(), 0, segment.size());
+      this.walk = new BatchWalk(segment.file(), position, segment.size());
     }
 
     /** Returns the next batch, which is valid until the next call, or null at the end of the segment. */

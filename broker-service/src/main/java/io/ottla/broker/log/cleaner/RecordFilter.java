@@ -2,42 +2,77 @@ package io.ottla.broker.log.cleaner;
 
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.log.guard.GuardState;
+import io.ottla.broker.log.PendingRemovals;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordCursor;
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.time.TimeInterval;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which records in a batch to retain during log compaction. Not thread-safe. */
+/**
+ * Decides which records to retain during one compaction pass, which must present all batches from the start of the log
+ * in order. Not thread-safe.
+ *
+ * <p>The retained batches of a transaction lose their transactional flag. A replica that copies them therefore never
+ * waits for a marker that a later pass removes.
+ */
 final class RecordFilter {
-  private final LatestOffsets latest;
-  private final AbortedBatches aborted;
-  private final Map<Long, Long> lastBatchOfProducer;
-  private final Compaction compaction;
   private final PartitionLog log;
-  private final GuardState guards;
+  private final Compaction compaction;
+  private final OffsetMap latest;
+  private final AbortedBatches aborted;
+  private final ProducerHistory producers;
+  private final RetainedTransactions transactions;
+  private final boolean removesMarkers;
   private final long logStartOffset;
-  private final long endOffset;
+  private final long removalHorizon;
   private final TimeInterval now;
+  private PendingRemovals pending = PendingRemovals.NONE;
+  /** The end of the range that the offset map covers. All later records are retained. */
+  private long endOffset;
 
-  /** Creates a filter that retains all records from {@code endOffset} on, which the offset map does not cover. */
-  RecordFilter(LatestOffsets latest, AbortedBatches aborted, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
-      PartitionLog log, GuardState guards, long logStartOffset, long endOffset, TimeInterval now) {
-    this.latest = latest;
-    this.aborted = aborted;
-    this.lastBatchOfProducer = lastBatchOfProducer;
-    this.compaction = compaction;
+  RecordFilter(PartitionLog log, Compaction compaction, CleaningScope scope, OffsetMap latest, long highWatermark,
+      CleaningLimits limits, TimeInterval now) {
     this.log = log;
-    this.guards = guards;
-    this.logStartOffset = logStartOffset;
-    this.endOffset = endOffset;
+    this.compaction = compaction;
+    this.latest = latest;
+    this.aborted = new AbortedBatches(log);
+    this.producers = new ProducerHistory(log, highWatermark);
+    this.transactions = new RetainedTransactions(limits.hashSeed());
+    this.removesMarkers = limits.removesMarkers();
+    this.logStartOffset = scope.view().logStartOffset();
+    this.removalHorizon = log.removalHorizon();
     this.now = now;
+    this.endOffset = scope.firstDirtyOffset();
+  }
+
+  long endOffset() {
+    return endOffset;
+  }
+
+  /** Returns what the filter has retained so far although a later pass can remove it. */
+  PendingRemovals pending() {
+    return pending;
+  }
+
+  /** Extends the range of the pass by the next dirty batch, which must be below the last stable offset. */
+  void cover(RecordBatch batch) throws IOException {
+    producers.add(batch);
+    if (!batch.isControl() && !aborted.contains(batch)) {
+      RecordCursor cursor = batch.cursor();
+      while (cursor.next()) {
+        byte[] key = cursor.key();
+        if (key != null && cursor.offset() >= endOffset) {
+          latest.put(key, cursor.offset());
+        }
+      }
+    }
+    endOffset = batch.nextOffset();
   }
 
   /**
@@ -45,41 +80,66 @@ final class RecordFilter {
    * if the batch can be removed entirely.
    */
   @Nullable
-  ByteBuffer filter(RecordBatch batch) {
+  ByteBuffer filter(RecordBatch batch) throws IOException {
     if (batch.nextOffset() > endOffset) {
       return batch.bytes();
     }
+    if (batch.isControl() && batch.isTransactional()) {
+      return filterMarker(batch);
+    }
+    ByteBuffer left = filterRecords(batch);
+    return left != null && batch.isTransactional() ? BatchCleaning.decided(left) : left;
+  }
+
+  /** As in KIP-534, a marker gets its delete horizon when the last record of its transaction is gone. */
+  private @Nullable ByteBuffer filterMarker(RecordBatch marker) {
+    if (transactions.end(marker.producerId()) || !removesMarkers) {
+      return marker.bytes();
+    }
+    if (!isExpired(marker)) {
+      long horizon = awaitExpiry(marker);
+      BitSet all = new BitSet();
+      all.set(0, marker.count());
+      return marker.deleteHorizonMs().isPresent() ? marker.bytes() : BatchCleaning.retained(marker, all, horizon);
+    }
+    return producers.needsMarker(marker) ? awaitProducer(marker.producerId(), marker.bytes()) : null;
+  }
+
+  private @Nullable ByteBuffer filterRecords(RecordBatch batch) throws IOException {
     WriteGuard stored = batch.guard();
-    WriteGuard guard = stored != null && guards.holds(stored, batch.baseOffset()) ? stored : null;
-    boolean markerObsolete = stored != null && guard == null;
+    WriteGuard guard = stored != null && log.guards().holds(stored, batch.baseOffset()) ? stored : null;
+    boolean guardObsolete = stored != null && guard == null;
     if (batch.isControl()) {
-      // A transaction marker is always retained, because a lagging replica may still need it to end the transaction.
-      return markerObsolete ? null : batch.bytes();
+      return guard != null ? awaitGuard(guard, batch.baseOffset(), batch.bytes())
+          : guardObsolete ? null : batch.bytes();
     }
     BitSet kept = new BitSet(batch.count());
     boolean tombstones = !aborted.contains(batch) && select(batch, kept);
     if (kept.isEmpty() && guard != null) {
-      return BatchCleaning.guardOnly(batch, guard);
+      return awaitGuard(guard, batch.baseOffset(), BatchCleaning.guardOnly(batch, guard));
     }
     if (kept.isEmpty()) {
-      return isNeededForItsProducer(batch) ? BatchCleaning.emptied(batch) : null;
+      return producers.needsHeader(batch) ? awaitProducer(batch.producerId(), BatchCleaning.emptied(batch)) : null;
     }
-    long horizon = batch.deleteHorizonMs().orElse(tombstones ? compaction.deleteHorizonMs(now.latestMs()) : -1);
+    if (batch.producerId() >= 0) {
+      transactions.addRecords(batch.producerId());
+    }
+    long horizon = tombstones ? awaitExpiry(batch) : batch.deleteHorizonMs().orElse(-1);
     boolean unchanged = kept.cardinality() == batch.count() && horizon == batch.deleteHorizonMs().orElse(-1);
-    return unchanged && !markerObsolete ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon, guard);
+    return unchanged && !guardObsolete ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon, guard);
   }
 
   /** Sets a bit in {@code kept} for each record to retain, and returns whether any retained record is a tombstone. */
-  private boolean select(RecordBatch batch, BitSet kept) {
-    boolean tombstonesExpired = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= now.earliestMs();
+  private boolean select(RecordBatch batch, BitSet kept) throws IOException {
+    boolean tombstonesExpired = isExpired(batch);
     boolean tombstones = false;
     RecordCursor cursor = batch.cursor();
     for (int i = 0; cursor.next(); i++) {
       byte[] key = cursor.key();
       boolean tombstone = key != null && cursor.valueSize() < 0;
       // A record without a key was accepted before compaction was enabled. No other record can supersede it.
-      boolean newest = key == null || latest.get(key) <= cursor.offset();
-      if (cursor.offset() >= logStartOffset && newest && !(tombstone && tombstonesExpired)) {
+      if (cursor.offset() >= logStartOffset && !(tombstone && tombstonesExpired)
+          && (key == null || !latest.supersedes(key, cursor.offset()))) {
         kept.set(i);
         tombstones |= tombstone;
       }
@@ -87,41 +147,25 @@ final class RecordFilter {
     return tombstones;
   }
 
-  private boolean isNeededForItsProducer(RecordBatch batch) {
-    return lastBatchOfProducer.getOrDefault(batch.producerId(), -1L) == batch.lastOffset()
-        && log.producer(batch.producerId()) != null;
+  /** Returns whether neither consumers nor replicas still need the tombstones or the marker in the batch. */
+  private boolean isExpired(RecordBatch batch) {
+    return batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= now.earliestMs() && batch.lastOffset() < removalHorizon;
   }
 
-  /**
-   * The offset map of a compaction pass: the newest offset of each key in a range of the log, up to a memory limit. It
-   * stores full keys rather than hashes, because a hash collision would delete the record of the older key. This class
-   * is not thread-safe.
-   */
-  static final class LatestOffsets {
-    /** The memory overhead per key: the map entry, the boxed offset, the buffer and the array header. */
-    private static final int BYTES_PER_KEY = 160;
+  /** Records that a batch's tombstones or marker await their removal, and returns the batch's delete horizon. */
+  private long awaitExpiry(RecordBatch batch) {
+    long horizon = batch.deleteHorizonMs().orElse(compaction.deleteHorizonMs(now.latestMs()));
+    pending = pending.withExpiry(horizon, batch.lastOffset());
+    return horizon;
+  }
 
-    private final long memoryBytes;
-    private final Map<ByteBuffer, Long> offsets = new HashMap<>();
-    private long usedBytes;
+  private ByteBuffer awaitProducer(long producerId, ByteBuffer retained) {
+    pending = pending.withProducer(producerId);
+    return retained;
+  }
 
-    LatestOffsets(long memoryBytes) {
-      this.memoryBytes = memoryBytes;
-    }
-
-    boolean isFull() {
-      return usedBytes >= memoryBytes;
-    }
-
-    void put(byte[] key, long offset) {
-      if (offsets.put(ByteBuffer.wrap(key), offset) == null) {
-        usedBytes += BYTES_PER_KEY + key.length;
-      }
-    }
-
-    /** Returns the newest offset of the key, or -1 if the key is not in the map. */
-    long get(byte[] key) {
-      return offsets.getOrDefault(ByteBuffer.wrap(key), -1L);
-    }
+  private ByteBuffer awaitGuard(WriteGuard guard, long offset, ByteBuffer retained) {
+    pending = pending.withGuard(guard, offset);
+    return retained;
   }
 }

@@ -32,6 +32,7 @@ public final class AbortIndex {
 
   private final PartitionDirectory directory;
   private volatile View view = new View(null, TreePVector.empty(), 0, 0);
+  private volatile long compactedBelow;
   private boolean unflushed;
   private boolean nameUnflushed;
 
@@ -159,6 +160,7 @@ public final class AbortIndex {
 
   /** Durably removes the entries whose markers are at or above the offset. */
   void truncate(long offset) throws IOException {
+    compactedBelow = Math.min(compactedBelow, offset);
     View now = view;
     AbortSlots stored = now.stored();
     AbortSlots kept = stored == null ? null : stored.below(offset);
@@ -174,10 +176,29 @@ public final class AbortIndex {
    * if the disk is too full for a copy of the other entries.
    */
   public void startAt(long firstSegmentOffset) throws IOException {
+    AbortSlots stored = view.stored();
+    removeFirst(stored == null ? 0 : stored.countBelow(firstSegmentOffset), firstSegmentOffset);
+  }
+
+  /**
+   * Like {@link #startAt}, for the entries below an offset whose records compaction has removed. The newest of them
+   * stays, because a producer snapshot may name it.
+   */
+  public void compactBelow(long offset) throws IOException {
+    compactedBelow = Math.max(compactedBelow, offset);
+    AbortSlots stored = view.stored();
+    removeFirst(stored == null ? 0 : stored.countBelow(offset) - 1, view.floor());
+  }
+
+  /** Returns the offset below which compaction may have removed entries. It is raised before they are removed. */
+  public long compactedBelow() {
+    return compactedBelow;
+  }
+
+  private void removeFirst(long obsolete, long newFloor) throws IOException {
     View now = view;
     AbortSlots stored = now.stored();
-    long obsolete = stored == null ? 0 : stored.countBelow(firstSegmentOffset);
-    if (stored == null || obsolete == 0 || 2 * obsolete < stored.count()) {
+    if (stored == null || obsolete <= 0 || 2 * obsolete < stored.count()) {
       return;
     }
     AbortSlots rest;
@@ -190,7 +211,7 @@ public final class AbortIndex {
       return;
     }
     // The old file is closed before it is replaced, because an idle file is reopened by name.
-    view = new View(rest, now.buffered(), firstSegmentOffset, now.generation() + 1);
+    view = new View(rest, now.buffered(), newFloor, now.generation() + 1);
     stored.file().close();
     if (rest == null) {
       directory.delete(FILE);
@@ -214,6 +235,7 @@ public final class AbortIndex {
 
   /** Empties the index and closes its file. Must be called before a log reset deletes the file. */
   public void reset(long newStartOffset) throws IOException {
+    compactedBelow = 0;
     View now = view;
     view = new View(null, TreePVector.empty(), Math.min(Math.max(now.floor(), lastOffset(now) + 1), newStartOffset),
         now.generation() + 1);

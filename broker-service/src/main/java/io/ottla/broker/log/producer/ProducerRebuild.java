@@ -83,14 +83,15 @@ final class ProducerRebuild {
   /**
    * Applies a snapshot and the batches after it, and returns the number of log bytes scanned.
    *
+   * @param removalHorizon the offset below which compaction may have removed markers
    * @param aborts the index for the transactions that these batches abort, or null if it has them
    * @throws MalformedBatchException if an invalid batch hides the outcome of a transaction
    */
-  long run(Snapshot start, @Nullable AbortIndex aborts) throws IOException {
-    // If the segments after the snapshot are deleted, so may be the markers of its open transactions. A transaction
-    // that still has records in the log is opened again by the first of them.
-    table.replace(table.states().updatedBy(
-        start.offset() < view.segments()[0].baseOffset() ? start.states().withoutOpenTransactions() : start.states()));
+  long run(Snapshot start, long removalHorizon, @Nullable AbortIndex aborts) throws IOException {
+    // If the batches after the snapshot are deleted or compacted, the markers of its open transactions may be gone. A
+    // transaction that still has transactional records in the log is opened again by the first of them.
+    boolean mayLackMarkers = start.offset() < Math.max(view.segments()[0].baseOffset(), removalHorizon);
+    table.replace(table.states().updatedBy(mayLackMarkers ? start.states().withoutOpenTransactions() : start.states()));
     table.relieve();
     long bytes = replay(start.offset(), TO_END, aborts);
     if (problem != null) {

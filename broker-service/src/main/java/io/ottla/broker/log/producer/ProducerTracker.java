@@ -76,10 +76,10 @@ public final class ProducerTracker {
    * @throws MalformedBatchException if an invalid batch hides the outcome of a transaction
    */
   public static ProducerTracker recover(PartitionDirectory directory, LogView view, LeaderEpochCache epochs,
-      ProducerBudget budget) throws IOException {
+      ProducerBudget budget, long removalHorizon) throws IOException {
     ProducerTracker tracker = new ProducerTracker(directory, epochs, budget);
     try {
-      tracker.recover(view);
+      tracker.recover(view, removalHorizon);
       return tracker;
     } catch (IOException | RuntimeException e) {
       tracker.release();
@@ -87,7 +87,7 @@ public final class ProducerTracker {
     }
   }
 
-  private void recover(LogView view) throws IOException {
+  private void recover(LogView view, long removalHorizon) throws IOException {
     long end = view.logEndOffset();
     List<String> names = directory.list();
     ProducerSnapshots.deleteBeyond(directory, names, end);
@@ -101,7 +101,7 @@ public final class ProducerTracker {
     if (incomplete) {
       rebuild.findMissing(start, intact ? SEARCH_BYTES : Long.MAX_VALUE);
     }
-    sinceSnapshot = rebuild.run(start, aborts);
+    sinceSnapshot = rebuild.run(start, removalHorizon, aborts);
     undo.restartAt(end);
     if (incomplete) {
       repairEvicted(end);
@@ -230,11 +230,11 @@ public final class ProducerTracker {
   }
 
   /** Rebuilds the state after the log was truncated to {@code view}. The files may still extend beyond the view. */
-  public void truncated(LogView view) throws IOException {
+  public void truncated(LogView view, long removalHorizon) throws IOException {
     long end = view.logEndOffset();
     ProducerSnapshots.deleteBeyond(directory, directory.list(), end);
     ProducerStates rolledBack = undo.rollBack(states(), end);
-    table.replace(rolledBack == null ? rebuilt(view) : rolledBack);
+    table.replace(rolledBack == null ? rebuilt(view, removalHorizon) : rolledBack);
     snapshotOutdated = true;
     aborts.truncate(end);
     if (evicted.reaches(end)) {
@@ -244,7 +244,7 @@ public final class ProducerTracker {
     }
   }
 
-  private ProducerStates rebuilt(LogView view) throws IOException {
+  private ProducerStates rebuilt(LogView view, long removalHorizon) throws IOException {
     undo.restartAt(view.logEndOffset());
     ProducerTable scratch = new ProducerTable(budget, evicted);
     budget.addEntries(-states().size()); // the rebuild must not evict entries to make room for those that it replaces
@@ -254,7 +254,7 @@ public final class ProducerTracker {
       if (evicted.reaches(view.logEndOffset())) {
         rebuild.findMissing(start, SEARCH_BYTES);
       }
-      sinceSnapshot += rebuild.run(start, null);
+      sinceSnapshot += rebuild.run(start, removalHorizon, null);
       return scratch.states();
     } finally {
       scratch.replace(ProducerStates.EMPTY);

@@ -68,11 +68,15 @@ record ReplicaSamples(GoldenFile golden) {
     request.accept("", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, positions,
         new FetchRequest.Session(13, FetchRequest.Session.HURRY)));
     request.accept(" without session", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, positions));
+    request.accept(" removal horizon", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096,
+        List.of(new FetchRequest.Partition(TOPIC_ID, 3, new UUID(5, 6), 8, 44, 7, 43, 42, 10, 1_024, 30L)),
+        new FetchRequest.Session(13, 1)));
 
     BiConsumer<String, FetchResponse.Partition> response = (name, sample) -> withBatches(
         "fetch response " + form + name, new FetchResponse(List.of(sample), true),
         one -> BinaryHeaders.write(one, binary), BinaryHeaders::fetchResponse);
     response.accept("", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH));
+    response.accept(" removal horizon", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH, 31L));
     response.accept(" error",
         new FetchResponse.Partition(TOPIC_ID, 3, ErrorCode.OFFSET_OUT_OF_RANGE, 8, 42, 10, null, LENGTH));
     response.accept(" diverging",

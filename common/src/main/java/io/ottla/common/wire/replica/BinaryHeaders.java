@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The codec for the headers on the produce hot path: replica fetches, forwarded appends, and their responses. A header
  * is encoded as binary fields if the peer supports that, and otherwise as JSON. The first byte of a body identifies the
- * encoding. Responses that contain an error or require a truncation are rare and always use JSON. This class is
- * stateless.
+ * encoding. Responses that contain an error, require a truncation or change a removal horizon are rare and always use
+ * JSON. This class is stateless.
  */
 public final class BinaryHeaders {
   /**
@@ -49,7 +49,16 @@ public final class BinaryHeaders {
           .int64(one.fetchOffset()).int32(one.lastFetchedEpoch()).int64(one.durableOffset())
           .int64(one.knownHighWatermark()).int64(one.logStartOffset()).int32(one.maxBytes());
     }
-    return out.int64(session.id()).int32(session.round()).finish();
+    out.int64(session.id()).int32(session.round());
+    // The horizons come last, because version 0.2 ignores the bytes after the session.
+    for (FetchRequest.Partition one : request.partitions()) {
+      Long horizon = one.knownRemovalHorizon();
+      if (horizon == null) {
+        break;
+      }
+      out.int64(horizon);
+    }
+    return out.finish();
   }
 
   /** Encodes the header that precedes the batches in a fetch response. */
@@ -59,7 +68,7 @@ public final class BinaryHeaders {
     }
     FieldWriter out = begin().int32(response.partitions().size());
     for (FetchResponse.Partition one : response.partitions()) {
-      if (one.error() != null || one.diverging() != null) {
+      if (one.error() != null || one.diverging() != null || one.removalHorizon() != null) {
         return write(response, false);
       }
       out.uuid(one.topicId()).int32(one.partition()).int32(one.leaderEpoch()).int64(one.highWatermark())
@@ -122,8 +131,13 @@ public final class BinaryHeaders {
       return WireJson.read(body, FetchRequest.class);
     }
     FieldReader in = new FieldReader(body, 1);
-    return new FetchRequest(in.string(), in.int32(), in.int64(), in.int64(), in.int32(), in.int32(), in.int32(),
-        positions(in), new FetchRequest.Session(in.int64(), in.int32()));
+    FetchRequest request = new FetchRequest(in.string(), in.int32(), in.int64(), in.int64(), in.int32(), in.int32(),
+        in.int32(), positions(in), new FetchRequest.Session(in.int64(), in.int32()));
+    List<FetchRequest.Partition> positions = request.partitions();
+    for (int i = 0; i < positions.size() && in.hasMore(); i++) {
+      positions.set(i, positions.get(i).withKnownRemovalHorizon(in.int64()));
+    }
+    return request;
   }
 
   private static List<FetchRequest.Partition> positions(FieldReader in) throws IOException {

@@ -1,5 +1,6 @@
 package io.ottla.common.wire.replica;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,28 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    * @param lastFetchedEpoch the leader epoch of the follower's last record, or -1 for a new log
    * @param durableOffset the offset up to which the follower has flushed its log
    * @param knownHighWatermark the follower's high watermark; the leader responds early if its own is higher
+   * @param knownRemovalHorizon the leader's removal horizon as the follower knows it, or null if the follower's version
+   *     has none
    */
   public record Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch,
-      long fetchOffset,
-      int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset, int maxBytes) {}
+      long fetchOffset, int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset,
+      int maxBytes, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long knownRemovalHorizon) {
+
+    /** Creates the position of a follower whose version has no removal horizon. */
+    public Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch, long fetchOffset,
+        int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset, int maxBytes) {
+      this(topicId, partition, replicaIncarnation, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, durableOffset,
+          knownHighWatermark, logStartOffset, maxBytes, null);
+    }
+
+    Partition withKnownRemovalHorizon(long horizon) {
+      return new Partition(topicId, partition, replicaIncarnation, currentLeaderEpoch, fetchOffset, lastFetchedEpoch,
+          durableOffset, knownHighWatermark, logStartOffset, maxBytes, horizon);
+    }
+
+    /** Returns whether the response must include the leader's removal horizon. */
+    public boolean lacksRemovalHorizon(long horizon) {
+      return knownRemovalHorizon != null && knownRemovalHorizon != horizon;
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.ottla.common.wire.replica;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.UUID;
@@ -20,9 +21,18 @@ public record FetchResponse(List<Partition> partitions, boolean sessionGoesOn) {
    * @param error null if the fetch succeeded
    * @param diverging set if the follower must first truncate its log, in which case there are no records
    * @param recordsLength the size in bytes of this partition's batches in the body
+   * @param removalHorizon the leader's removal horizon, or null if the request had the same value or none
    */
   public record Partition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch, long highWatermark,
-      long logStartOffset, @Nullable Diverging diverging, int recordsLength) {}
+      long logStartOffset, @Nullable Diverging diverging, int recordsLength,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long removalHorizon) {
+
+    /** Creates a result without a new removal horizon. */
+    public Partition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch, long highWatermark,
+        long logStartOffset, @Nullable Diverging diverging, int recordsLength) {
+      this(topicId, partition, error, leaderEpoch, highWatermark, logStartOffset, diverging, recordsLength, null);
+    }
+  }
 
   /** The leader's largest epoch that does not exceed the follower's last fetched epoch, and that epoch's end offset. */
   public record Diverging(int epoch, long endOffset) {}

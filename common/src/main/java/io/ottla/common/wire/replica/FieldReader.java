@@ -50,6 +50,10 @@ final class FieldReader {
     return new String(text);
   }
 
+  boolean hasMore() {
+    return at < bytes.length;
+  }
+
   /** Returns the unread bytes. After the last header field has been read, these are the record batches. */
   ByteBuffer rest() {
     return ByteBuffer.wrap(bytes, at, bytes.length - at).slice();

@@ -70,6 +70,18 @@ class BinaryHeadersTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void removalHorizonsArriveAndLeaveTheOlderLayoutIntact(boolean binary) throws IOException {
+    FetchRequest request = new FetchRequest("c", 1, 2L << 32, 3, 4, 5, 6,
+        FETCH.partitions().stream().map(one -> one.withKnownRemovalHorizon(19)).toList(), FETCH.session());
+    assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(request, binary)))).isEqualTo(request);
+    assertThat(body(BinaryHeaders.write(request, true))).startsWith(body(BinaryHeaders.write(FETCH, true)));
+    FetchResponse response =
+        new FetchResponse(List.of(new FetchResponse.Partition(TOPIC, 1, null, 2, 3, 4, null, 5, 6L)), true);
+    assertThat(BinaryHeaders.fetchResponse(body(BinaryHeaders.write(response, binary))).header()).isEqualTo(response);
+  }
+
   @Test
   void anOlderPeerGetsJson() {
     assertThat(body(BinaryHeaders.write(FETCH, false))).isEqualTo(WireJson.write(FETCH));

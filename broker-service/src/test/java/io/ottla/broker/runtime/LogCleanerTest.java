@@ -1,0 +1,120 @@
+package io.ottla.broker.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.heap.HeapAccount;
+import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.log.Batches;
+import io.ottla.broker.log.Compaction;
+import io.ottla.broker.log.LogConfigs;
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.TransactionalLogs;
+import io.ottla.broker.maintenance.CleanerStats;
+import io.ottla.broker.maintenance.LogCleaner;
+import io.ottla.common.config.CleanerSettings;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.record.Compression;
+import io.ottla.common.time.TimeInterval;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.FetchResponse;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cleaner of a leader whose only follower is this test. */
+@Timeout(30)
+class LogCleanerTest {
+  @TempDir
+  private Path root;
+  private final MetadataLog metadata = MetadataLog.withBrokers(2);
+  private final UUID topic = metadata.create("t", 1, 1, 2);
+  private final HeapAccount memory = HeapAccount.fixed(1 << 20);
+  private TestHost leader;
+  private PartitionLog log;
+  private long aheadMs;
+  private long requests;
+
+  @BeforeEach
+  void start() throws Exception {
+    leader = new TestHost(root, 1);
+    leader.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, metadata.image()));
+    log = leader.manager.hosted().iterator().next().log();
+    log.updateConfig(LogConfigs.with(log.config(), new Compaction(0.5, 1_000, 0)));
+    for (String record : List.of("a=1", "b=1", "a")) {
+      log.appendAsLeader(Batches.keyed(Compression.NONE, Batches.NOW, record), 0, Batches.NOW);
+    }
+    log.segments().roll();
+    fetch(3, 0L, 0).get();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    leader.close();
+  }
+
+  private LogCleaner cleaner() {
+    BrokerClock clock = new BrokerClock(() -> aheadMs, () -> Batches.NOW + aheadMs, List.of()) {
+      @Override
+      public TimeInterval now() {
+        return TimeInterval.exactly(Batches.NOW + aheadMs);
+      }
+    };
+    return new LogCleaner(leader.manager::hosted, clock, new LogCleaner.Shared(
+        new CleanerSettings(null, null, 5_000, Long.MAX_VALUE), memory, () -> MetadataLevel.RELEASE_0_3));
+  }
+
+  private CompletableFuture<List<FetchResponse.Partition>> fetch(long offset, @Nullable Long knownHorizon, int waitMs) {
+    FetchRequest.Partition position =
+        new FetchRequest.Partition(topic, 0, new UUID(6, 0), 0, offset, 0, offset, offset, 0, 10_000, knownHorizon);
+    return leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2,
+        metadata.image().broker(2).orElseThrow().brokerEpoch(), ++requests, waitMs, 1, 100_000, List.of(position),
+        new FetchRequest.Session(requests, 0)), HeldMemory.unlimited()).thenApply(reply -> reply.header().partitions());
+  }
+
+  private Collection<String> records() {
+    return TransactionalLogs.readCommitted(log, 0, 3, 10_000).values();
+  }
+
+  @Test
+  void aWaitingFollowerLearnsTheNewHorizonUnlessItsVersionHasNone() throws Exception {
+    CompletableFuture<List<FetchResponse.Partition>> waiting = fetch(3, 0L, 60_000);
+    assertThat(waiting).isNotDone();
+    cleaner().cleanDueLogs();
+    assertThat(waiting.get()).extracting(FetchResponse.Partition::removalHorizon).containsExactly(3L);
+    assertThat(fetch(3, 0L, 60_000).get()).as("after a lost response").hasSize(1);
+    assertThat(fetch(2, 3L, 0).get().getFirst().removalHorizon()).isNull();
+    assertThat(fetch(2, null, 0).get().getFirst().removalHorizon()).isNull();
+  }
+
+  @Test
+  void anExpiredTombstoneWaitsForTheFollowerAndThenGoesWithoutAWrite() throws Exception {
+    fetch(2, 0L, 0).get();
+    LogCleaner cleaner = cleaner();
+    cleaner.cleanDueLogs();
+    aheadMs = 10_000;
+    assertThat(cleaner.stats().sinceCheckMs()).isEqualTo(10_000);
+    cleaner.cleanDueLogs();
+    assertThat(records()).containsExactly("b=1", "a");
+    assertThat(cleaner.stats()).extracting(CleanerStats::passes, CleanerStats::awaitingReplicas).containsExactly(1L, 1);
+
+    fetch(3, 2L, 0).get();
+    cleaner.cleanDueLogs();
+    assertThat(records()).containsExactly("b=1");
+    assertThat(cleaner.stats())
+        .extracting(CleanerStats::passes, CleanerStats::awaitingReplicas, CleanerStats::uncompactedBytes)
+        .containsExactly(2L, 0, 0L);
+    assertThat(memory.used()).isZero();
+  }
+}
