@@ -29,7 +29,7 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "delete.retention.ms": {
-    description: "How long a compacted topic retains a tombstone (a key without a value) for consumers.",
+    description: "The minimum time for which a compacted topic retains a tombstone (a key without a value), or a transaction marker whose records are gone.",
     values: "an integer of at least 0 (milliseconds)",
     choices: [],
   },

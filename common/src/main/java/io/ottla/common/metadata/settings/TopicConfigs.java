@@ -181,7 +181,8 @@ public final class TopicConfigs {
                 + "`uncompressed` are equivalent.",
             "producer", "uncompressed", "none", "gzip", "snappy", "lz4", "zstd"),
         ConfigKey.number(DELETE_RETENTION_MS, "log.cleaner.delete.retention.ms", DAY_MS, 0, MAX, MILLIS,
-            "How long a compacted topic retains a tombstone (a key without a value) for consumers."),
+            "The minimum time for which a compacted topic retains a tombstone (a key without a value), or a "
+                + "transaction marker whose records are gone."),
         ConfigKey.number(FILE_DELETE_DELAY_MS, "log.segment.delete.delay.ms", 60_000, 0, MAX, MILLIS,
             "How long the files of deleted segments remain on disk, so that reads in progress can finish."),
         ConfigKey.number(FLUSH_MESSAGES, "log.flush.interval.messages", MAX, 1, MAX, "records",
