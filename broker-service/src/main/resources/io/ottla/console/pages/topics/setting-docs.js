@@ -59,7 +59,7 @@ export const SETTING_DOCS = {
     choices: [""],
   },
   "idempotency.max.keys": {
-    description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. Requires metadata level 3.",
+    description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. The default does not apply to keys within `idempotency.min.window.ms`. Requires metadata level 3.",
     values: "an integer from 1 to 2147483647 (keys)",
     choices: [],
   },

@@ -193,7 +193,8 @@ public final class TopicConfigs {
                 + "per second. With `sync`, records are always flushed before they are acknowledged."),
         ConfigKey.number(IDEMPOTENCY_MAX_KEYS, IDEMPOTENCY_MAX_KEYS, 100_000, 1, MAX_INT, "keys",
             "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the "
-                + "oldest key of the user with the most keys. Requires metadata level 3.")
+                + "oldest key of the user with the most keys. The default does not apply to keys within "
+                + "`idempotency.min.window.ms`. Requires metadata level 3.")
             .since(MetadataLevel.KAFKA_PROTOCOL),
         ConfigKey.number(IDEMPOTENCY_WINDOW_MS, IDEMPOTENCY_WINDOW_MS, DAY_MS, 1, MAX, MILLIS,
             "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3.")
