@@ -64,13 +64,15 @@ final class RecordFilter {
   void cover(RecordBatch batch) throws IOException {
     producers.add(batch);
     if (!batch.isControl() && !aborted.contains(batch)) {
-      RecordCursor cursor = batch.cursor();
-      while (cursor.next()) {
-        byte[] key = cursor.key();
-        if (key != null && cursor.offset() >= endOffset) {
-          latest.put(key, cursor.offset());
+      batch.read(cursor -> {
+        while (cursor.next()) {
+          byte[] key = cursor.key();
+          if (key != null && cursor.offset() >= endOffset) {
+            latest.put(key, cursor.offset());
+          }
         }
-      }
+        return true;
+      });
     }
     endOffset = batch.nextOffset();
   }
@@ -131,9 +133,11 @@ final class RecordFilter {
 
   /** Sets a bit in {@code kept} for each record to retain, and returns whether any retained record is a tombstone. */
   private boolean select(RecordBatch batch, BitSet kept) throws IOException {
-    boolean tombstonesExpired = isExpired(batch);
+    return batch.read(cursor -> select(cursor, isExpired(batch), kept));
+  }
+
+  private boolean select(RecordCursor cursor, boolean tombstonesExpired, BitSet kept) throws IOException {
     boolean tombstones = false;
-    RecordCursor cursor = batch.cursor();
     for (int i = 0; cursor.next(); i++) {
       byte[] key = cursor.key();
       boolean tombstone = key != null && cursor.valueSize() < 0;
