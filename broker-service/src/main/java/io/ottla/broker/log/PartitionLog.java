@@ -381,7 +381,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   /**
    * Returns when the earliest open transaction wrote its first batch, or empty if none is open. This is the broker's
-   * time if this replica appended the batch as the leader, and otherwise the producer clock at that batch.
+   * time if this replica appended the batch as the leader, and otherwise the time of the replication.
    */
   public OptionalLong oldestOpenTransactionMs() {
     return producers.states().transactions().oldestStartMs();

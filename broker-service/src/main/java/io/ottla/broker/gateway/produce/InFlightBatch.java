@@ -149,7 +149,7 @@ public final class InFlightBatch {
   /**
    * Retries a batch until its outcome is final. If the leader rejects the sequence or epoch and the batch was certainly
    * not written, re-encodes it: with a new producer epoch if the leader has other state for this producer after an
-   * unclean election, or with a new producer id if the leader has evicted the producer.
+   * unclean election, or with a new producer id if a leader of an older version has evicted the producer.
    */
   private AppendOutcome conclude(Sent first) {
     Sent sent = first;

@@ -10,8 +10,8 @@ public interface ProducerIdSource {
   OptionalLong next();
 
   /**
-   * Reports that a leader has rejected this id, possibly because the leader has evicted the state of a producer with a
-   * higher id. Later ids should come from a newly allocated block of ids.
+   * Reports that a leader has rejected this id. A leader of an older version does so if it has evicted a producer with
+   * a higher id. Later ids should come from a newly allocated block of ids.
    */
   default void rejected(long id) {
   }
