@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One process lifetime of a replica: the production log, replication state machine and partition on a memory disk. */
 final class SimReplica implements BrokerStates {
+  private static final long ABSENCE_MS = 10;
+
   final int broker;
   final MemoryDisk disk;
   final LogStore store;
@@ -179,9 +181,13 @@ final class SimReplica implements BrokerStates {
           : ByteBuffer.allocate(0);
       int generation = log.segments().view().generation();
       boolean served = batches.hasRemaining();
+      if (served) { // compaction removes the last batches of the producers that have expired at the source
+        expiredAt = Math.max(expiredAt, Math.min(source.expiredAt, source.log.cleaned().offset()));
+      }
       local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
           source.local.highWatermark(), source.log.logStartOffset(),
-          decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null, trimmed, batches));
+          decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null, trimmed, batches,
+          source.log.removalHorizon()));
       if (log.segments().view().generation() != generation
           && (log.logStartOffset() == log.logEndOffset() || served)) {
         resetAt = Math.max(resetAt, source.log.logStartOffset());
@@ -189,8 +195,9 @@ final class SimReplica implements BrokerStates {
     });
   }
 
-  /** Compacts the log if its settings allow that. */
+  /** Compacts the log if its settings allow that. A leader waits only briefly for a replica outside the ISR. */
   void compact() {
+    local.advanceRemovalHorizon(ABSENCE_MS);
     Cleaning.begin(log, local.highWatermark(), TimeInterval.exactly(world.now().epochMs()),
         new CleaningLimits(1 << 14, _ -> true)).ifPresent(cleaning -> {
           while (cleaning.hasNext()) {

@@ -1,5 +1,7 @@
 package io.ottla.broker.transaction.sim;
 
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.common.record.TransactionMarker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -53,6 +55,14 @@ final class TransactionSim {
     return cluster.history.acknowledged();
   }
 
+  /** Returns how many markers compaction has removed from the leader of the partition without deletions. */
+  long removedMarkers() {
+    PartitionLog log = cluster.leaders.partitions().get(2).leader().log;
+    return cluster.history.log(2).entries().stream().filter(entry -> entry.status == ReferenceLog.Status.MARKER)
+        .filter(entry -> TransactionMarker.read(log.verified(log.read(entry.offset, 1, Long.MAX_VALUE)), 0) == null)
+        .count();
+  }
+
   private void start() {
     kafkaClients.stream().filter(_ -> world.chance(20))
         .forEach(settings -> cluster.transactions.storeOldProducer(settings.id()));
@@ -79,7 +89,8 @@ final class TransactionSim {
     SimPartition partition = world.anyOf(cluster.partitions());
     world.<Runnable>anyOf(List.of(partition::failOver, partition::failOver, partition::stall, partition::stall,
         partition::restart, partition::restart, partition::restart, partition::isolateLeader, partition::replaceDisk,
-        cluster.transactions::replaceServer, this::abortAsOperator, this::loseMarkers, this::repeatMarkers)).run();
+        cluster.transactions::replaceServer, this::abortAsOperator, this::loseMarkers, this::loseMarkers,
+        this::repeatMarkers)).run();
   }
 
   private void abortAsOperator() {
@@ -124,10 +135,17 @@ final class TransactionSim {
     cluster.leaders.repeatMarkers(number);
   }
 
-  /** Makes a replica copy a log whose newest markers have just been deleted, and lets it lead soon. */
+  /** Makes a replica copy a log whose markers have just been deleted or compacted, and lets it lead soon. */
   private void loseMarkers() {
-    SimPartition partition = cluster.leaders.partitions().get(1);
-    partition.purge();
+    boolean purge = world.chance(50);
+    SimPartition partition = cluster.leaders.partitions().get(purge ? 1 : 2);
+    if (purge) {
+      partition.purge();
+    } else {
+      for (int pass = 0; pass < 3; pass++) { // the passes remove the records, stamp the marker, and remove it
+        partition.replicas().forEach(SimReplica::compact);
+      }
+    }
     partition.replaceDisk();
     world.after(world.about(20), partition::failOver);
   }

@@ -45,13 +45,16 @@ class TransactionSimulationTest {
   @Test
   void transactionsAreAtomicAndExactlyOnceUnderEveryFault() {
     LongAdder acknowledged = new LongAdder();
+    LongAdder removedMarkers = new LongAdder();
     SEEDS.forEach(seed -> {
       TransactionSim simulation = new TransactionSim(seed, Bug.NONE, SEEDS.isReplay() ? System.out::println : null);
       assertThat(simulation.run()).as("anomalies").isEmpty();
       acknowledged.add(simulation.acknowledged());
+      removedMarkers.add(simulation.removedMarkers());
     });
     if (SEEDS.checksCoverage()) {
       assertThat(acknowledged.sum()).as("acknowledged transactions").isGreaterThan(10L * SEEDS.count());
+      assertThat(removedMarkers.sum()).as("markers that compaction has removed").isGreaterThan(SEEDS.count());
     }
   }
 
