@@ -411,6 +411,8 @@ public final class Partition {
     } catch (LogFailedException e) {
       replica.failed(e);
       throw new OttlaException(ErrorCode.STORAGE_ERROR, "the log failed");
+    } catch (LogClosedException e) {
+      throw new OttlaException(ErrorCode.INDETERMINATE, "the partition was closed during the deletion");
     }
   }
 

@@ -58,6 +58,13 @@ class ClosedLogTest {
   }
 
   @Test
+  void theOutcomeOfADeletionIsUnknown() {
+    leader.log.close();
+    assertThatThrownBy(() -> leader.partition.deleteRecords(10, 1_000).join()).isInstanceOfSatisfying(
+        OttlaException.class, e -> assertThat(e.code().outcome()).isEqualTo(Outcome.UNKNOWN));
+  }
+
+  @Test
   void maintenanceIgnoresAClosedLogButNotAViolatedInvariant() {
     leader.replica.close();
     leader.log.close();
