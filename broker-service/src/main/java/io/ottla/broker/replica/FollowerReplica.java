@@ -78,17 +78,18 @@ public non-sealed class FollowerReplica implements ReplicaRole {
       return FollowerStep.STALE;
     }
     if (response.trimmed()) {
-      return restartAt(response.logStartOffset());
+      return restartAt(response);
     }
     EpochEnd diverged = response.diverged();
     if (diverged != null && endsBefore(response.logStartOffset(), diverged)) {
-      return resetLogTo(response.logStartOffset());
+      return resetToLogStart(response);
     }
     if (diverged != null) {
       return truncate(diverged);
     }
     if (missedRemovals(response.removalHorizon())) {
-      return copyAgain(response);
+      reset(Math.max(response.logStartOffset(), log.logStartOffset()), response.removalHorizon());
+      return FollowerStep.RESET;
     }
     followHorizon(response.removalHorizon());
     boolean records = response.batches().hasRemaining();
@@ -108,13 +109,12 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.removalHorizon()) < horizon;
   }
 
-  private FollowerStep copyAgain(LeaderResponse response) {
-    long start = Math.max(response.logStartOffset(), log.logStartOffset());
+  /** Empties the log. No remaining record depends on a tombstone or marker, so the log adopts the leader's horizon. */
+  private void reset(long start, long horizon) {
     log.resetTo(start);
     highWatermark.limitTo(start);
     highWatermark.advanceTo(start);
-    followHorizon(response.removalHorizon());
-    return FollowerStep.RESET;
+    followHorizon(horizon);
   }
 
   /** The records that a follower is about to copy are only as complete, and as compacted, as the leader's. */
@@ -170,14 +170,13 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return leaderLogStart > 0 && leaderEnd.endOffset() <= leaderLogStart && log.logStartOffset() <= leaderLogStart;
   }
 
-  private FollowerStep resetLogTo(long leaderLogStart) {
+  private FollowerStep resetToLogStart(LeaderResponse response) {
+    long leaderLogStart = response.logStartOffset();
     if (leaderLogStart < highWatermark.value()) {
       alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK, "resetting the log to " + leaderLogStart
           + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
     }
-    log.resetTo(leaderLogStart);
-    highWatermark.limitTo(leaderLogStart);
-    highWatermark.advanceTo(leaderLogStart);
+    reset(leaderLogStart, response.removalHorizon());
     return FollowerStep.TRUNCATED;
   }
 
@@ -215,10 +214,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     highWatermark.advanceTo(Math.min(leaderHighWatermark, log.logEndOffset()));
   }
 
-  private FollowerStep restartAt(long leaderLogStart) {
-    if (leaderLogStart <= log.logEndOffset()) {
+  private FollowerStep restartAt(LeaderResponse response) {
+    if (response.logStartOffset() <= log.logEndOffset()) {
       return FollowerStep.BACK_OFF;
     }
-    return resetLogTo(leaderLogStart);
+    return resetToLogStart(response);
   }
 }

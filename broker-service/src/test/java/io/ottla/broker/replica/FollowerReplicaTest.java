@@ -219,4 +219,14 @@ class FollowerReplicaTest {
     assertThat(fetch.apply(12)).as("it has everything below the horizon").isEqualTo(FollowerStep.APPENDED);
     assertThat(own.alarms).isEmpty();
   }
+
+  @Test
+  void aNewReplicaThatStartsAtTheLeadersLogStartHasMissedNoRemovals() {
+    FollowerReplica follower = fixture.follow(1);
+    assertThat(follower.onFetchResponse(new LeaderResponse(1, 0, -1, 50, 40, null, true, nothing(), 45)))
+        .isEqualTo(FollowerStep.TRUNCATED);
+    assertThat(follower.onFetchResponse(new LeaderResponse(1, 40, -1, 50, 40, null, false, records(40, 2, 1), 45)))
+        .isEqualTo(FollowerStep.APPENDED);
+    assertThat(fixture.log.removalHorizon()).isEqualTo(45);
+  }
 }
