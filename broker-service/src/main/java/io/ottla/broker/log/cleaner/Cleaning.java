@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Cleaning implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cleaning.class);
+  /** Half of the largest possible segment, because the output of a group can be larger than its input. */
+  private static final int MAX_GROUP_BYTES = 1 << 30;
 
   private final PartitionLog log;
   private final LogConfig config;
@@ -260,14 +262,14 @@ public final class Cleaning implements AutoCloseable {
     return true;
   }
 
-  /** Returns the next consecutive segments that together fit into one segment, so that their output is sure to fit. */
+  /** Returns the next consecutive segments that together fit into one segment. */
   private List<Segment> group() {
     List<Segment> group = new ArrayList<>();
     long bytes = 0;
     for (int i = next; i < end; i++) {
       Segment segment = scope.view().segments()[i];
       bytes += segment.size();
-      boolean fits = bytes <= config.segmentBytes()
+      boolean fits = bytes <= Math.min(config.segmentBytes(), MAX_GROUP_BYTES)
           && segment.nextOffset() - scope.view().segments()[next].baseOffset() <= Integer.MAX_VALUE;
       if (!group.isEmpty() && !fits) {
         break;

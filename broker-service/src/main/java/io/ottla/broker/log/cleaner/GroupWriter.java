@@ -1,6 +1,8 @@
 package io.ottla.broker.log.cleaner;
 
 import io.ottla.broker.log.segment.Segment;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
 import java.io.IOException;
@@ -29,7 +31,7 @@ final class GroupWriter {
     ByteBuffer left = BatchCleaning.isVacancy(batch) ? null : filter.filter(batch);
     if (left != null) {
       writeVacancy();
-      target.append(left, indexIntervalBytes);
+      append(left);
       return;
     }
     if (vacantFrom >= 0 && vacantEpoch != batch.partitionLeaderEpoch()) {
@@ -44,8 +46,20 @@ final class GroupWriter {
 
   private void writeVacancy() throws IOException {
     if (vacantFrom >= 0) {
-      target.append(BatchCleaning.vacancy(vacantFrom, vacantTo, vacantEpoch), indexIntervalBytes);
+      append(BatchCleaning.vacancy(vacantFrom, vacantTo, vacantEpoch));
       vacantFrom = -1;
+    }
+  }
+
+  private void append(ByteBuffer batch) throws IOException {
+    requireRoom(target.size(), batch.remaining());
+    target.append(batch, indexIntervalBytes);
+  }
+
+  /** Ends the pass before a segment's 32-bit positions overflow. Delete horizons and recompression enlarge batches. */
+  static void requireRoom(int segmentBytes, int batchBytes) {
+    if (batchBytes > Integer.MAX_VALUE - segmentBytes) {
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "a compacted segment would exceed 2 GiB");
     }
   }
 
