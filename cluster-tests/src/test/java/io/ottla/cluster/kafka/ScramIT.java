@@ -13,7 +13,6 @@ import io.ottla.cluster.kit.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,23 +169,28 @@ class ScramIT {
     ottla("users", "create", "billing", "--scram", "--new-password-file", passwordFile(PASSWORD));
     ottla("acls", "add", "--allow-principal", "User:billing", "--operation", "WRITE", "--topic", "invoices");
     JsonNode oldKey = createKey("billing");
-    try (var withPassword = producer("billing", PASSWORD);
-        var withOldKey = producer(oldKey.path("key").asText(), oldKey.path("secret").asText())) {
-      assertThat(List.of(send(withPassword), send(withOldKey))).containsExactly(0L, 1L);
+    String oldId = oldKey.path("key").asText();
+    String oldSecret = oldKey.path("secret").asText();
+    // A rejected producer may retry until its delivery timeout, so admin clients show which connections end.
+    try (var oldInstance = producer(oldId, oldSecret);
+        Admin withOldKey = client(SHA_512, oldId, oldSecret);
+        Admin withPassword = client(SHA_512, "billing", PASSWORD)) {
+      assertThat(send(oldInstance)).isZero();
 
       JsonNode newKey = createKey("billing");
-      try (var withNewKey = producer(newKey.path("key").asText(), newKey.path("secret").asText())) {
-        assertThat(List.of(send(withNewKey), send(withOldKey))).containsExactly(2L, 3L);
+      try (var newInstance = producer(newKey.path("key").asText(), newKey.path("secret").asText())) {
+        assertThat(List.of(send(newInstance), send(oldInstance))).containsExactly(1L, 2L);
+        for (Admin open : List.of(withOldKey, withPassword)) {
+          assertThat(open.listTopics().names().get()).containsExactly("invoices");
+        }
 
-        ottla("keys", "delete", oldKey.path("key").asText());
+        ottla("keys", "delete", oldId);
         ottla("users", "password", "billing", "--new-password-file", passwordFile("another phrase"));
-        assertThatThrownBy(() -> send(withOldKey)).hasCauseInstanceOf(SaslAuthenticationException.class);
-        assertThatThrownBy(() -> send(withPassword)).hasCauseInstanceOf(SaslAuthenticationException.class);
-        assertThat(send(withNewKey)).isEqualTo(4);
-      } finally {
-        // A rejected producer would otherwise wait for its last batch until the delivery timeout.
-        withOldKey.close(Duration.ZERO);
-        withPassword.close(Duration.ZERO);
+        assertThat(send(newInstance)).isEqualTo(3);
+        for (Admin open : List.of(withOldKey, withPassword)) {
+          assertThatThrownBy(() -> open.listTopics().names().get())
+              .hasCauseInstanceOf(SaslAuthenticationException.class);
+        }
       }
     }
   }
