@@ -2,19 +2,25 @@ package io.ottla.broker.log;
 
 import static io.ottla.broker.log.producer.ProducerBudget.DEFAULT_EXPIRY_MS;
 import static io.ottla.broker.log.segment.SegmentNames.EVICTED_PRODUCERS_SUFFIX;
+import static io.ottla.broker.log.segment.SegmentNames.PRODUCERS_SUFFIX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.producer.UnknownProducerException;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.TransactionMarker;
+import io.ottla.common.text.ChecksummedText;
 import io.ottla.common.time.TimeInterval;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -69,6 +75,18 @@ class ProducerEvictionTest {
     broker.send(1, 0);
     evict();
     broker.send(1, 1);
+    broker.log().raiseLogStart(2, 2);
+    broker.log().dropDeletedRecords();
+    broker.crash();
+    assertThat(broker.send(1, 1)).isEqualTo(1);
+  }
+
+  @Test
+  void anOlderSnapshotDoesNotOverrideAnEvictedEntryAfterADeletionAndACrash() {
+    broker.send(1, 0);
+    broker.restart(() -> {});
+    broker.send(1, 1);
+    evict();
     broker.log().raiseLogStart(2, 2);
     broker.log().dropDeletedRecords();
     broker.crash();
@@ -172,9 +190,59 @@ class ProducerEvictionTest {
     assertThat(broker.files(EVICTED_PRODUCERS_SUFFIX)).isEmpty();
   }
 
-  /** The previous version left only the highest evicted id in its snapshot. */
+  /** Restarts on the files of version 0.2.0, which has evicted all producers up to an id without storing them. */
+  private void upgrade(long highestEvictedId, boolean keepsFiles) {
+    long end = broker.log().logEndOffset();
+    broker.restart(() -> {
+      broker.files(PRODUCERS_SUFFIX).forEach(broker.directory()::delete);
+      if (!keepsFiles) {
+        broker.files(EVICTED_PRODUCERS_SUFFIX).forEach(broker.directory()::delete);
+      }
+      try (SegmentFile file = broker.directory().open(SegmentNames.producers(end))) {
+        String head = end + " 1 " + Batches.NOW + (highestEvictedId < 0 ? "" : " " + highestEvictedId);
+        file.append(ByteBuffer.wrap(ChecksummedText.encode("producers", List.of(head))));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
+  }
+
   @Test
-  void producersThatWereEvictedWithoutAFileAreFoundInTheLog() {
+  void anEntryThatWasEvictedBeforeADowngradeDoesNotHideLaterBatches() {
+    broker.send(1, 0);
+    evict();
+    broker.send(1, 1);
+    upgrade(1, true);
+    assertThat(broker.send(1, 1)).isEqualTo(1);
+    broker.crash();
+    assertThat(broker.send(1, 1)).isEqualTo(1);
+    assertThat(broker.send(1, 2)).isEqualTo(2);
+  }
+
+  @Test
+  void anEntryThatAnOlderVersionHasForgottenDoesNotBlockItsProducer() {
+    broker.send(1, 0);
+    evict();
+    broker.send(1, 1);
+    upgrade(-1, true);
+    assertThat(broker.send(1, 2)).isEqualTo(2);
+  }
+
+  @Test
+  void anUpgradeFindsEveryEvictedProducerThatHasNotExpired() {
+    broker.send(broker.log(), Batches.produced(Batches.NOW - 2 * DEFAULT_EXPIRY_MS, 2, 0, 0, "x".repeat(20_000)));
+    broker.send(1, 0);
+    String value = "x".repeat(500_000);
+    for (int sequence = 0; sequence < 72; sequence++) {
+      broker.send(broker.log(), Batches.produced(Batches.NOW, 3, 0, sequence, value));
+    }
+    upgrade(3, false);
+    assertThat(broker.send(1, 0)).isEqualTo(1);
+    assertThat(broker.log().producer(2)).as("the search skips old segments").isNull();
+  }
+
+  @Test
+  void producersWhoseFileIsMissingAreFoundInTheLog() {
     broker.send(1, 0);
     evict();
     broker.send(3, 0);

@@ -97,6 +97,10 @@ public final class ProducerBudget {
     return nowMs - startedMs < Math.min(expiryMs / 2, MAX_STARTUP_GRACE_MS) ? NO_CUTOFF : nowMs - expiryMs;
   }
 
+  long expiryMs() {
+    return expiryMs;
+  }
+
   /** Returns how long an expired entry may stay, so that a log removes many at a time. */
   long expirySlackMs() {
     return expiryMs / 24;

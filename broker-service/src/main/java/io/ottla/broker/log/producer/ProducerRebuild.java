@@ -5,10 +5,12 @@ import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.producer.ProducerSnapshots.Snapshot;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -71,13 +73,29 @@ final class ProducerRebuild {
         || epochs.epochOf(snapshot.offset() - 1) == snapshot.epochBefore();
   }
 
-  /** Finds the producers that a snapshot lacks, in about {@code maxBytes} of the batches before the snapshot. */
-  void findMissing(Snapshot snapshot, long maxBytes) throws IOException {
+  /**
+   * Finds the producers that a snapshot lacks, in about {@code bytes} of the batches before the snapshot. If an older
+   * version has dropped producers, the search also covers all batches whose producers may not have expired.
+   */
+  void findMissing(Snapshot snapshot, long bytes) throws IOException {
     long offsets = Math.max(0, snapshot.offset() - view.segments()[0].baseOffset());
-    double share = Math.min(1, maxBytes / (view.sizeInBytes() + 1.0));
-    replay(snapshot.offset() - (long) (offsets * share), snapshot.offset(), null);
+    double share = Math.min(1, bytes / (view.sizeInBytes() + 1.0));
+    long from = snapshot.offset() - (long) (offsets * share);
+    if (snapshot.droppedProducers()) {
+      from = Math.min(from, firstUnexpiredOffset());
+      LOG.info("event=producer_search partition={} from={} to={}", directory.metadata().id(), from, snapshot.offset());
+    }
+    replay(from, snapshot.offset(), null);
     table.replace(table.states().withoutOpenTransactions());
     problem = null; // the snapshot has the transactions
+  }
+
+  /** Version 0.2.0 expires producers by the log's timestamps, which can be far behind the broker's clock. */
+  private long firstUnexpiredOffset() {
+    long newestMs = Arrays.stream(view.segments()).mapToLong(Segment::largestTimestamp).max().orElseThrow();
+    long cutoffMs = Math.max(0, Math.min(newestMs, budget.nowMs())) - budget.expiryMs();
+    return Arrays.stream(view.segments()).filter(segment -> segment.largestTimestamp() >= cutoffMs)
+        .mapToLong(Segment::baseOffset).findFirst().orElse(0);
   }
 
   /**

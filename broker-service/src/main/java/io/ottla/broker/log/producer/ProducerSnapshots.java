@@ -30,6 +30,8 @@ public final class ProducerSnapshots {
   private static final String OPEN = "open";
   private static final String MARKER = "marker";
   private static final String ENDED = "ended";
+  /** The sign of an id that was evicted to a file. Version 0.2.0 parses it, and omits it from its own snapshots. */
+  private static final String IN_FILES = "+";
 
   private ProducerSnapshots() {
   }
@@ -41,9 +43,11 @@ public final class ProducerSnapshots {
    * @param epochBefore the leader epoch of the record before that offset, or -1 if there was none
    * @param lastAbort the marker offset of the newest entry that the {@link AbortIndex} must have, or -1 for none
    * @param highestEvictedId the highest id that the {@link EvictedProducers} must have, or -1 for none
+   * @param droppedProducers whether version 0.2.0 wrote the snapshot after evictions, which it does not store
    */
-  record Snapshot(long offset, int epochBefore, ProducerStates states, long lastAbort, long highestEvictedId) {
-    static final Snapshot NONE = new Snapshot(0, -1, ProducerStates.EMPTY, -1, EvictedProducers.NONE);
+  record Snapshot(long offset, int epochBefore, ProducerStates states, long lastAbort, long highestEvictedId,
+      boolean droppedProducers) {
+    static final Snapshot NONE = new Snapshot(0, -1, ProducerStates.EMPTY, -1, EvictedProducers.NONE, false);
 
     boolean hasTransactions() {
       return lastAbort >= 0 || states.hasTransactions();
@@ -85,7 +89,7 @@ public final class ProducerSnapshots {
     // Older versions, which never evict producers, ignore a snapshot with a fourth field and rebuild from the log.
     long evicted = snapshot.highestEvictedId();
     out.line(snapshot.offset() + " " + snapshot.epochBefore() + " " + nowMs
-        + (evicted == EvictedProducers.NONE && !transactional ? "" : " " + evicted)
+        + (evicted != EvictedProducers.NONE ? " " + IN_FILES + evicted : transactional ? " " + evicted : "")
         + (transactional ? " " + snapshot.lastAbort() : ""));
     OpenTransactions transactions = snapshot.states().transactions();
     for (Map.Entry<Long, long[]> one : snapshot.states().packed().entrySet()) {
@@ -155,10 +159,11 @@ public final class ProducerSnapshots {
         default -> states = states.with(Long.parseLong(fields[0]), PackedEntry.pack(entry(fields, nowMs)));
       }
     }
+    long evicted = head.length >= 4 ? Long.parseLong(head[3]) : EvictedProducers.NONE;
     return !in.isIntact() ? null
         : new Snapshot(offset, Integer.parseInt(head[1]), states.with(OpenTransactions.of(open, ended)),
-            transactional ? Long.parseLong(head[4]) : -1,
-            head.length >= 4 ? Long.parseLong(head[3]) : EvictedProducers.NONE);
+            transactional ? Long.parseLong(head[4]) : -1, evicted,
+            evicted != EvictedProducers.NONE && !head[3].startsWith(IN_FILES));
   }
 
   private static ProducerStates change(ProducerStates states, String idField, UnaryOperator<ProducerEntry> change) {

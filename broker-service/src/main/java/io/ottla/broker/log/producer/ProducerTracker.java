@@ -30,7 +30,7 @@ public final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
   /** The number of log bytes between snapshots, which limits how many batch headers a startup must read. */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
-  /** How much of the log is searched for producers that an older version or a truncation has dropped. */
+  /** How much of the log is searched for producers whose evicted entries are missing or truncated. */
   private static final long SEARCH_BYTES = 64L * 1024 * 1024;
 
   private final PartitionDirectory directory;
@@ -97,6 +97,14 @@ public final class ProducerTracker {
     Snapshot start = rebuild.nearest(snapshot -> snapshot.lastAbort() < view.segments()[0].baseOffset()
         || snapshot.lastAbort() <= aborts.lastOffset());
     aborts.truncate(start.offset());
+    // Version 0.2.0 does not maintain the evicted entries, so they are stale if it has written the snapshot. A snapshot
+    // without evictions can be from either version, and with the batches after it, it has all producers.
+    boolean complete = start.highestEvictedId() == EvictedProducers.NONE
+        && start.offset() >= view.segments()[0].baseOffset();
+    if (!evicted.isEmpty() && (start.droppedProducers() || complete)) {
+      evicted.clear();
+      evicted.deleteInvalid();
+    }
     boolean incomplete = !intact || start.highestEvictedId() > evicted.highestId() || evicted.reaches(end);
     if (incomplete) {
       rebuild.findMissing(start, intact ? SEARCH_BYTES : Long.MAX_VALUE);
@@ -293,10 +301,11 @@ public final class ProducerTracker {
 
   /**
    * Makes the state durable before the log start offset advances, if recovery could not derive it afterwards. Recovery
-   * can drop transaction markers even if their segment is still in use.
+   * can drop transaction markers even if their segment is still in use. An older snapshot would override evicted
+   * entries.
    */
   public void beforeDeletion(long logEndOffset, boolean deletesSegments) throws IOException {
-    if ((deletesSegments && states().size() > 0) || states().hasTransactions()) {
+    if ((deletesSegments && (states().size() > 0 || !evicted.isEmpty())) || states().hasTransactions()) {
       snapshot(logEndOffset, true);
       directory.flush();
     }
@@ -307,7 +316,7 @@ public final class ProducerTracker {
     try {
       aborts.flush();
       ProducerSnapshots.write(directory, new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states(),
-          aborts.lastOffset(), evicted.highestId()), budget.nowMs(), flush);
+          aborts.lastOffset(), evicted.highestId(), false), budget.nowMs(), flush);
       sinceSnapshot = 0;
       snapshotOutdated = false;
       return true;
