@@ -2,6 +2,7 @@ package io.ottla.broker.maintenance;
 
 import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.error.OttlaException;
 import java.util.Collection;
 import java.util.function.Supplier;
 
@@ -11,11 +12,14 @@ import java.util.function.Supplier;
  */
 public final class ProducerCleanup implements AutoCloseable {
   private static final int PERIOD_MS = 1_000;
+  private static final int PERIODS_PER_WARNING = 60;
 
   private final ProducerBudget budget;
   private final Supplier<? extends Collection<LocalReplica>> all;
   private final Supplier<? extends Iterable<LocalReplica>> own;
   private final LoopThread thread = new LoopThread(work -> new Thread(work, "ottla-producer-cleanup"), this::run);
+  private long period;
+  private long nextWarningPeriod;
 
   /**
    * @param all the replicas of the broker
@@ -34,16 +38,29 @@ public final class ProducerCleanup implements AutoCloseable {
 
   private void run() {
     while (thread.pause(PERIOD_MS)) {
+      period++;
       long expiryCutoff = budget.expiryCutoff();
       long evictionCutoff = budget.evictionCutoff(all.get().stream().map(one -> one.log().producers()).toList());
       for (LocalReplica replica : own.get()) {
         if (replica.log().needsProducerCleanup(evictionCutoff, expiryCutoff) && thread.pause(0)) {
           replica.maintain("producer_cleanup", () -> replica.changeLog(_ -> {
             replica.log().expireProducers(expiryCutoff);
-            replica.log().evictProducers(evictionCutoff);
+            evict(replica, evictionCutoff);
             return false;
           }));
         }
+      }
+    }
+  }
+
+  /** A full disk rejects the evictions of all its replicas in every period, so most rejections are not reported. */
+  private void evict(LocalReplica replica, long cutoffMs) {
+    try {
+      replica.log().evictProducers(cutoffMs);
+    } catch (OttlaException e) {
+      if (period >= nextWarningPeriod) {
+        nextWarningPeriod = period + PERIODS_PER_WARNING;
+        throw e;
       }
     }
   }
