@@ -149,7 +149,8 @@ public class BrokerWiring {
         (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
             node.aclEnforcer().toForward(callers)),
         clock,
-        GatewayLimits.standard(config.broker().messageMaxBytes()),
+        GatewayLimits.standard(config.broker().messageMaxBytes())
+            .withProducerExpiry(config.broker().producerExpirationMs()),
         producerIds, metrics::queued, peers.eventLoop(), schemas);
   }
 

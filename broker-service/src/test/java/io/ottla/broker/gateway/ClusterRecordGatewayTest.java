@@ -330,6 +330,23 @@ class ClusterRecordGatewayTest {
     assertThat(values(local, 0)).containsExactly("a0", "a1", "a2");
   }
 
+  @Test
+  void aBatchThatMayHaveBeenWrittenIsNotRetriedAfterItsProducerMayHaveExpired() {
+    AtomicLong nowMs = new AtomicLong();
+    ClusterRecordGateway expiring = new ClusterRecordGateway(view, () -> local, (_, _) -> peer, nowMs::get,
+        new GatewayLimits(2, 100_000, 200).withProducerExpiry(1_000), this::nextProducerId, _ -> {}, EventLoop.NONE);
+    local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
+    view.onWait = () -> {
+      nowMs.addAndGet(1_000);
+      local.producers.clear();
+    };
+    List<RecordResult> results = expiring
+        .produce(new ProduceCommand("orders", List.of(record(0, null, "a")), Acks.ALL, 30_000), HeldMemory.unlimited());
+    assertThat(values(local, 0)).containsExactly("a");
+    assertThat(results.getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
+        failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
+  }
+
   /** F27: the old leader has written it and handed it on before it died; the new one knows. */
   @Test
   void aLeaderChangeInMidProduceIsInvisible() {

@@ -39,20 +39,23 @@ public final class InFlightBatch {
   private final IdempotentProducer producer;
   private final Consumer<InFlightBatch> ended;
   private final long sinceMs;
+  private final long retryUnknownMs;
   private volatile @Nullable AppendAttempt<AppendOutcome> attempt;
 
   /** A batch encoded with one producer id, epoch and sequence, and the first attempt to send it. */
   private record Sent(SharedBatch batch, ByteBuffer bytes, boolean idempotent, AppendAttempt<AppendOutcome> first) {}
 
   /**
+   * @param retryUnknownMs how long the leader is certain to detect a retry
    * @param ended called once, when the producer is free for another batch
    */
   InFlightBatch(LeaderRouter router, TopicIdPartition partition, SharedBatch batch, IdempotentProducer producer,
-      Consumer<InFlightBatch> ended) {
+      long retryUnknownMs, Consumer<InFlightBatch> ended) {
     this.router = router;
     this.partition = partition;
     this.batch = batch;
     this.producer = producer;
+    this.retryUnknownMs = retryUnknownMs;
     this.ended = ended;
     this.sinceMs = router.nowMs();
   }
@@ -185,6 +188,9 @@ public final class InFlightBatch {
           || (sent.idempotent() && LeaderRouter.isRetriableAfterUnknown(failed.code(), unknown != null));
       if (!again || !backoff.await(last.sentUnder(), sent.batch().deadlineMs() - router.nowMs())) {
         return unknown == null ? failed : unknown;
+      }
+      if (unknown != null && router.nowMs() - sinceMs >= retryUnknownMs) {
+        return unknown; // the producer may have expired, and the leader would then write the batch again
       }
       last = attempt(sent.batch(), sent.bytes(), sent.idempotent(), clients);
     }

@@ -28,6 +28,7 @@ public final class PartitionBatcher {
   private final BatchSender sender;
   private final LongConsumer queued;
   private final long maxBatchBytes;
+  private final long retryUnknownMs;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>();
   private final List<InFlightBatch> inFlight = new ArrayList<>(2);
   /** The idle producers, one for each free in-flight slot, so that no producer has more than one batch in flight. */
@@ -48,6 +49,7 @@ public final class PartitionBatcher {
     this.sender = sender;
     this.queued = queued;
     this.maxBatchBytes = limits.maxBatchBytes();
+    this.retryUnknownMs = limits.retryUnknownMs();
     for (int i = 0; i < limits.batchesInFlightPerPartition(); i++) {
       producers.add(new IdempotentProducer(ids));
     }
@@ -133,7 +135,7 @@ public final class PartitionBatcher {
     waitingBytes -= size;
     urgent = !waiting.isEmpty();
     InFlightBatch batch = new InFlightBatch(router, partition, new SharedBatch(requests), producers.removeFirst(),
-        this::ended);
+        retryUnknownMs, this::ended);
     inFlight.add(batch);
     sender.batchStarted();
     scheduleIfReady();
