@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cluster.faults.records.RecordedGroup.Progress;
 import io.ottla.cluster.history.Outcome;
 import io.ottla.cluster.kit.Account;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.ottla.cluster.kit.KafkaSocket;
 import java.io.IOException;
-import java.net.Socket;
-import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -22,13 +19,10 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
-import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * The commit of a member that was suspended, with the member ID and generation that it had before. It tests the
@@ -37,7 +31,7 @@ import org.apache.kafka.common.utils.Utils;
 record DelayedCommit(RecordedGroup group, String member, ConsumerGroupMetadata identity,
     Map<Integer, Progress> partitions) {
   private static final short VERSION = 9;
-  private static final int TIMEOUT_MS = 5_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Sends the commit to each of the brokers until it reaches the coordinator or has an unknown outcome. */
   void send(List<String> brokers, Account account) {
@@ -47,7 +41,7 @@ record DelayedCommit(RecordedGroup group, String member, ConsumerGroupMetadata i
     for (String broker : brokers) {
       long start = System.nanoTime();
       try {
-        OffsetCommitResponse response = exchange(URI.create("kafka://" + broker), account);
+        OffsetCommitResponse response = exchange(broker, account);
         if (!response.errorCounts().containsKey(Errors.NOT_COORDINATOR)) {
           response.data().topics().getFirst().partitions()
               .forEach(result -> record(result.partitionIndex(), Errors.forCode(result.errorCode()), start));
@@ -72,40 +66,27 @@ record DelayedCommit(RecordedGroup group, String member, ConsumerGroupMetadata i
     }
   }
 
-  private OffsetCommitResponse exchange(URI broker, Account account) throws IOException {
+  private OffsetCommitResponse exchange(String broker, Account account) throws IOException {
     OffsetCommitRequestTopic topic = new OffsetCommitRequestTopic().setName(KafkaWorkload.TOPIC);
     partitions.forEach((partition, progress) -> topic.partitions()
         .add(new OffsetCommitRequestPartition().setPartitionIndex(partition).setCommittedOffset(progress.offset())));
     OffsetCommitRequestData data = new OffsetCommitRequestData().setGroupId(group.id())
         .setMemberId(identity.memberId()).setGenerationIdOrMemberEpoch(identity.generationId())
         .setTopics(List.of(topic));
-    try (Socket socket = new Socket(broker.getHost(), broker.getPort())) {
-      socket.setSoTimeout(TIMEOUT_MS);
+    try (KafkaSocket socket = new KafkaSocket(broker, member, TIMEOUT)) {
       if (!account.isAnonymous()) {
         authenticate(socket, account);
       }
-      return (OffsetCommitResponse) exchange(socket, new OffsetCommitRequest(data, VERSION));
+      return (OffsetCommitResponse) socket.exchange(new OffsetCommitRequest(data, VERSION));
     }
   }
 
-  private AbstractResponse exchange(Socket socket, AbstractRequest body) throws IOException {
-    RequestHeader header = new RequestHeader(body.apiKey(), body.version(), member, 1);
-    byte[] request = Utils.toArray(body.serializeWithHeader(header));
-    DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-    out.writeInt(request.length);
-    out.write(request);
-    DataInputStream in = new DataInputStream(socket.getInputStream());
-    byte[] response = new byte[in.readInt()];
-    in.readFully(response);
-    return AbstractResponse.parseResponse(ByteBuffer.wrap(response), header);
-  }
-
-  private void authenticate(Socket socket, Account account) throws IOException {
+  private void authenticate(KafkaSocket socket, Account account) throws IOException {
     byte[] plain = ("\0" + account.name() + "\0" + account.secret()).getBytes(StandardCharsets.UTF_8);
     for (AbstractRequest request : List.of(
         new SaslHandshakeRequest.Builder(new SaslHandshakeRequestData().setMechanism("PLAIN")).build(),
         new SaslAuthenticateRequest.Builder(new SaslAuthenticateRequestData().setAuthBytes(plain)).build())) {
-      assertThat(exchange(socket, request).errorCounts()).containsOnlyKeys(Errors.NONE);
+      assertThat(socket.exchange(request).errorCounts()).containsOnlyKeys(Errors.NONE);
     }
   }
 }
