@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,9 +128,8 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   static ConfigKey pattern(String name, String clusterName, String defaultValue, String regex, String expected,
       String meaning) {
-    Pattern valid = Pattern.compile(regex);
     return new ConfigKey(name, clusterName, defaultValue, expected, meaning, null, Type.STRING,
-        value -> valid.matcher(value).matches() ? value : null);
+        value -> value.matches(regex) ? value : null);
   }
 
   static ConfigKey choice(String name, String clusterName, String defaultValue, String meaning, String... choices) {
