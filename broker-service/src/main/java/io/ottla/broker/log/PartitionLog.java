@@ -570,7 +570,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       producers.beforeDeletion(logEndOffset(), deletesSegments);
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
-      guards.state().startAt(offset);
+      guards.deleted(offset, logEndOffset());
       if (deletesSegments) {
         producers.aborts().startAt(segments.view().segments()[0].baseOffset());
       }

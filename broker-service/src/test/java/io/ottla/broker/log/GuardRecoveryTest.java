@@ -169,6 +169,20 @@ class GuardRecoveryTest {
   }
 
   @Test
+  void theFileShrinksWhenTheRecordsOfItsKeysAreDeleted() {
+    PartitionLog log = open(LogConfig.DEFAULT);
+    append(log, new WriteGuard.Session(new UUID(1, 1), Batches.NOW, 0, 0));
+    appendKeys(log, 500);
+    log.raiseLogStart(499, 501);
+    List<GuardEntry> kept = inState(log);
+    assertThat(kept).as("the session and two keys").hasSize(3);
+    assertThat(disk.size(Batches.ID, FILE)).as("three entries and a mark").isEqualTo(4 * 64);
+
+    disk.losePower(new Random(1));
+    assertThat(inState(open(LogConfig.DEFAULT))).containsExactlyInAnyOrderElementsOf(kept);
+  }
+
+  @Test
   void aSessionOutlivesItsRecordsAndARestart() {
     PartitionLog log = open(SMALL);
     WriteGuard session = new WriteGuard.Session(new UUID(0, 1), Batches.NOW, 0, 0);

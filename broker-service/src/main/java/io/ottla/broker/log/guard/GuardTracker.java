@@ -32,6 +32,8 @@ public final class GuardTracker {
   private static final long MARK_BYTES = 16L * 1024 * 1024;
   /** The most guarded batches between two marks, which keeps each write to the file small. */
   static final int MARK_BATCHES = 4_096;
+  /** The obsolete slots that are not worth a rewrite after a deletion of records. */
+  private static final int SPARE_SLOTS = 32;
 
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
@@ -118,7 +120,7 @@ public final class GuardTracker {
   /** Establishes the invariants before valid batches are written. If this method throws, the append must fail. */
   public void beforeAppend(ByteBuffer batches, long logEndOffset) throws IOException {
     if (stale || (!hasFile && anyGuarded(batches))) {
-      save(logEndOffset);
+      save(logEndOffset, false);
     }
   }
 
@@ -181,26 +183,41 @@ public final class GuardTracker {
     }
   }
 
+  /**
+   * Removes the keys of deleted records from the state. Rewrites the file if most of its slots are then obsolete,
+   * because an idle log writes no further mark that would do so.
+   */
+  public void deleted(long logStartOffset, long logEndOffset) throws IOException {
+    state.startAt(logStartOffset);
+    if (hasFile && file.slots() > 2L * state.size() + SPARE_SLOTS) {
+      trySave(logEndOffset, true);
+    }
+  }
+
   /** Returns the state's memory to the budget when the log closes. */
   public void release() {
     state.clear();
   }
 
   private void trySave(long logEndOffset) throws IOException {
+    trySave(logEndOffset, false);
+  }
+
+  private void trySave(long logEndOffset, boolean rewrite) throws IOException {
     try {
-      save(logEndOffset);
+      save(logEndOffset, rewrite);
     } catch (StorageFullException e) {
       LOG.debug("partition={} has no disk space for its request markers: {}", directory.metadata().id(),
           e.getMessage());
     }
   }
 
-  private void save(long logEndOffset) throws IOException {
+  private void save(long logEndOffset, boolean rewrite) throws IOException {
     bytesSinceMark = 0;
     batchesSinceMark = 0;
     GuardFile.Mark mark = new GuardFile.Mark(logEndOffset, epochs.epochOf(logEndOffset - 1));
     boolean mayAppend = hasFile && !stale && file.isAppendable() && file.slots() <= 2L * (state.size() + MARK_BATCHES);
-    if (!mayAppend || !file.append(state, markedOffset, mark)) {
+    if (rewrite || !mayAppend || !file.append(state, markedOffset, mark)) {
       file.rewrite(state, mark);
     }
     hasFile = true;
