@@ -134,16 +134,20 @@ final class Decommissioning {
     return MAX_CONCURRENT_REASSIGNMENTS - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
   }
 
+  /**
+   * A reassignment in progress gets its new target without a slot. Otherwise, the reassignments to a failed broker
+   * could hold all slots, and that broker could not be decommissioned.
+   */
   private static void startReassignment(MetadataImage image, Set<Integer> leaving, BoundedEntry entry) {
     int availableSlots = availableSlots(image);
     Replacements replacements = new Replacements(image);
     for (TopicImage topic : image.topics()) {
-      boolean concerned = leaving.stream().anyMatch(id -> topic.shares().of(id).replicas() > 0);
-      for (int number = 0; concerned && number < topic.partitions().size(); number++) {
-        if (entry.records().size() >= availableSlots || entry.isFull()) {
-          return;
+      boolean concerned = leaving.stream().anyMatch(id -> topic.shares().of(id).replicas() > 0)
+          && (entry.records().size() < availableSlots || topic.shares().reassigning() > 0);
+      for (int number = 0; concerned && number < topic.partitions().size() && !entry.isFull(); number++) {
+        if (entry.records().size() < availableSlots || topic.partitions().get(number).reassigning()) {
+          startReassignment(image, topic, number, leaving, replacements).ifPresent(entry::offer);
         }
-        startReassignment(image, topic, number, leaving, replacements).ifPresent(entry::offer);
       }
     }
   }
