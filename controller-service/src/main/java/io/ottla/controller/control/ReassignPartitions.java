@@ -30,26 +30,30 @@ final class ReassignPartitions {
     List<PartitionResult> results = new ArrayList<>();
     ReplicaCounts counts = new ReplicaCounts(image);
     Set<String> seen = new HashSet<>();
+    Set<String> placedTopics = new HashSet<>();
     for (Target target : request.targets()) {
       results.add(evaluate(target, () -> {
         if (!seen.add(target.partition() + "/" + target.topic())) {
           throw new OttlaException(ErrorCode.INVALID_REQUEST, "The partition occurs twice in the request.");
         }
-        return change(image, target, counts);
+        Optional<PartitionChange> change = change(image, target, counts);
+        List<MetadataRecord> records = new ArrayList<>();
+        // An operator who places a topic's replicas also decides their number.
+        if (placedTopics.add(target.topic())) {
+          MissingReplicas.recordOfEnd(image, target.topic()).ifPresent(records::add);
+        }
+        change.ifPresent(records::add);
+        return records;
       }, entry));
     }
-    // An operator who places a topic's replicas also decides their number.
-    List<MetadataRecord> records = new ArrayList<>(entry.records());
-    results.stream().filter(result -> result.error() == null).map(PartitionResult::topic).distinct()
-        .forEach(topic -> MissingReplicas.recordOfEnd(image, topic).ifPresent(records::add));
-    long index = image.index() + (records.isEmpty() ? 0 : 1);
-    return Decision.accept(records, new ReassignPartitionsResponse(List.copyOf(results), index), image.index());
+    long index = image.index() + (entry.records().isEmpty() ? 0 : 1);
+    return Decision.accept(entry.records(), new ReassignPartitionsResponse(List.copyOf(results), index), image.index());
   }
 
-  private static PartitionResult evaluate(Target target, Supplier<Optional<PartitionChange>> validatedChange,
+  private static PartitionResult evaluate(Target target, Supplier<List<MetadataRecord>> validatedChanges,
       BoundedEntry entry) {
     try {
-      validatedChange.get().ifPresent(change -> {
+      validatedChanges.get().forEach(change -> {
         entry.offer(change);
         if (entry.isFull()) {
           throw new OttlaException(ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. "
