@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,18 +42,26 @@ final class MissingReplicas {
     return Integer.parseInt(image.configs(ConfigResource.topic(topic)).getOrDefault(SETTING, "0"));
   }
 
+  /** Returns the factor to grow to. An operator who lowers the cluster's default suspends the growth beyond it. */
+  private static int factor(MetadataImage image, TopicImage topic) {
+    int wanted = wanted(image, topic.name());
+    return image.isInternal(topic) ? wanted
+        : Math.min(wanted,
+            image.clusterConfig(ClusterConfigs.DEFAULT_REPLICATION_FACTOR).map(Integer::parseInt).orElse(wanted));
+  }
+
   static List<TopicImage> topics(MetadataImage image) {
     return image.topics().stream().filter(topic -> wanted(image, topic.name()) > 0).toList();
   }
 
   /**
    * Returns the records of the next step. A topic grows only when all its replicas can be placed, so that a cluster
-   * which is meant to stay smaller can still replace a broker by decommissioning it.
+   * which stays below the factor while it replaces a broker can still decommission the old one.
    */
   static List<MetadataRecord> next(MetadataImage image, List<TopicImage> topics, BoundedEntry entry) {
     long brokers = image.brokers().values().stream()
         .filter(broker -> broker.active() && ReplicaPlacer.mayTakeReplicas(image, broker)).count();
-    List<TopicImage> due = topics.stream().filter(topic -> wanted(image, topic.name()) <= brokers).toList();
+    List<TopicImage> due = topics.stream().filter(topic -> factor(image, topic) <= brokers).toList();
     if (due.isEmpty()) {
       return List.of();
     }
@@ -61,14 +70,15 @@ final class MissingReplicas {
     ReplicaCounts counts = new ReplicaCounts(image);
     for (TopicImage topic : due) {
       int wanted = wanted(image, topic.name());
+      int factor = factor(image, topic);
       if (topic.partitions().stream().allMatch(state -> state.target().size() >= wanted)) {
         recordOfEnd(image, topic.name()).ifPresent(entry::offer);
       }
       for (int number = 0; number < topic.partitions().size() && entry.records().size() < slots; number++) {
         PartitionState state = topic.partitions().get(number);
-        if (state.target().size() < wanted && !state.reassigning()) {
-          List<Integer> target = placement.extend(topic, state.target(), wanted).orElseThrow();
-          if (!image.isInternal(topic) && !fits(counts, target.subList(state.target().size(), wanted))) {
+        if (state.target().size() < factor && !state.reassigning()) {
+          List<Integer> target = placement.extend(topic, state.target(), factor).orElseThrow();
+          if (!image.isInternal(topic) && !fits(counts, target.subList(state.target().size(), factor))) {
             break;
           }
           ReassignPartitions.start(image, topic, number, state, target).ifPresent(entry::offer);

@@ -2,13 +2,19 @@ package io.ottla.controller.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +90,60 @@ class MissingReplicasTest {
 
     assertThat(partitions("placed").getFirst().replicas()).containsExactly(1, 2);
     assertThat(partitions("cancelled").getFirst().replicas()).containsExactly(1);
+  }
+
+  @Test
+  void aClusterOfTwoBrokersCanReplaceOneAfterItHasDeclinedTheMissingReplicas() {
+    cluster.join(2);
+    create("default", 2, null);
+    cluster.run(cluster.control.administer(new CreateOffsetsTopicRequest()));
+    assertThat(cluster.run(cluster.control.administer(new AlterClusterConfigsRequest(
+        List.of(new Change(ClusterConfigs.DEFAULT_REPLICATION_FACTOR, "2")), false))).value()).isPresent();
+    reassign("__consumer_offsets", partitions("__consumer_offsets").getFirst().replicas());
+
+    cluster.join(3);
+    assertThat(catchUp()).isZero();
+    decommission(1);
+    catchUp();
+
+    assertThat(partitions("default"))
+        .allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(2, 3));
+  }
+
+  @Test
+  void aNewBrokerThatFailsWhileItCatchesUpCanBeDecommissioned() {
+    create("default", 120, null);
+    cluster.join(2);
+    cluster.join(3);
+    cluster.periodicTasks();
+    cluster.kill(3);
+    cluster.join(4);
+
+    decommission(3);
+
+    assertThat(cluster.image().broker(3)).isEmpty();
+    assertThat(List.of(catchUp(), catchUp())).containsExactly(100, 20);
+    assertThat(partitions("default")).allSatisfy(state -> assertThat(state.isr()).containsExactlyInAnyOrder(1, 2, 4));
+  }
+
+  @Test
+  void theRecordsThatEndTheTaskCountAgainstTheSizeOfAnEntry() {
+    List<String> topics = List.of("a", "b", "c");
+    topics.forEach(topic -> create(topic, 1, null));
+
+    Decision<ReassignPartitionsResponse> decision = ReassignPartitions.decide(cluster.image(), new BoundedEntry(2),
+        new ReassignPartitionsRequest(
+            topics.stream().map(topic -> new ReassignPartitionsRequest.Target(topic, 0, List.of(1))).toList()));
+
+    assertThat(decision.records()).hasSize(2);
+    assertThat(decision.value().orElseThrow().answers()).extracting(answer -> answer.error())
+        .containsExactly(null, null, ErrorCode.BUSY);
+  }
+
+  private void decommission(int brokerId) {
+    assertThat(cluster.run(cluster.control.administer(new DecommissionBrokerRequest(brokerId, false))).value())
+        .isPresent();
+    cluster.periodicTasks();
   }
 
   private void reassign(String topic, @Nullable List<Integer> replicas) {
