@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,24 @@ class OffsetExpirationTest extends KafkaFixture {
     accepted(coordinator.members().delete(GROUP, "b", now()));
     run(0.9, member);
     assertThat(committed()).containsEntry(OLD, 7L);
+  }
+
+  @Test
+  void aManuallyAssignedConsumerKeepsTheOffsetsOfAQuietTopic() {
+    create("b", false);
+    subscribe("b", new Subscription.Partitions(new TreeSet<>(Set.of(OLD))));
+    run(1.2, () -> poll("b"));
+    assertThat(committed()).isEqualTo(Map.of(OLD, 7L));
+  }
+
+  @Test
+  void commitsFromOutsideTheGroupKeepAnOffset() {
+    create("b", false);
+    for (int round = 0; round < 2; round++) {
+      accepted(commitForGroup(OLD, 7));
+      run(0.7, () -> accepted(coordinator.members().assignment(GROUP, "b", now())));
+    }
+    assertThat(committed()).isEqualTo(Map.of(OLD, 7L));
   }
 
   @Test
