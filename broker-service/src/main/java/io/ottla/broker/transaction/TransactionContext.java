@@ -77,11 +77,14 @@ final class TransactionContext {
   }
 
   void queueMarkers(Transaction prepared) {
+    decisions
+        .add(new Decision(prepared.id(), markerOf(prepared), prepared.participants(), store.offsetOf(prepared.id())));
+  }
+
+  TransactionMarker markerOf(Transaction prepared) {
     Producer ending = Objects.requireNonNull(prepared.ending());
-    decisions.add(new Decision(prepared.id(),
-        new TransactionMarker(ending.id(), ending.epoch(), coordinatorEpoch, prepared.serial(),
-            prepared.state().isCommitted()),
-        prepared.participants(), store.offsetOf(prepared.id())));
+    return new TransactionMarker(ending.id(), ending.epoch(), coordinatorEpoch, prepared.serial(),
+        prepared.state().isCommitted());
   }
 
   List<Decision> takeDecisions() {

@@ -70,7 +70,7 @@ public final class TransactionCoordinator {
       return;
     }
     Transaction value = store.get(decision.id());
-    if (value == null || !value.state().isPrepared() || store.offsetOf(decision.id()) != decision.offset()) {
+    if (value == null || !value.state().isPrepared() || !context.markerOf(value).equals(decision.marker())) {
       throw new IllegalStateException("the markers of " + decision + " were written, but the state is " + value);
     }
     store.putLater(value.completed(now.epochMs()), now);
@@ -101,7 +101,7 @@ public final class TransactionCoordinator {
   }
 
   /**
-   * Makes the result of an operation on an ongoing transaction depend on a new record. Its commit proves that no other
+   * Makes the result of an operation on an open transaction depend on a new record. Its commit proves that no other
    * coordinator has taken over, which a broker without a lease from the controllers cannot know otherwise.
    */
   public <A> CoordinatorResult<A> confirm(String id, A result, Now now) {
@@ -124,6 +124,15 @@ public final class TransactionCoordinator {
 
   public CoordinatorResult<TransactionDescription> describe(String id) {
     return context.execute(id, () -> require(id).describe(true));
+  }
+
+  /**
+   * Like {@link #describe}, for a broker without a lease. A leader may need the description of a prepared transaction
+   * before it appends the marker, so that result depends on a new record, as in {@link #confirm}.
+   */
+  public CoordinatorResult<TransactionDescription> describeWithoutLease(String id, Now now) {
+    Transaction value = store.get(id);
+    return value != null && value.state().isPrepared() ? confirm(id, value.describe(true), now) : describe(id);
   }
 
   /** Returns the ids in no particular order, without the atomic writes that have ended. */

@@ -101,7 +101,8 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
         yield core.writes().end(end.id(), end.producer(), end.result(), end.producerRejected(), now);
       }
       case TransactionCall.Abort abort -> core.abort(abort.id(), now);
-      case TransactionCall.Describe describe -> core.describe(describe.id());
+      case TransactionCall.Describe describe -> partition.leadership().isCertain() ? core.describe(describe.id())
+          : core.describeWithoutLease(describe.id(), now);
       case TransactionCall.ListAll list -> core.list(list.onlyOpen()).map(TransactionCall.Listing::new);
     };
   }

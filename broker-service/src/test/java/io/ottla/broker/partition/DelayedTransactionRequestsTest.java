@@ -155,6 +155,34 @@ class DelayedTransactionRequestsTest {
   }
 
   @Test
+  void aMarkerFromAnOlderCoordinatorEndsAnInheritedTransactionWithoutAConfirmation() {
+    openSecondTransaction();
+    cluster.elect(1);
+    cluster.replicate();
+    var commit =
+        markers.write(null, new TransactionMarker(PRODUCER, (short) 1, 0, 2, true), List.of(cluster.id), 1_000);
+    assertStableWith("b=1");
+    assertThat(commit.join().partitions()).containsExactly(cluster.id);
+    assertThat(descriptions).isEmpty();
+  }
+
+  @Test
+  void aMarkerWhoseConfirmationFailsIsNotReportedAsWrittenAndItsRetrySucceeds() {
+    openSecondTransaction();
+    cluster.elect(1);
+    cluster.replicate();
+    TransactionMarker commit = new TransactionMarker(PRODUCER, (short) 1, 0, 2, true);
+    var first = write(commit);
+    descriptions.getLast().completeExceptionally(ErrorCode.NOT_COORDINATOR.exception("loading"));
+    assertThat(first.join().partitions()).isEmpty();
+
+    var retry = write(commit);
+    describe(1, TransactionState.PREPARE_COMMIT);
+    assertThat(retry.join().partitions()).containsExactly(cluster.id);
+    assertStableWith("b=1");
+  }
+
+  @Test
   void afterALeaderChangeOnlyAMarkerThatTheCoordinatorConfirmsEndsATransactionOfTheSameEpoch() {
     openSecondTransaction();
     cluster.elect(1);

@@ -259,6 +259,32 @@ class TransactionCoordinatorTest {
   }
 
   @Test
+  void withoutALeaseANewRecordConfirmsADecisionWhoseMarkersThenCompleteIt() {
+    Producer producer = ongoing();
+    assertThat(core.describeWithoutLease(ID, now()).appended()).as("no marker waits for this result").isFalse();
+    ok(end(producer, true, false));
+    long before = log.size();
+    CoordinatorResult<TransactionDescription> confirmed = core.describeWithoutLease(ID, now());
+    assertThat(ok(confirmed).state()).isEqualTo(TransactionState.PREPARE_COMMIT);
+    assertThat(confirmed.appended()).isTrue();
+    assertThat(confirmed.offset()).isEqualTo(before + 1);
+
+    assertThat(writeMarkers().commit()).isTrue();
+    assertThat(ok(core.describe(ID)).state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+  }
+
+  @Test
+  void theMarkersOfAnEarlierDecisionCannotCompleteTheNextTransaction() {
+    Producer producer = ongoing();
+    ok(end(producer, true, false));
+    Decision first = core.takeDecisions().getFirst();
+    core.complete(first, now());
+    ok(add(producer, FIRST));
+    ok(end(producer, true, false));
+    assertThatThrownBy(() -> core.complete(first, now())).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
   void aCompletionIsStoredByTheNextTick() {
     ok(end(ongoing(), true, false));
     writeMarkers();
