@@ -4,7 +4,9 @@ import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchCompression;
+import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.Expansion;
 import io.ottla.common.record.LeaderTime;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +87,9 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
   public ByteBuffer inStoredForm(ByteBuffer batches, long nowMs) {
     boolean appendTime = limits.times().appendTime();
     ByteBuffer timed = appendTime ? batches : LeaderTime.fill(batches, nowMs);
-    ByteBuffer stored = compression == null ? timed : BatchCompression.recompress(timed, compression);
+    // Compressing such a batch needs several copies of it, and its readers might not be able to decompress it.
+    boolean tooLarge = timed.remaining() > Expansion.USUAL_BYTES && BatchFormat.compression(timed) == Compression.NONE;
+    ByteBuffer stored = compression == null || tooLarge ? timed : BatchCompression.recompress(timed, compression);
     // The append writes its timestamp into the batch in place, so that timestamps increase with offsets. Give it a copy
     // of the producer's buffer.
     return appendTime && stored == batches

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 
 /** Validates a batch that a client has built and converts it to the topic's format, within the request's memory. */
 final class StoredForm {
-  /** The cleaner and reads over HTTP need twice the uncompressed size, which must fit into a heap like this one. */
+  /**
+   * Limits the sum of the compressed and the uncompressed size. The cleaner and reads over HTTP need about twice that
+   * sum, which must fit into a heap like this one.
+   */
   private static final double MAX_SHARE_OF_HOLDING = 0.6;
   /** Adding timestamps needs the decompressed records, a copy of each value, and a buffer that grows by doubling. */
   private static final int COPIES_TO_ADD_TIMESTAMPS = 6;
@@ -52,9 +55,8 @@ final class StoredForm {
       throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The batch has " + stored.remaining()
           + " bytes in the topic's format, but max.message.bytes is " + config.limits().maxBatchBytes() + ".");
     }
-    if (LeaderTime.isMissing(sent, sent.position()) || (BatchFormat.compression(sent) == Compression.NONE
-        && sent.remaining() > config.limits().maxUncompressedBytes())) {
-      // Adding timestamps or compression can put the records beyond the limit on their uncompressed size.
+    if (LeaderTime.isMissing(sent, sent.position())) {
+      // Adding timestamps can put the records beyond the limit on their uncompressed size.
       BatchValidator.checkClientBatch(stored, config.limits(), Expansion.upTo(expansion.maxBytes()), nowMs);
     }
     return stored;
@@ -64,7 +66,10 @@ final class StoredForm {
     boolean addsTimestamps = sent.remaining() >= BatchFormat.RECORDS && LeaderTime.isMissing(sent, sent.position());
     boolean recompresses = config.compression() != null && config.compression() != BatchFormat.compression(sent);
     long copies = addsTimestamps ? COPIES_TO_ADD_TIMESTAMPS : recompresses ? 2 : 1;
-    double maxBytes = memory.largest() * (addsTimestamps ? 1.0 / copies : MAX_SHARE_OF_HOLDING);
+    double maxSum = memory.largest() * MAX_SHARE_OF_HOLDING;
+    // Another codec may not shrink the records at all.
+    double maxBytes = addsTimestamps ? (double) memory.largest() / copies
+        : recompresses ? maxSum / 2 : maxSum - sent.remaining();
     return new Expansion((int) maxBytes, bytes -> memory.addUpToAll(copies * bytes));
   }
 }

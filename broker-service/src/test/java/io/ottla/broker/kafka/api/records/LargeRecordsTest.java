@@ -17,6 +17,7 @@ import io.ottla.common.record.Expansion;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +62,12 @@ class LargeRecordsTest {
     return builder.build(codec);
   }
 
+  private static ByteBuffer batch(byte[] value) {
+    BatchBuilder builder = new BatchBuilder(100);
+    builder.add(TestBroker.NOW, new byte[1], value, List.of());
+    return builder.build(Compression.ZSTD);
+  }
+
   private Errors produce(ByteBuffer batch) {
     return error(client.produce("t", batch));
   }
@@ -86,6 +93,29 @@ class LargeRecordsTest {
     assertThat(broker.log("t").offsetForTimestamp(TestBroker.NOW + 1, 4).orElseThrow().offset()).isOne();
     broker.compact("t");
     assertThat(broker.values("t")).map(String::length).startsWith(LARGE.length());
+  }
+
+  @Test
+  void theLeaderDoesNotCompressALargeBatch() {
+    // The limits below metadata level 4.
+    broker.configure("t", 100, new AppendLimits(LIMIT, AppendLimits.DEFAULT.times(), true, Expansion.USUAL_BYTES),
+        Compression.LZ4);
+    assertThat(produce(batch(Compression.NONE, "b", LARGE))).isEqualTo(Errors.NONE);
+    assertThat(broker.values("t").equals(List.of(LARGE))).isTrue();
+  }
+
+  @Test
+  void theCompressedSizeCountsTowardsTheLimitOfTheHeap() {
+    client.memory = new MemoryBudget(48 << 20).open(MemoryUse.PRODUCE);
+    byte[] value = new byte[17 << 20];
+    ByteBuffer compressible = batch(value);
+    byte[] noise = new byte[8 << 20];
+    new Random(1).nextBytes(noise);
+    System.arraycopy(noise, 0, value, 0, noise.length);
+    assertThat(client.produce("t", batch(value)).errorMessage()).endsWith("raise the broker's heap size");
+    assertThat(produce(compressible)).isEqualTo(Errors.NONE);
+    configure(LIMIT, Compression.SNAPPY);
+    assertThat(client.produce("t", compressible).errorMessage()).endsWith("raise the broker's heap size");
   }
 
   @Test
