@@ -58,8 +58,13 @@ public final class DirectPartition {
    * @param acks 0, 1 or -1 (all)
    * @param timeoutMs how long to wait for the acknowledgement
    * @param memory the reservation to which converted copies of the batches are charged
+   * @param clientTimeoutMs how long the client waits for the response
    */
-  public record AppendOptions(int acks, long timeoutMs, HeldMemory memory) {}
+  public record AppendOptions(int acks, long timeoutMs, HeldMemory memory, long clientTimeoutMs) {
+    public AppendOptions(int acks, long timeoutMs, HeldMemory memory) {
+      this(acks, timeoutMs, memory, timeoutMs);
+    }
+  }
 
   /**
    * Validates and appends one batch, and takes ownership of its buffer. The caller must then call {@link #flush}. The

@@ -21,8 +21,11 @@ import io.ottla.common.time.MonotonicClock;
 final class ProduceOrder {
   /** Half of the usual request timeout. */
   static final long MAX_HOLD_MS = 15_000;
-  /** A partition can lack replicas for hours, and holding its batch also delays the connection's other partitions. */
-  static final long MAX_REPLICAS_HOLD_MS = 5_000;
+  /**
+   * A partition can lack replicas for hours, and holding its batch also delays the connection's other partitions. Held
+   * requests keep their memory, so on a busy broker they may be waiting for each other.
+   */
+  static final long MAX_SHORT_HOLD_MS = 5_000;
 
   private final BrokerView view;
   private final ProducerConnection connection;
@@ -68,8 +71,9 @@ final class ProduceOrder {
           || (options.acks() != 0 && connection.isClientGone())) {
         return false;
       }
-      long maxMs = error.code() == ErrorCode.NOT_ENOUGH_REPLICAS ? MAX_REPLICAS_HOLD_MS : MAX_HOLD_MS;
-      return heldMs < Math.min(maxMs, options.timeoutMs() / 2)
+      boolean brief = error.code() == ErrorCode.NOT_ENOUGH_REPLICAS || error.code() == ErrorCode.BUSY;
+      long maxMs = brief ? MAX_SHORT_HOLD_MS : MAX_HOLD_MS;
+      return heldMs < Math.min(maxMs, options.clientTimeoutMs() / 2)
           && ((view.outdated() && !(error instanceof UnknownProducerException)) || (!idempotent && mayLead(batch)));
     }
 

@@ -90,7 +90,7 @@ public final class ProduceQueue {
       QueuedProduce request = next.request();
       CompletableFuture<?> verified = request.verify();
       if (verified != null) {
-        putBack(next, 0);
+        putBack(next);
         verified.thenRun(() -> schedule(request.cost()));
         return;
       }
@@ -98,16 +98,24 @@ public final class ProduceQueue {
       long startMs = clock.millis();
       if (!request.append(order, decompression, nextHeldMs)) {
         long delayMs = Math.clamp(nextHeldMs / 2, MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS);
-        putBack(next, delayMs + Math.min(clock.millis() - startMs, MAX_ATTEMPT_MS));
-        threads.timer().schedule(() -> run(Long.MAX_VALUE), delayMs);
+        long holdMs = delayMs + Math.min(clock.millis() - startMs, MAX_ATTEMPT_MS);
+        putBack(next);
+        threads.timer().schedule(() -> resume(holdMs), delayMs);
         return;
       }
     }
   }
 
-  private synchronized void putBack(Entry entry, long holdMs) {
+  /** Counts a delay at its end, so that the requests that arrived during it count as held too. */
+  private void resume(long holdMs) {
+    synchronized (this) {
+      heldMs += holdMs;
+    }
+    run(Long.MAX_VALUE);
+  }
+
+  private synchronized void putBack(Entry entry) {
     queued.addFirst(entry);
     queuedCost += entry.request().cost();
-    heldMs += holdMs;
   }
 }

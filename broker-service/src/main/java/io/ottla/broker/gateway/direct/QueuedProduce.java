@@ -167,6 +167,8 @@ final class QueuedProduce {
       // The metadata and the ACLs may have changed during the wait. A verification covers only the known partitions.
       if (heldMs > 0 && verification == null) {
         resolve(index);
+      } else if (heldMs > 0 && targets[index] != null) {
+        var _ = resolve.apply(batch);
       }
       Target target = targets[index];
       if (target == null) {

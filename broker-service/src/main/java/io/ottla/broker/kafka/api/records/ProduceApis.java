@@ -70,7 +70,8 @@ public final class ProduceApis implements KafkaApi.Family {
     AuthorizedPartitions partitions = gateways.partitions(call.context());
     ProduceQueue queue =
         call.session().state(ProduceQueue.class, () -> partitions.newProduceQueue(call.session().producerConnection()));
-    var options = new DirectPartition.AppendOptions(acks, timeoutMs, call.memory());
+    int clientTimeoutMs = acks == 1 && request.timeout() > 0 ? request.timeout() : timeoutMs;
+    var options = new DirectPartition.AppendOptions(acks, timeoutMs, call.memory(), clientTimeoutMs);
     Consumer<PartitionBatch> check = batch -> checkCodec(batch, version);
     CompletableFuture<List<AppendOutcome>> appended;
     if (request.transactionalId() == null) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The batches of a producer without idempotence stay in order across temporary rejections. */
 @Timeout(120)
@@ -143,9 +144,31 @@ class PlainProduceOrderTest {
   }
 
   @Test
-  void aHoldEndsBeforeTheClientsTimeout() {
+  void requestsThatWaitForMemoryReleaseTheirOwnMemorySoon() {
+    broker.configure("t", 1 << 20, AppendLimits.DEFAULT, Compression.GZIP);
+    MemoryBudget budget = new MemoryBudget(1 << 20);
+    client.memory = budget.open(MemoryUse.PRODUCE);
+    client.memory.holdAnyway(budget.limit());
+    assertThat(await(begin(-1, batch("a".repeat(1_000))))).isEqualTo(NOT_LEADER_OR_FOLLOWER);
+    assertThat(heldMs).isBetween(4_500L, 5_500L);
+  }
+
+  @Test
+  void heldBatchesAreAuthorizedAgain() {
     broker.pause();
-    var response = client.begin(TestClient.request("t", batch("a")).setTimeoutMs(1_000));
+    var first = begin(-1, batch("a"));
+    var second = begin(-1, batch("b"));
+    broker.acls();
+    Leases.grant(broker.session);
+    assertThat(Stream.of(first, second).map(this::await)).containsOnly(Errors.TOPIC_AUTHORIZATION_FAILED);
+    assertThat(broker.values("t")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {-1, 1})
+  void aHoldEndsBeforeTheClientsTimeout(short acks) {
+    broker.pause();
+    var response = client.begin(TestClient.request("t", batch("a")).setAcks(acks).setTimeoutMs(1_000));
     assertThat(await(response)).map(TestClient::error).containsExactly(NOT_LEADER_OR_FOLLOWER);
     assertThat(heldMs).isBetween(400L, 999L);
   }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.TransactionCall;
+import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.transaction.Participants;
@@ -116,6 +117,22 @@ class TransactionalProduceTest {
     request.topics().add(new DescribeProducersRequestData.TopicRequest().setName("t").setPartitionIndexes(List.of(0)));
     return client.send(request, 0, DescribeProducersResponse.class).join().data().topics().getFirst().partitions()
         .getFirst().activeProducers().getFirst().currentTxnStartOffset();
+  }
+
+  @Test
+  void aHeldBatchIsAuthorizedAgain() {
+    open(0, 1);
+    broker.pause();
+    broker.timer = (task, _) -> {
+      Leases.grant(broker.session);
+      task.run();
+    };
+    assertThat(send(1).join()).isEqualTo(Errors.NONE);
+    broker.pause();
+    var response = client.begin(request("t", batch(PRODUCER.id(), 2)).setTransactionalId("tx"));
+    broker.acls(ID);
+    assertThat(client.await(response)).map(TestClient::error).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+    assertThat(broker.values("t")).containsExactly("0", "1");
   }
 
   @Test
