@@ -16,7 +16,7 @@ import java.util.Set;
 final class ArchitectureTest {
   private static final String[] CORES = {"io.ottla.broker.log..", "io.ottla.broker.replica..",
       "io.ottla.broker.state..", "io.ottla.broker.group..", "io.ottla.broker.queue..",
-      "io.ottla.broker.security.quota.."};
+      "io.ottla.broker.security.quota..", "io.ottla.broker.heap.."};
 
   private static final Set<String> IMPURE_CALLS = Set.of("java.lang.System.nanoTime",
       "java.lang.System.currentTimeMillis", "java.lang.System.getenv", "java.lang.System.getProperty",
@@ -34,8 +34,7 @@ final class ArchitectureTest {
           "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "com.google.re2j",
           "io.ottla.common..",
           "io.ottla.broker.log..", "io.ottla.broker.replica..", "io.ottla.broker.state..", "io.ottla.broker.group..",
-          "io.ottla.broker.queue..",
-          "io.ottla.broker.security.quota..")
+          "io.ottla.broker.queue..", "io.ottla.broker.security.quota..", "io.ottla.broker.heap..")
       .allowEmptyShould(true);
 
   @ArchTest
@@ -113,7 +112,7 @@ final class ArchitectureTest {
       .resideInAPackage("io.ottla.broker.admission..")
       .should().onlyDependOnClassesThat().resideInAnyPackage("java.lang..", "java.util..", "org.jspecify..",
           "io.ottla.common.error..", "io.ottla.common.memory..", "io.ottla.common.security..", "io.ottla.common.time..",
-          "io.ottla.broker.admission..");
+          "io.ottla.broker.heap..", "io.ottla.broker.admission..");
 
   @ArchTest
   static final ArchRule TOMCAT_IS_USED_ONLY_THROUGH_ITS_PACKAGE_IN_COMMON = noClasses().should().dependOnClassesThat()
