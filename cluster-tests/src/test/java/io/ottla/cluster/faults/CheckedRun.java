@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
@@ -136,10 +137,14 @@ public final class CheckedRun {
     }
   }
 
-  /** Waits until all nodes are ready and all replicas of the permanent topics are in sync. */
+  /** Waits until all nodes are ready and all replicas of the permanent and internal topics are in sync. */
   public void awaitHealthy() {
     cluster.nodes().forEach(node -> await(node + " is ready", () -> cluster.internal().isReady(node)));
-    listTopics(cluster.brokers().getFirst()).stream().filter(topic -> !topic.startsWith(RecordedTopics.TEMPORARY))
+    Node broker = cluster.brokers().getFirst();
+    List<String> internal =
+        Waiting.until("the internal topics", DEADLINE, cluster.api(broker)::internalTopics, () -> "");
+    Stream.concat(listTopics(broker).stream(), internal.stream())
+        .filter(topic -> !topic.startsWith(RecordedTopics.TEMPORARY))
         .forEach(topic -> await("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic)));
   }
 

@@ -120,6 +120,13 @@ public final class BrokerApi {
     return names;
   }
 
+  /** Returns the internal topics, which {@link #topics} omits. */
+  public List<String> internalTopics() {
+    return http.getJson(topicsUrl(), STATUS_LIMIT).path("data").valueStream()
+        .filter(topic -> topic.path("is_internal").asBoolean()).map(topic -> topic.path("topic_name").asText())
+        .toList();
+  }
+
   public TopicView describe(String topic) {
     JsonNode json = http.getJson(base + "/topics/" + topic, STATUS_LIMIT);
     List<TopicView.Partition> partitions = new ArrayList<>();
