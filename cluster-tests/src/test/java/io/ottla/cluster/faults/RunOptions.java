@@ -55,6 +55,12 @@ public final class RunOptions {
   public int consumers = 2;
   @Option(names = "--workers", description = "The clients of each of SAFE_RETRIES, ATOMIC_WRITES and QUEUE.")
   public int workers = 8;
+  @Option(names = "--wide-topics", description = "The topics of WIDE.")
+  public int wideTopics = 1;
+  @Option(names = "--wide-partitions", description = "The partitions of each topic of WIDE.")
+  public int widePartitions = 6;
+  @Option(names = "--wide-producers", description = "The producers of WIDE. Each uses all partitions of one topic.")
+  public int wideProducers = 3;
   @Option(names = "--load", description = "Divides the clients' pauses. The default suits two CPUs.")
   double load = 1;
   @Option(names = "--timeout", description = "The brokers' produce timeout, in milliseconds.")
