@@ -74,6 +74,11 @@ public final class BrokerSession {
     return clusterId;
   }
 
+  /** Returns the metadata level in the newest metadata that this broker has. */
+  public int metadataLevel() {
+    return catalog.image().level();
+  }
+
   /** Returns the epoch of the registration, or {@link #NO_EPOCH}. */
   public long brokerEpoch() {
     return brokerEpoch;

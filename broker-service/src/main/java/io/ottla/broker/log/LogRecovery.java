@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
+import io.ottla.broker.log.producer.IncomingProducers;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
@@ -99,7 +100,10 @@ final class LogRecovery {
   private Outcome run(OnCorruption onCorruption, UnflushedTailPolicy tailPolicy) throws IOException {
     LogReset.LogStart start = LogReset.load(directory);
     if (start != null && start.resetting()) {
-      LogReset.finish(directory, start.offset()).close();
+      if (start.withProducers()) {
+        IncomingProducers.install(directory, start.offset());
+      }
+      LogReset.finish(directory, start.offset(), start.withProducers()).close();
       LeaderEpochCache.write(directory, List.of());
       LogReset.startAt(directory, start.offset());
       knownDurable = Math.min(knownDurable, start.offset());
@@ -317,7 +321,7 @@ final class LogRecovery {
       directory.flush();
     }
     if (keep < 0) {
-      segments.add(LogReset.finish(directory, logStart));
+      segments.add(LogReset.finish(directory, logStart, false));
     } else {
       segments.get(keep).recovered(position, endOffset);
       if (bytesTruncated > 0) {

@@ -282,7 +282,7 @@ public final class LogSegments {
   }
 
   /** Deletes all segments and durably creates the first segment of a new, empty log. */
-  void restart(long newStartOffset) throws IOException {
+  void restart(long newStartOffset, boolean withProducers) throws IOException {
     LogView before = view;
     synchronized (stateLock) {
       view = before.reset(newStartOffset);
@@ -294,7 +294,7 @@ public final class LogSegments {
       segment.close();
     }
     retired.removeAll(directory);
-    Segment fresh = LogReset.finish(directory, newStartOffset);
+    Segment fresh = LogReset.finish(directory, newStartOffset, withProducers);
     synchronized (stateLock) {
       view = view.withSegment(fresh);
     }

@@ -4,6 +4,7 @@ import io.ottla.broker.log.LogFailedException.CorruptLogException;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
@@ -35,6 +36,8 @@ final class LogTruncation {
    * next append completes the reset.
    */
   private boolean resetPending;
+  /** Whether the last reset leaves producer state. */
+  private boolean withProducers;
 
   LogTruncation(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, GuardTracker guards,
       RecoveryPoint recoveryPoint,
@@ -120,6 +123,10 @@ final class LogTruncation {
 
   /** See {@link ReplicaLog#resetTo}. */
   void resetTo(long newStartOffset) {
+    resetTo(newStartOffset, OnReset.DROP);
+  }
+
+  void resetTo(long newStartOffset, OnReset mode) {
     segments.checkUsable();
     // Discard the journal entries before recording the intent, because a startup that completes the reset may create a
     // segment with the same name.
@@ -127,8 +134,12 @@ final class LogTruncation {
     segments.leaveJournal();
     try {
       lowerCheckpoints(newStartOffset);
-      LogReset.recordIntent(segments.directory(), newStartOffset);
-      restart(newStartOffset);
+      if (mode != OnReset.DROP) {
+        finishReset(); // the intent of an earlier reset must not apply to the files of this one
+      }
+      producers.prepareReset(newStartOffset, mode);
+      LogReset.recordIntent(segments.directory(), newStartOffset, mode != OnReset.DROP);
+      restart(newStartOffset, mode);
     } catch (StorageFullException e) {
       throw segments.full(e);
     } catch (IOException e) {
@@ -139,16 +150,17 @@ final class LogTruncation {
   }
 
   /** Empties the log. The reset is already durable, so a full disk only defers the remaining steps. */
-  private void restart(long newStartOffset) throws IOException {
+  private void restart(long newStartOffset, OnReset mode) throws IOException {
     resetPending = true;
+    withProducers = mode != OnReset.DROP;
     guards.reset();
-    producers.beforeReset(newStartOffset);
+    producers.beforeReset(newStartOffset, mode);
     try {
       try {
-        segments.restart(newStartOffset);
+        segments.restart(newStartOffset, withProducers);
       } finally {
         // This follows the new view, so that a concurrent reader never takes the old records for stable.
-        producers.reset();
+        producers.reset(mode);
         epochs.clear();
       }
       finishReset();
@@ -161,7 +173,7 @@ final class LogTruncation {
   void finishReset() throws IOException {
     if (resetPending) {
       if (segments.view().segments().length == 0) {
-        segments.restart(segments.view().logStartOffset());
+        segments.restart(segments.view().logStartOffset(), withProducers);
       }
       epochs.save();
       LogReset.startAt(segments.directory(), segments.view().logStartOffset());

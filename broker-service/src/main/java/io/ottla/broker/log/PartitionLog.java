@@ -5,8 +5,10 @@ import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.TimestampSearch;
@@ -275,8 +277,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   public AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch) {
     segments.checkUsable();
     FollowerBatches sent = new FollowerBatches(id(), batches, leaderEpoch);
+    if (logStartOffset() == logEndOffset() && !producers.isEmpty()) {
+      sent.trimVacancy(logEndOffset()); // first, because the producer state can refer to the offsets of a placeholder
+    }
     if (logStartOffset() == logEndOffset() && sent.beginBefore(logEndOffset())) {
-      resetTo(sent.firstOffset());
+      truncation.resetTo(sent.firstOffset(), producers.isEmpty() ? OnReset.DROP : OnReset.KEEP);
     }
     long end = logEndOffset();
     sent.trimVacancy(end);
@@ -518,6 +523,38 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   @Override
   public void resetTo(long newStartOffset) {
     truncation.resetTo(newStartOffset);
+  }
+
+  // ---- transfer of producer state
+
+  /** See {@link ProducerTracker#page}. */
+  public ByteBuffer producerPage(ProducerCursor cursor, long highWatermark, int maxBytes) {
+    segments.checkUsable();
+    try {
+      return producers.page(cursor, highWatermark, maxBytes);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot read the state of evicted producers", e);
+    }
+  }
+
+  @Override
+  public ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page) {
+    segments.checkUsable();
+    try {
+      truncation.finishReset(); // otherwise, recovery would install an incomplete transfer
+      return producers.stage(cursor, page);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot store the leader's producer state", e);
+    }
+  }
+
+  @Override
+  public void resetWithStagedProducers(long offset) {
+    truncation.resetTo(offset, producers.hasStaged() ? OnReset.INSTALL : OnReset.DROP);
   }
 
   // ---- removal horizon

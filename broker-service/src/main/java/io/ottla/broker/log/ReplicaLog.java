@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerCursor;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,18 @@ public interface ReplicaLog {
    *     unchanged
    */
   void resetTo(long offset);
+
+  /**
+   * Stores a page of the leader's producer state for {@link #resetWithStagedProducers}. The log's own records and
+   * producer state are unchanged. The first page discards the pages of an earlier transfer.
+   *
+   * @return the cursor of the next page
+   * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH or STORAGE_FULL; the transfer must then start again
+   */
+  ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page);
+
+  /** Like {@link #resetTo}, and replaces the producer state with the staged pages in the same atomic step. */
+  void resetWithStagedProducers(long offset);
 
   /** Tells a follower's log its leader's high watermark, below which appended batches are not recent writes. */
   default void onLeaderHighWatermark(long offset) {

@@ -1,6 +1,7 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
@@ -15,23 +16,24 @@ import org.jspecify.annotations.Nullable;
  * @param diverged the epoch and offset to which the follower must truncate, or null if the logs do not diverge
  * @param records the batches to send, or null if there are none
  * @param removalHorizon the log's removal horizon, or null if the follower does not need it
+ * @param producers the page of producer state that takes the place of the records, or null
  */
 public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch,
     long highWatermark, long logStartOffset, @Nullable EpochEnd diverged, @Nullable ByteBuffer records,
-    @Nullable Long removalHorizon) {
+    @Nullable Long removalHorizon, @Nullable ProducerCursor producers) {
 
   public static FetchedPartition failed(FetchRequest.Partition requested, ErrorCode code) {
     return new FetchedPartition(requested.topicId(), requested.partition(), code, requested.currentLeaderEpoch(), -1,
-        -1, null, null, null);
+        -1, null, null, null, null);
   }
 
   FetchedPartition failed(ErrorCode code) {
-    return new FetchedPartition(topicId, partition, code, leaderEpoch, -1, -1, null, null, null);
+    return new FetchedPartition(topicId, partition, code, leaderEpoch, -1, -1, null, null, null, null);
   }
 
   FetchedPartition with(ByteBuffer batches) {
     return new FetchedPartition(topicId, partition, null, leaderEpoch, highWatermark, logStartOffset, null, batches,
-        removalHorizon);
+        removalHorizon, producers);
   }
 
   public int sizeInBytes() {

@@ -6,6 +6,7 @@ import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogSlice;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.FetchDecision;
 import io.ottla.broker.replica.FollowerFetch;
@@ -16,6 +17,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
@@ -39,6 +41,8 @@ public final class Partition {
    * timeout, so that the follower's next request skips a directory that blocked the previous one.
    */
   private static final long STALLED_READ_MS = 1_000;
+  /** Each page becomes a file on the follower, so it must not be tiny. This is more than the event loop reads. */
+  private static final int MIN_PRODUCER_PAGE_BYTES = 2 * EventLoop.MAX_BYTES;
 
   private final TopicIdPartition id;
   private final PartitionLog log;
@@ -431,10 +435,15 @@ public final class Partition {
       if (leader == null) {
         return FetchedPartition.failed(requested, replica.notLeading(requested.currentLeaderEpoch()));
       }
-      FetchDecision decision = leader.onFetch(new FollowerFetch(request.brokerId(), request.brokerEpoch(),
-          request.requestSeq(), requested.replicaIncarnation(), requested.currentLeaderEpoch(), requested.fetchOffset(),
-          requested.lastFetchedEpoch(), requested.durableOffset(), requested.logStartOffset()), context.brokers(),
-          context.clock().millis());
+      FollowerFetch position = new FollowerFetch(request.brokerId(), request.brokerEpoch(), request.requestSeq(),
+          requested.replicaIncarnation(), requested.currentLeaderEpoch(), requested.fetchOffset(),
+          requested.lastFetchedEpoch(), requested.durableOffset(), requested.logStartOffset());
+      if (requested.producers() != null) { // the follower is about to reset its log, so its position is no progress
+        FetchDecision.Rejected rejection = leader.validateFetch(position, context.brokers());
+        return rejection == null ? fetched(leader, requested, null, null)
+            : FetchedPartition.failed(requested, rejection.code());
+      }
+      FetchDecision decision = leader.onFetch(position, context.brokers(), context.clock().millis());
       replica.settle();
       return switch (decision) {
         case FetchDecision.Rejected(ErrorCode code, String message) -> {
@@ -485,11 +494,12 @@ public final class Partition {
 
   /** Returns whether {@link #withRecords} would read the log. */
   public boolean hasRecords(FetchedPartition part, long fromOffset) {
-    return part.error() == null && part.diverged() == null && log.logEndOffset() > fromOffset;
+    return part.error() == null && part.diverged() == null
+        && (part.producers() != null || log.logEndOffset() > fromOffset);
   }
 
   /**
-   * Returns the fetch result with the records that start at {@code fromOffset}.
+   * Returns the fetch result with the records that start at {@code fromOffset}, or with the requested producer state.
    *
    * @param abortAboveBytes if the records to send exceed this size, the method reads nothing and returns null
    */
@@ -502,6 +512,11 @@ public final class Partition {
       return part.failed(ErrorCode.BUSY); // the response must not wait: it also carries partitions of other directories
     }
     try {
+      ProducerCursor cursor = part.producers();
+      if (cursor != null) {
+        int pageBytes = Math.max(maxBytes, MIN_PRODUCER_PAGE_BYTES);
+        return pageBytes > abortAboveBytes ? null : withProducers(part, cursor, pageBytes);
+      }
       LogSlice slice = log.read(fromOffset, maxBytes, Long.MAX_VALUE);
       if (slice.sizeInBytes() > abortAboveBytes) {
         return null;
@@ -516,11 +531,21 @@ public final class Partition {
     }
   }
 
+  private FetchedPartition withProducers(FetchedPartition part, ProducerCursor cursor, int maxBytes) {
+    return replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
+      LeaderReplica leader = replica.leader();
+      return leader == null || leader.leaderEpoch() != part.leaderEpoch() ? part.failed(ErrorCode.NOT_LEADER)
+          : part.with(log.producerPage(cursor, replica.highWatermark(), maxBytes));
+    }, () -> part.failed(ErrorCode.BUSY));
+  }
+
   private FetchedPartition fetched(LeaderReplica leader, FetchRequest.Partition requested, @Nullable ErrorCode error,
       @Nullable EpochEnd diverged) {
+    FetchRequest.Producers page = requested.producers();
     rotation.isr(leader.maximalIsr());
     return new FetchedPartition(id.topicId(), id.partition(), error, leader.leaderEpoch(), replica.highWatermark(),
         log.logStartOffset(), diverged, null,
-        requested.lacksRemovalHorizon(log.removalHorizon()) ? log.removalHorizon() : null);
+        requested.lacksRemovalHorizon(log.removalHorizon()) ? log.removalHorizon() : null,
+        page == null ? null : new ProducerCursor(page.startOffset(), page.sinceOffset(), page.afterId()));
   }
 }

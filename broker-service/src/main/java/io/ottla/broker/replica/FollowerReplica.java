@@ -2,19 +2,28 @@ package io.ottla.broker.replica;
 
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.ReplicaContext.HighWatermark;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The follower role, which replicates the leader's log in one leader epoch. As in KIP-101, the follower truncates by
  * leader epoch and never to its high watermark. If a response reports a divergence, the follower truncates and ignores
  * the response's high watermark.
+ *
+ * <p>Before the follower resets its log to an offset above 0, it copies the leader's producer state for the earlier
+ * offsets. Its log is unchanged until then, so it can be elected at any time if it is in the ISR.
  */
 public non-sealed class FollowerReplica implements ReplicaRole {
+  /** After this many passes, a transfer starts again, which limits its staged files. */
+  private static final int MAX_PASSES = 16;
+
   private final ReplicaLog log;
   private final HighWatermark highWatermark;
   private final ReplicationSettings settings;
@@ -22,6 +31,15 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   private PartitionView view;
   /** The removal horizon in the leader's last response. */
   private long leaderHorizon;
+  private @Nullable Transfer transfer;
+
+  /**
+   * A reset that waits for the leader's producer state.
+   *
+   * @param horizon the leader's removal horizon at the start of this pass
+   * @param step the result of the reset
+   */
+  private record Transfer(ProducerCursor cursor, int pass, long horizon, FollowerStep step) {}
 
   FollowerReplica(ReplicaContext context, PartitionView view) {
     this.log = context.log();
@@ -36,9 +54,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    *
    * @param lastFetchedEpoch the epoch of the follower's last record
    * @param leaderHorizon the leader's removal horizon, as far as the follower knows it
+   * @param producers the page of producer state that the follower needs instead of records, or null
    */
   public record Position(UUID incarnation, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long durableOffset,
-      long highWatermark, long logStartOffset, long leaderHorizon) {}
+      long highWatermark, long logStartOffset, long leaderHorizon, @Nullable ProducerCursor producers) {}
 
   @Override
   public int leaderEpoch() {
@@ -63,7 +82,11 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),
         settings.flushBeforeAck() ? log.durableOffset() : end, highWatermark.value(), log.logStartOffset(),
-        leaderHorizon);
+        leaderHorizon, cursor());
+  }
+
+  private @Nullable ProducerCursor cursor() {
+    return transfer == null ? null : transfer.cursor();
   }
 
   /**
@@ -74,8 +97,11 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    *     which case the caller fetches again later
    */
   public FollowerStep onFetchResponse(LeaderResponse response) {
-    if (!isForThisState(response)) {
+    if (!isForThisState(response) || !Objects.equals(response.producers(), cursor())) {
       return FollowerStep.STALE;
+    }
+    if (transfer != null) {
+      return continueTransfer(transfer, response);
     }
     if (response.trimmed()) {
       return restartAt(response);
@@ -85,11 +111,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
       return resetToLogStart(response);
     }
     if (diverged != null) {
-      return truncate(diverged);
+      return truncate(diverged, response);
     }
     if (missedRemovals(response.removalHorizon())) {
-      reset(Math.max(response.logStartOffset(), log.logStartOffset()), response.removalHorizon());
-      return FollowerStep.RESET;
+      return reset(Math.max(response.logStartOffset(), log.logStartOffset()), response, FollowerStep.RESET);
     }
     followHorizon(response.removalHorizon());
     boolean records = response.batches().hasRemaining();
@@ -109,9 +134,63 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.removalHorizon()) < horizon;
   }
 
-  /** Empties the log. No remaining record depends on a tombstone or marker, so the log adopts the leader's horizon. */
-  private void reset(long start, long horizon) {
+  /** Empties the log and returns {@code step}, or starts the transfer that must precede the reset. */
+  private FollowerStep reset(long start, LeaderResponse response, FollowerStep step) {
+    if (start > 0 && response.transfersProducers()) {
+      transfer = new Transfer(ProducerCursor.first(start), 1, response.removalHorizon(), step);
+      return FollowerStep.COPYING_PRODUCERS;
+    }
     log.resetTo(start);
+    afterReset(start, response.removalHorizon());
+    return step;
+  }
+
+  private FollowerStep continueTransfer(Transfer current, LeaderResponse response) {
+    if (!response.batches().hasRemaining()) {
+      return FollowerStep.COPYING_PRODUCERS;
+    }
+    transfer = null; // after a failure, the next response starts a new transfer
+    try {
+      return applyPage(current, response);
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.STORAGE_FULL) {
+        freeDiskSpace(current, response);
+      }
+      throw e;
+    }
+  }
+
+  private FollowerStep applyPage(Transfer current, LeaderResponse response) {
+    ProducerCursor next = log.stageProducers(current.cursor(), response.batches());
+    long start = next.startOffset();
+    long horizon = response.removalHorizon();
+    if (!next.endsPass()) {
+      transfer = new Transfer(next, current.pass(), current.horizon(), current.step());
+    } else if (response.logStartOffset() <= start && horizon <= Math.max(start, current.horizon())) {
+      log.resetWithStagedProducers(start);
+      afterReset(start, horizon);
+      return current.step();
+    } else if (current.pass() < MAX_PASSES) {
+      // Meanwhile, the leader has removed batches or markers that the staged pages do not reflect.
+      transfer = new Transfer(next.nextPass(Math.max(start, response.logStartOffset())), current.pass() + 1, horizon,
+          current.step());
+    }
+    return FollowerStep.COPYING_PRODUCERS;
+  }
+
+  /** Deletes records that the reset would delete, because they may fill the disk that the transfer needs. */
+  private void freeDiskSpace(Transfer current, LeaderResponse response) {
+    boolean lacksCommitted = current.step() == FollowerStep.RESET || log.logEndOffset() < response.logStartOffset();
+    if (lacksCommitted) { // not in the ISR; the log becomes that of a new replica
+      log.resetTo(0);
+      afterReset(0, response.removalHorizon());
+    } else {
+      log.raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
+    }
+  }
+
+  /** No record of an empty log depends on a tombstone or marker, so the log adopts the leader's horizon. */
+  private void afterReset(long start, long horizon) {
     highWatermark.limitTo(start);
     highWatermark.advanceTo(start);
     followHorizon(horizon);
@@ -176,17 +255,19 @@ public non-sealed class FollowerReplica implements ReplicaRole {
       alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK, "resetting the log to " + leaderLogStart
           + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
     }
-    reset(leaderLogStart, response.removalHorizon());
-    return FollowerStep.TRUNCATED;
+    return reset(leaderLogStart, response, FollowerStep.TRUNCATED);
   }
 
-  private FollowerStep truncate(EpochEnd leaderEnd) {
+  private FollowerStep truncate(EpochEnd leaderEnd, LeaderResponse response) {
     long before = log.logEndOffset();
     int epochBefore = log.lastEpoch();
     long target = Math.min(truncationPoint(leaderEnd), before);
     if (target < highWatermark.value()) {
       alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK,
           "truncating to " + target + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
+    }
+    if (target < log.logStartOffset() && response.transfersProducers()) {
+      return reset(target, response, FollowerStep.TRUNCATED); // after an unclean election
     }
     log.truncateTo(target);
     highWatermark.limitTo(log.logEndOffset());

@@ -10,6 +10,8 @@ public enum FollowerStep {
   TRUNCATED,
   /** The log was emptied because it had missed the removal of tombstones or markers. The follower copies it again. */
   RESET,
+  /** The follower copies the leader's producer state before it resets its log, and fetches the next page. */
+  COPYING_PRODUCERS,
   /** The response had no records, but the high watermark may have advanced. */
   UNCHANGED,
   /** The response reported an error or could not be applied. The follower retries after a back-off. */

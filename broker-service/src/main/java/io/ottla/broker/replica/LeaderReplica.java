@@ -205,8 +205,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return start > 0 && end.endOffset() <= start && (log.logEndOffset() > start || log.lastEpoch() > epoch);
   }
 
-  @Nullable
-  Rejected validateFetch(FollowerFetch fetch, BrokerStates brokers) {
+  /** Returns why a fetch must be rejected regardless of its offsets, or null. */
+  public @Nullable Rejected validateFetch(FollowerFetch fetch, BrokerStates brokers) {
     if (!view.isReplica(fetch.brokerId())) {
       return new Rejected(ErrorCode.INELIGIBLE_REPLICA, "broker " + fetch.brokerId() + " is not a replica");
     }

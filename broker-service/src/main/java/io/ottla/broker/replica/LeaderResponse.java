@@ -1,5 +1,6 @@
 package io.ottla.broker.replica;
 
+import io.ottla.broker.log.producer.ProducerCursor;
 import java.nio.ByteBuffer;
 
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,20 @@ import io.ottla.broker.log.EpochEnd;
  * @param trimmed whether the requested offset is below the leader's log start offset
  * @param batches the record batches; may be empty
  * @param removalHorizon the removal horizon of the leader's log, or 0 if the leader's version has none
+ * @param transfersProducers whether the metadata level lets the follower request the leader's producer state
+ * @param producers the page of producer state that the follower had requested, or null. If it is set, {@code batches}
+ *     has that page instead of records, or is empty if the response had no space for the page.
  */
 public record LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
-    long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches, long removalHorizon) {
+    long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches, long removalHorizon,
+    boolean transfersProducers, @Nullable ProducerCursor producers) {
+  /** Creates the response of a leader that does not transfer its producer state. */
+  public LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
+      long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches, long removalHorizon) {
+    this(leaderEpoch, fetchOffset, lastFetchedEpoch, highWatermark, logStartOffset, diverged, trimmed, batches,
+        removalHorizon, false, null);
+  }
+
   /** Creates the response of a leader that has removed no tombstones or markers. */
   public LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
       long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches) {

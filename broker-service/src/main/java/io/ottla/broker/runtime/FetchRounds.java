@@ -1,6 +1,7 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
@@ -12,6 +13,7 @@ import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
 import java.nio.ByteBuffer;
@@ -129,9 +131,11 @@ final class FetchRounds {
       return true;
     }
     followed.requested = at;
+    ProducerCursor page = at.producers();
     parts.add(new FetchRequest.Partition(id.topicId(), id.partition(), at.incarnation(), at.leaderEpoch(),
         at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
-        services.settings().maxPartitionBytes(), at.leaderHorizon()));
+        services.settings().maxPartitionBytes(), at.leaderHorizon(),
+        page == null ? null : new FetchRequest.Producers(page.startOffset(), page.sinceOffset(), page.afterId())));
     return followed.isKnownToBeDurable();
   }
 
@@ -244,7 +248,8 @@ final class FetchRounds {
     FollowerStep step = followed.replica.onFetchResponse(new LeaderResponse(requested.leaderEpoch(),
         requested.fetchOffset(), requested.lastFetchedEpoch(), part.highWatermark(), part.logStartOffset(),
         diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), error != null, records,
-        Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon())));
+        Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon()),
+        services.session().metadataLevel() >= MetadataLevel.RELEASE_0_3, requested.producers()));
     if (step == FollowerStep.BACK_OFF) {
       followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
     } else {

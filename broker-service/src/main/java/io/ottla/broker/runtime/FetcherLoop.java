@@ -177,7 +177,7 @@ final class FetcherLoop implements AutoCloseable {
         return;
       }
       leaderBackoff.reset();
-      if (services.settings().severalDirectories() || !isShort(reply)
+      if (services.settings().severalDirectories() || request.requestsProducers() || !isShort(reply)
           || !services.loop().offer(() -> step(continuation, () -> appendInLoop(reply, continuation)))) {
         continuation.complete(() -> apply(reply));
       }

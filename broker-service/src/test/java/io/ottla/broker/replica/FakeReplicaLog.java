@@ -4,6 +4,7 @@ import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -247,6 +248,16 @@ class FakeReplicaLog implements ReplicaLog {
       }
     }
     return start;
+  }
+
+  @Override
+  public ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page) {
+    throw new UnsupportedOperationException("the transfer of producer state is tested with real logs");
+  }
+
+  @Override
+  public void resetWithStagedProducers(long offset) {
+    throw new UnsupportedOperationException("the transfer of producer state is tested with real logs");
   }
 
   @Override

@@ -39,9 +39,9 @@ class FollowerReplicaTest {
   @Test
   void asksFromItsEndAndSaysWhatIsDurable() {
     FollowerReplica follower = fixture.follow(3);
-    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 0, -1, 0, 0, 0, 0));
+    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 0, -1, 0, 0, 0, 0, null));
     follower.onFetchResponse(answer(follower, 0, null, records(0, 2, 3)));
-    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 2, 3, 0, 0, 0, 0));
+    assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 2, 3, 0, 0, 0, 0, null));
     fixture.log.force();
     assertThat(follower.position().durableOffset()).isEqualTo(2);
   }

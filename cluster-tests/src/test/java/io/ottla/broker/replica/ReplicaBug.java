@@ -4,6 +4,7 @@ import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.common.error.ErrorCode;
@@ -336,7 +337,7 @@ public enum ReplicaBug {
         public Position position() {
           Position at = super.position();
           return new Position(at.incarnation(), at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
-              at.fetchOffset(), at.highWatermark(), at.logStartOffset(), at.leaderHorizon());
+              at.fetchOffset(), at.highWatermark(), at.logStartOffset(), at.leaderHorizon(), at.producers());
         }
       };
     }
@@ -497,6 +498,16 @@ public enum ReplicaBug {
     @Override
     public long raiseLogStart(long offset, long highWatermark) {
       return log.raiseLogStart(offset, highWatermark);
+    }
+
+    @Override
+    public ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page) {
+      return log.stageProducers(cursor, page);
+    }
+
+    @Override
+    public void resetWithStagedProducers(long offset) {
+      log.resetWithStagedProducers(offset);
     }
 
     @Override

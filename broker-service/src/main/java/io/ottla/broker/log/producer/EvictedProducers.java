@@ -95,6 +95,16 @@ final class EvictedProducers {
     }
   }
 
+  /** Adds the entries to a page, the newest ones last. Must be serialized with the changes. */
+  void addTo(ProducerPage.Builder page) throws IOException {
+    for (EvictedRun run : runs) {
+      if (run.lastOffset() >= page.cursor().sinceOffset()) {
+        run.scan(directory, page.cursor().afterId(), page::lastId,
+            (id, entry) -> page.add(id, hasExpired(entry) ? ProducerPage.Builder.ABSENT : entry));
+      }
+    }
+  }
+
   private boolean hasExpired(long[] entry) {
     return PackedEntry.lastTimestamp(entry) < expiredBeforeMs;
   }
@@ -168,6 +178,12 @@ final class EvictedProducers {
   /** Forgets all runs before their files are deleted, and waits for a lookup in progress. */
   synchronized void clear() {
     runs = List.of();
+  }
+
+  /** Takes over the runs of {@link IncomingProducers}, which are numbered from 0 and have replaced all other files. */
+  synchronized void adopt(List<EvictedRun> installed) {
+    runs = List.copyOf(installed);
+    nextNumber = installed.size();
   }
 
   private void publish(List<EvictedRun> next, List<EvictedRun> obsolete) throws IOException {

@@ -9,6 +9,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,12 @@ record EvictedRun(long number, int count, long lowestId, long highestId, long la
   /** Writes a run with at least one entry, and replaces any run with that number. The caller flushes the directory. */
   static EvictedRun write(PartitionDirectory directory, long number, SortedMap<Long, long[]> entries,
       LeaderEpochCache epochs) throws IOException {
+    return write(directory, number, "", entries, epochs::epochOf);
+  }
+
+  /** Writes a run to a file whose name has an additional suffix. */
+  static EvictedRun write(PartitionDirectory directory, long number, String suffix, SortedMap<Long, long[]> entries,
+      LongToIntFunction epochOf) throws IOException {
     long lastOffset = -1;
     long newestMs = Long.MIN_VALUE;
     for (long[] entry : entries.values()) {
@@ -38,8 +47,8 @@ record EvictedRun(long number, int count, long lowestId, long highestId, long la
       newestMs = Math.max(newestMs, PackedEntry.lastTimestamp(entry));
     }
     EvictedRun run = new EvictedRun(number, entries.size(), entries.firstKey(), entries.lastKey(), lastOffset,
-        epochs.epochOf(lastOffset), newestMs);
-    ProducerFiles.replace(directory, run.name(), file -> run.writeTo(file, entries));
+        epochOf.applyAsInt(lastOffset), newestMs);
+    ProducerFiles.replace(directory, run.name() + suffix, file -> run.writeTo(file, entries));
     return run;
   }
 
@@ -119,6 +128,39 @@ record EvictedRun(long number, int count, long lowestId, long highestId, long la
       }
     }
     return entries;
+  }
+
+  /** Visits the entries whose ids are above {@code afterId}, in order, until an id has reached {@code lastId}. */
+  void scan(PartitionDirectory directory, long afterId, LongSupplier lastId, BiConsumer<Long, long[]> visit)
+      throws IOException {
+    if (highestId <= afterId || lowestId > lastId.getAsLong()) {
+      return;
+    }
+    try (SegmentFile file = directory.open(name())) {
+      long id = afterId;
+      for (int first = indexAfter(file, afterId); first < count && id < lastId.getAsLong();
+          first += RECORDS_PER_CHUNK) {
+        ByteBuffer records = read(file, first, Math.min(RECORDS_PER_CHUNK, count - first));
+        while (records.hasRemaining()) {
+          id = records.getLong();
+          visit.accept(id, entry(records));
+        }
+      }
+    }
+  }
+
+  private int indexAfter(SegmentFile file, long producerId) throws IOException {
+    int low = 0;
+    int high = producerId < lowestId ? 0 : count;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (read(file, middle, 1).getLong() <= producerId) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   /** Reads and verifies records. Empties a corrupt file, so that the next recovery rebuilds its entries. */

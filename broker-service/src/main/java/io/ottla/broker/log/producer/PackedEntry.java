@@ -2,13 +2,15 @@ package io.ottla.broker.log.producer;
 
 import io.ottla.broker.log.producer.ProducerEntry.LastMarker;
 import io.ottla.common.record.Sequence;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
 /**
  * Packs a {@link ProducerEntry} into one array, which needs less than half the memory of its objects. The array has a
  * word of flags, the time of the last write, the offset of an open transaction, two words for a marker, and two words
- * for each batch. Absent parts take no space. {@link EvictedRun} stores this layout, so it must not change.
+ * for each batch. Absent parts take no space. {@link EvictedRun} and {@link ProducerPage} use this layout, so it must
+ * not change.
  */
 final class PackedEntry {
   /** The length of the longest entry without an open transaction. */
@@ -70,6 +72,21 @@ final class PackedEntry {
   /** Returns the entry at the start of an array that has padding. */
   static long[] withoutPadding(long[] padded) {
     return Arrays.copyOf(padded, length(padded[0]));
+  }
+
+  /** Reads an entry without padding. */
+  static long[] read(ByteBuffer bytes) {
+    long[] words = new long[length(bytes.getLong(bytes.position()))];
+    for (int i = 0; i < words.length; i++) {
+      words[i] = bytes.getLong();
+    }
+    return words;
+  }
+
+  static long[] withLastTimestamp(long[] words, long timestamp) {
+    long[] copy = words.clone();
+    copy[1] = timestamp;
+    return copy;
   }
 
   static long lastTimestamp(long[] words) {

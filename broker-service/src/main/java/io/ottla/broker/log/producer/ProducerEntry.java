@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the newest producer epoch of a batch or a transaction marker
  * @param batches the most recent batches of that epoch, oldest first; at most {@link #REMEMBERED}, and none only
- *     if the entry has a marker
+ *     if the entry has a marker, or its open transaction started below the log start offset
  * @param openOffset the first offset of the producer's open transaction, or {@link #NOT_OPEN}
  * @param marker the producer's last transaction marker, or null if none is known
  * @param lastTimestamp the broker's time of the last batch or marker
@@ -161,5 +161,16 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
     LastMarker last = marker == null || marker.offset() >= offset ? null
         : new LastMarker(marker.serial(), marker.coordinatorEpoch(), marker.offset(), false);
     return earlier.isEmpty() && last == null ? null : new ProducerEntry(epoch, earlier, NOT_OPEN, last, lastTimestamp);
+  }
+
+  /** Like {@link #below}, but keeps a transaction that started below the offset and is still open. */
+  @Nullable
+  ProducerEntry forLogFrom(long offset) {
+    ProducerEntry rest = below(offset);
+    if (!hasOpenTransaction() || openOffset >= offset) {
+      return rest;
+    }
+    return rest == null ? new ProducerEntry(epoch, List.of(), openOffset, null, lastTimestamp)
+        : new ProducerEntry(epoch, rest.batches, openOffset, rest.marker, lastTimestamp);
   }
 }

@@ -82,7 +82,7 @@ public final class ProducerSnapshots {
     }
   }
 
-  private static void writeTo(SegmentFile file, Snapshot snapshot, long nowMs) throws IOException {
+  static void writeTo(SegmentFile file, Snapshot snapshot, long nowMs) throws IOException {
     boolean transactional = snapshot.hasTransactions();
     SnapshotText.Writer out = new SnapshotText.Writer(file);
     out.line(SnapshotText.firstLine(transactional ? TRANSACTIONAL_KIND : KIND));

@@ -12,6 +12,8 @@ import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,16 @@ public final class ProducerTracker {
   /** Whether the state has changed since the last snapshot in another way than by appends. */
   private boolean snapshotOutdated;
   private long leaderHighWatermark;
+  private @Nullable IncomingProducers incoming;
+
+  /** What a log reset does with the producer state. */
+  public enum OnReset {
+    DROP,
+    /** The state stays, because the empty log only moves back to the start of a batch. */
+    KEEP,
+    /** The pages from {@link #stage} replace the state. */
+    INSTALL
+  }
 
   /** Creates the tracker of an empty log. */
   public ProducerTracker(PartitionDirectory directory, LeaderEpochCache epochs, ProducerBudget budget) {
@@ -91,6 +103,7 @@ public final class ProducerTracker {
     long end = view.logEndOffset();
     List<String> names = directory.list();
     ProducerSnapshots.deleteBeyond(directory, names, end);
+    IncomingProducers.delete(directory, names);
     aborts.load(names);
     boolean intact = evicted.load(names, view, budget.nowMs());
     ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
@@ -155,6 +168,9 @@ public final class ProducerTracker {
 
   /** Prepares an append with the steps that can fail for lack of disk space or file descriptors. */
   public void beforeAppend(ByteBuffer batches) throws IOException {
+    if (incoming != null) {
+      discardStaged(); // a leader change has ended the transfer
+    }
     aborts.beforeAppend();
     if (!evicted.isEmpty()) {
       for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
@@ -270,16 +286,92 @@ public final class ProducerTracker {
     }
   }
 
-  /** Lets go of the files that a log reset is about to delete. */
-  public void beforeReset(long newStartOffset) throws IOException {
-    evicted.clear();
-    aborts.reset(newStartOffset);
+  /** Returns whether the log knows no producer, in memory or on disk. */
+  public boolean isEmpty() {
+    return states().size() == 0 && evicted.isEmpty();
   }
 
-  /** Clears the state for a log reset. The reset deletes the files together with the segments. */
-  public void reset() {
+  /**
+   * Returns a page of the state for a follower. It leaves out the effects of uncommitted batches, which the follower
+   * might never copy, as far as the {@link UndoLog} has them. Must be serialized with the changes to the log.
+   */
+  public ByteBuffer page(ProducerCursor cursor, long highWatermark, int maxBytes) throws IOException {
+    ProducerPage.Builder page = new ProducerPage.Builder(cursor, maxBytes);
+    evicted.addTo(page);
+    states().packed().forEach(page::add);
+    undo.rollBack(page, Math.max(highWatermark, cursor.startOffset()));
+    return page.build().encode(budget.nowMs());
+  }
+
+  /** Stores a leader's page for a later reset, and returns the cursor after it. The first page starts over. */
+  public ProducerCursor stage(ProducerCursor cursor, ByteBuffer bytes) throws IOException {
+    ProducerPage page = ProducerPage.decode(bytes, budget.nowMs());
+    if (cursor.startsPass() && cursor.sinceOffset() == 0) {
+      discardStaged();
+      incoming = new IncomingProducers(directory);
+    }
+    staged().add(cursor, page, budget.nowMs());
+    return cursor.after(page.lastId());
+  }
+
+  private IncomingProducers staged() {
+    return Objects.requireNonNull(incoming, "no producer state is being copied");
+  }
+
+  /** Returns whether the staged pages have any producer. */
+  public boolean hasStaged() {
+    return staged().open().size() > 0 || !staged().runs().isEmpty();
+  }
+
+  private void discardStaged() throws IOException {
+    incoming = null;
+    IncomingProducers.delete(directory, directory.list());
+  }
+
+  /** Makes the state durable that the log will have after a reset. The reset's intent is not recorded yet. */
+  public void prepareReset(long newStartOffset, OnReset mode) throws IOException {
+    if (mode == OnReset.INSTALL) {
+      staged().complete(newStartOffset, budget.nowMs());
+      return;
+    }
+    discardStaged();
+    if (mode == OnReset.KEEP) {
+      ProducerSnapshots.write(directory, new Snapshot(newStartOffset, -1, states(), -1, evicted.highestId(), false),
+          budget.nowMs(), true);
+      directory.flush();
+    }
+  }
+
+  /** Lets go of the files that a log reset is about to delete, and installs those that replace them. */
+  public void beforeReset(long newStartOffset, OnReset mode) throws IOException {
+    if (mode != OnReset.KEEP) {
+      evicted.clear();
+    }
+    aborts.reset(newStartOffset);
+    try {
+      if (mode == OnReset.KEEP) {
+        ProducerSnapshots.deleteBeyond(directory, directory.list(), newStartOffset);
+      } else if (mode == OnReset.INSTALL) {
+        IncomingProducers.install(directory, newStartOffset);
+        evicted.adopt(staged().runs());
+        LOG.info("event=producer_state_copied partition={} logStart={} files={} openTransactions={}",
+            directory.metadata().id(), newStartOffset, staged().runs().size(), staged().open().size());
+      }
+    } catch (StorageFullException e) {
+      // The log must not serve without its producers, so this step cannot be deferred. Recovery repeats it.
+      throw new IOException("cannot install the producer state at offset " + newStartOffset, e);
+    }
+  }
+
+  /** Sets the state in memory after a log reset. */
+  public void reset(OnReset mode) {
     undo.restartAt(0);
-    table.replace(ProducerStates.EMPTY);
+    table.replace(switch (mode) {
+      case DROP -> ProducerStates.EMPTY;
+      case KEEP -> states();
+      case INSTALL -> staged().open();
+    });
+    incoming = null;
     sinceSnapshot = 0;
     snapshotOutdated = false;
   }

@@ -58,6 +58,15 @@ final class UndoLog {
     fromOffset = offset;
   }
 
+  /** Replaces the entries in a page with those before the known changes from {@code offset} on. */
+  void rollBack(ProducerPage.Builder page, long offset) {
+    for (Change change : changes.reversed()) {
+      if (change.offset >= offset) {
+        page.add(change.producerId, change.entry == null ? ProducerPage.Builder.ABSENT : change.entry);
+      }
+    }
+  }
+
   /** Returns the state without the batches from {@code offset} on, or null if their changes are not all known. */
   @Nullable
   ProducerStates rollBack(ProducerStates current, long offset) {

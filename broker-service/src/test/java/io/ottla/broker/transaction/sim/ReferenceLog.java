@@ -20,8 +20,6 @@ final class ReferenceLog {
   private final String name;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Long, List<Entry>> openByProducer = new HashMap<>();
-  /** The highest serial of a marker, by producer. */
-  private final Map<Long, Long> serials = new HashMap<>();
   /** The highest offset of a committed record, by key. */
   private final Map<Integer, Long> newest = new HashMap<>();
 
@@ -70,24 +68,20 @@ final class ReferenceLog {
     while (entries.size() < highWatermark) {
       List<RecordBatch> batches =
           RecordBatches.verified(leader.log.verified(leader.log.read(entries.size(), 1 << 20, highWatermark)));
-      batches.forEach(batch -> add(batch, leader.log.logStartOffset()));
+      batches.forEach(this::add);
       if (batches.getLast().nextOffset() != entries.size()) {
         throw new IllegalStateException(name + " has lost records before they were committed");
       }
     }
   }
 
-  private void add(RecordBatch batch, long logStartOffset) {
+  private void add(RecordBatch batch) {
     TransactionMarker marker = TransactionMarker.read(batch.bytes(), 0);
     if (marker != null) {
       world.trace(() -> name + " commits " + marker + " at " + batch.baseOffset());
       entries.add(new Entry(batch.baseOffset(), -1, Status.MARKER, world.nowMs()));
-      // A leader that starts after all records of an open transaction does not know it, and may append an old marker
-      // again. No consumer can read those records, so they wait for their own marker.
-      boolean repeated = marker.serial() <= serials.getOrDefault(marker.producerId(), 0L);
-      serials.merge(marker.producerId(), marker.serial(), Math::max);
       List<Entry> open = openByProducer.getOrDefault(marker.producerId(), List.of());
-      if (!open.isEmpty() && !(repeated && open.getLast().offset < logStartOffset)) {
+      if (!open.isEmpty()) {
         for (Entry entry : open) {
           entry.decidedAt = batch.baseOffset();
           decide(entry, marker.commit() ? Status.COMMITTED : Status.ABORTED);

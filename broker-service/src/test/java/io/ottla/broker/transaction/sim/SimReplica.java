@@ -13,6 +13,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.Partition;
@@ -61,8 +62,6 @@ final class SimReplica implements BrokerStates {
   private final BrokerSession session;
   private @Nullable PartitionState applied;
   private long fetches;
-  /** The offset at which the log last started again, without the state of the producers below it. */
-  private long resetAt;
   /** The log end offset at which the producers without an open transaction last expired. */
   private long expiredAt;
 
@@ -99,19 +98,18 @@ final class SimReplica implements BrokerStates {
 
   /** Returns this replica, which has restarted on the disk of another. */
   SimReplica succeeding(SimReplica old) {
-    resetAt = old.resetAt;
     expiredAt = old.expiredAt;
     return this;
   }
 
   /**
-   * Returns the offset below which this replica need not recognize the retry of a batch: the batch was deleted before
-   * the replica could copy it, or its producer has expired. Evictions do not count.
+   * Returns the offset below which this replica need not recognize the retry of a batch, because its producer has
+   * expired. Evictions and deleted records do not count.
    *
    * @param plain whether the batch belongs to no transaction; an open transaction prevents the expiry
    */
   long forgottenBelow(boolean plain) {
-    return plain ? Math.max(resetAt, expiredAt) : resetAt;
+    return plain ? expiredAt : 0;
   }
 
   private static void fail(Throwable cause) {
@@ -170,6 +168,14 @@ final class SimReplica implements BrokerStates {
     FollowerFetch fetch = new FollowerFetch(broker, 1, ++fetches, at.incarnation(), at.leaderEpoch(), at.fetchOffset(),
         at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset());
     source.asLeader(leader -> {
+      ProducerCursor cursor = at.producers();
+      if (cursor != null) {
+        if (leader.validateFetch(fetch, this) == null) {
+          expiredAt = Math.max(expiredAt, Math.min(source.expiredAt, cursor.startOffset()));
+          receive(source, at, null, false, source.log.producerPage(cursor, source.local.highWatermark(), maxBytes));
+        }
+        return;
+      }
       FetchDecision decision = leader.onFetch(fetch, this, world.nowMs());
       boolean trimmed = decision instanceof FetchDecision.Rejected(ErrorCode code, String _)
           && code == ErrorCode.OFFSET_TRIMMED;
@@ -179,20 +185,19 @@ final class SimReplica implements BrokerStates {
       ByteBuffer batches = decision instanceof FetchDecision.Serve(long from) && from < source.log.logEndOffset()
           ? source.log.verified(source.log.read(from, maxBytes, Long.MAX_VALUE))
           : ByteBuffer.allocate(0);
-      int generation = log.segments().view().generation();
-      boolean served = batches.hasRemaining();
-      if (served) { // compaction removes the last batches of the producers that have expired at the source
+      if (batches.hasRemaining()) {
+        // Compaction removes the last batches of the producers that have expired at the source.
         expiredAt = Math.max(expiredAt, Math.min(source.expiredAt, source.log.cleaned().offset()));
       }
-      local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
-          source.local.highWatermark(), source.log.logStartOffset(),
-          decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null, trimmed, batches,
-          source.log.removalHorizon()));
-      if (log.segments().view().generation() != generation
-          && (log.logStartOffset() == log.logEndOffset() || served)) {
-        resetAt = Math.max(resetAt, source.log.logStartOffset());
-      }
+      receive(source, at, decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null, trimmed, batches);
     });
+  }
+
+  private void receive(SimReplica source, FollowerReplica.Position at, @Nullable EpochEnd diverged, boolean trimmed,
+      ByteBuffer payload) {
+    local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
+        source.local.highWatermark(), source.log.logStartOffset(), diverged, trimmed, payload,
+        source.log.removalHorizon(), true, at.producers()));
   }
 
   /** Compacts the log if its settings allow that. A leader waits only briefly for a replica outside the ISR. */

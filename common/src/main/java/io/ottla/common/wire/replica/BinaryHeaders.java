@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The codec for the headers on the produce hot path: replica fetches, forwarded appends, and their responses. A header
  * is encoded as binary fields if the peer supports that, and otherwise as JSON. The first byte of a body identifies the
  * encoding. Responses that contain an error, require a truncation or change a removal horizon are rare and always use
- * JSON. This class is stateless.
+ * JSON, as do requests for producer state. This class is stateless.
  */
 public final class BinaryHeaders {
   /**
@@ -38,7 +38,7 @@ public final class BinaryHeaders {
 
   public static ByteBuffer write(FetchRequest request, boolean binary) {
     FetchRequest.Session session = request.session();
-    if (!binary || session == null) {
+    if (!binary || session == null || request.requestsProducers()) {
       return ByteBuffer.wrap(WireJson.write(request));
     }
     FieldWriter out = begin().string(request.clusterId()).int32(request.brokerId()).int64(request.brokerEpoch())

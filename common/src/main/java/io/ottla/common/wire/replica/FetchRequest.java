@@ -39,6 +39,26 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
     public static final int HURRY = -1;
   }
 
+  /** Returns whether the follower requests producer state in any partition. */
+  public boolean requestsProducers() {
+    for (Partition one : partitions) {
+      if (one.producers() != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A page of the leader's producer state.
+   *
+   * @param startOffset the page describes the batches below this offset
+   * @param sinceOffset if above 0, the page omits the producers that have no open transaction and have not written at
+   *     or above this offset
+   * @param afterId the page has the producers with higher ids
+   */
+  public record Producers(long startOffset, long sinceOffset, long afterId) {}
+
   /**
    * The follower's fetch position in one partition.
    *
@@ -50,10 +70,20 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    * @param knownHighWatermark the follower's high watermark; the leader responds early if its own is higher
    * @param knownRemovalHorizon the leader's removal horizon as the follower knows it, or null if the follower's version
    *     has none
+   * @param producers the page of producer state to return instead of records, or null; from metadata level 4
    */
   public record Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch,
       long fetchOffset, int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset,
-      int maxBytes, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long knownRemovalHorizon) {
+      int maxBytes, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long knownRemovalHorizon,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Producers producers) {
+
+    /** Creates the position of a follower that requests records. */
+    public Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch, long fetchOffset,
+        int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset, int maxBytes,
+        @Nullable Long knownRemovalHorizon) {
+      this(topicId, partition, replicaIncarnation, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, durableOffset,
+          knownHighWatermark, logStartOffset, maxBytes, knownRemovalHorizon, null);
+    }
 
     /** Creates the position of a follower whose version has no removal horizon. */
     public Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch, long fetchOffset,

@@ -1,0 +1,321 @@
+package io.ottla.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerBudget;
+import io.ottla.broker.log.producer.ProducerCursor;
+import io.ottla.broker.replica.FollowerReplica;
+import io.ottla.broker.replica.FollowerStep;
+import io.ottla.broker.replica.LeaderResponse;
+import io.ottla.broker.replica.PartitionReplica;
+import io.ottla.broker.replica.PartitionView;
+import io.ottla.broker.replica.ReplicationSettings;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.TransactionMarker;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A follower that resets its log to its leader's log start offset learns the producers of the deleted batches. */
+class ProducerTransferTest {
+  private static final LogConfig CONFIG = new LogConfig(20_000, 200, AppendLimits.DEFAULT);
+  /** Ten producers fit into a page. */
+  private static final int PAGE_BYTES = 1_280;
+  private static final int PRODUCERS = 35;
+
+  private final ProducerFixture source = new ProducerFixture(CONFIG, 10_000);
+  private final PartitionLog leader = source.log();
+  private MemoryDisk disk = new MemoryDisk();
+  private PartitionLog log = open();
+  private FollowerReplica follower = follow();
+  private boolean transfers = true;
+  private long uncommitted;
+
+  private PartitionLog open() {
+    LogStore store = new LogStore(disk, CONFIG);
+    assertThat(store.start().isCorrupt()).isFalse();
+    return store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));
+  }
+
+  private FollowerReplica follow() {
+    PartitionReplica replica = new PartitionReplica(2, log, 0, new ReplicationSettings(true, 1_000), (kind, detail) -> {
+      throw new AssertionError(kind + ": " + detail);
+    });
+    replica
+        .apply(new PartitionView(new PartitionState(List.of(1, 2), List.of(1), List.of(), -1, List.of(), List.of(), 1,
+            LeaderRecoveryState.RECOVERED, 1, 1, List.of(new UUID(0, 1), new UUID(0, 2))), 1), 0);
+    return Objects.requireNonNull(replica.follower());
+  }
+
+  private void losePower(long seed) {
+    disk.losePower(new Random(seed));
+    disk.planPowerCut(-1);
+    log = open();
+    follower = follow();
+  }
+
+  private LeaderResponse response(@Nullable EpochEnd diverged) {
+    FollowerReplica.Position at = follower.position();
+    ProducerCursor cursor = at.producers();
+    long highWatermark = leader.logEndOffset() - uncommitted;
+    boolean trimmed = cursor == null && at.fetchOffset() < leader.logStartOffset();
+    ByteBuffer payload = cursor != null ? leader.producerPage(cursor, highWatermark, PAGE_BYTES)
+        : trimmed ? ByteBuffer.allocate(0) : leader.read(at.fetchOffset(), 1 << 20, highWatermark).readFully();
+    assertThat(cursor == null ? 0 : payload.remaining()).isLessThanOrEqualTo(PAGE_BYTES);
+    return new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), highWatermark, leader.logStartOffset(),
+        diverged, trimmed, payload, 0, transfers, cursor);
+  }
+
+  private FollowerStep fetch() {
+    return follower.onFetchResponse(response(null));
+  }
+
+  private void catchUp() {
+    for (int fetches = 0; fetch() != FollowerStep.UNCHANGED; fetches++) {
+      assertThat(fetches).isLessThan(500);
+    }
+    log.flush();
+  }
+
+  /** Writes one batch for each producer, at the offset of its id, and evicts the first two thirds in two steps. */
+  private void writeProducers() {
+    for (int producer = 0; producer < PRODUCERS; producer++) {
+      source.send(producer, 0);
+      if (producer == 19 || producer == 23) {
+        leader.evictProducers(Long.MAX_VALUE);
+      }
+    }
+  }
+
+  private void deleteBefore(long offset) {
+    leader.raiseLogStart(offset, offset);
+  }
+
+  private long offsetOfRetry(long producer, int sequence) {
+    ProducerBatch original = log.duplicateOf(source.batch(producer, sequence));
+    return original == null ? -1 : original.firstOffset();
+  }
+
+  private void assertKnowsProducers() {
+    for (int producer = 0; producer < PRODUCERS; producer++) {
+      assertThat(offsetOfRetry(producer, 0)).as("producer %d", producer).isEqualTo(producer);
+    }
+  }
+
+  @Test
+  void aNewReplicaRecognizesTheRetriesOfDeletedBatches() {
+    writeProducers();
+    long later = source.send(3, 1);
+    deleteBefore(PRODUCERS);
+
+    catchUp();
+
+    assertKnowsProducers();
+    assertThat(log.producers().size()).as("producers in memory").isEqualTo(1);
+    losePower(1);
+    assertKnowsProducers();
+    assertThat(offsetOfRetry(3, 1)).isEqualTo(later);
+  }
+
+  @Test
+  void aLargeStateArrivesCompletely() {
+    for (int producer = 0; producer < 1_300; producer++) {
+      source.send(producer * 7L % 1_300, 0); // the ranges of the evicted files overlap
+      if (producer == 899 || producer == 1_199) {
+        leader.evictProducers(Long.MAX_VALUE);
+      }
+    }
+    deleteBefore(1_300);
+
+    catchUp();
+
+    for (int producer = 0; producer < 1_300; producer++) {
+      assertThat(offsetOfRetry(producer * 7L % 1_300, 0)).isEqualTo(producer);
+    }
+  }
+
+  @Test
+  void belowTheMetadataLevelTheLogIsResetImmediately() {
+    writeProducers();
+    deleteBefore(PRODUCERS);
+    transfers = false;
+
+    assertThat(fetch()).isEqualTo(FollowerStep.TRUNCATED);
+
+    assertThat(log.logStartOffset()).isEqualTo(PRODUCERS);
+    assertThat(follower.position().producers()).isNull();
+  }
+
+  @Test
+  void expiredProducersAreNotCopied() {
+    source.send(1, 0);
+    source.nowMs += ProducerBudget.DEFAULT_EXPIRY_MS;
+    source.send(2, 0);
+    leader.evictProducers(Long.MAX_VALUE);
+    source.nowMs -= ProducerBudget.DEFAULT_EXPIRY_MS;
+    source.send(3, 0); // an old producer in memory makes the expiry due
+    source.nowMs += ProducerBudget.DEFAULT_EXPIRY_MS;
+    leader.expireProducers(source.nowMs);
+    deleteBefore(3);
+
+    catchUp();
+
+    assertThat(List.of(offsetOfRetry(1, 0), offsetOfRetry(2, 0), offsetOfRetry(3, 0))).containsExactly(-1L, 1L, -1L);
+  }
+
+  @Test
+  void aPowerFailureAtAnyStepLeavesTheOldLogOrTheCompleteState() {
+    source.send(100, 0);
+    ByteBuffer first = leader.read(0, 1 << 20, 1).readFully();
+    for (int producer = 1; producer < PRODUCERS; producer++) {
+      source.send(producer, 0);
+    }
+    leader.appendValidated(TransactionalLogs.batch(200, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appendAsLeader(Batches.of("deleted", "retained"), 1, Batches.NOW);
+    deleteBefore(PRODUCERS + 2); // inside a batch, so the follower resets its log a second time
+    boolean finished = false;
+    for (int steps = 0; !finished; steps++) {
+      disk = new MemoryDisk();
+      log = open();
+      log.appendAsFollower(first.duplicate(), 1);
+      log.flush();
+      log.evictProducers(Long.MAX_VALUE);
+      follower = follow();
+      disk.planPowerCut(steps);
+      try {
+        catchUp();
+        finished = true;
+      } catch (MemoryDisk.PowerCut e) {
+        // The state after the restart is checked below.
+      }
+      losePower(steps);
+      assertThat(offsetOfRetry(100, 0)).as("after %d steps", steps).isZero();
+      if (log.logEndOffset() == 1) {
+        assertThat(log.producer(1)).isNull();
+        catchUp();
+      }
+      for (int producer = 1; producer < PRODUCERS; producer++) {
+        assertThat(offsetOfRetry(producer, 0)).as("after %d steps", steps).isEqualTo(producer);
+      }
+      assertThat(log.producers().transactions().count()).as("after %d steps", steps).isEqualTo(1);
+      assertThat(((MemoryDisk.Directory) log.segments().directory()).list())
+          .noneMatch(name -> name.endsWith(".incoming"));
+    }
+  }
+
+  @Test
+  void anInSyncReplicaKeepsItsProducersUntilTheTransferIsComplete() {
+    writeProducers();
+    catchUp();
+    deleteBefore(PRODUCERS);
+
+    // A leader without records can no longer compare the epochs, and reports a divergence at its log start offset.
+    FollowerStep step = follower.onFetchResponse(response(new EpochEnd(1, PRODUCERS)));
+
+    assertThat(step).isEqualTo(FollowerStep.COPYING_PRODUCERS);
+    while (step == FollowerStep.COPYING_PRODUCERS) {
+      assertKnowsProducers();
+      step = fetch();
+    }
+    assertThat(log.logStartOffset()).isEqualTo(PRODUCERS);
+    assertKnowsProducers();
+  }
+
+  @Test
+  void aTransferEndsAlthoughTheLogStartKeepsMovingDuringTheFirstPass() {
+    writeProducers();
+    leader.appendValidated(TransactionalLogs.batch(200, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    deleteBefore(leader.logEndOffset());
+    fetch();
+    for (int page = 0; page < 4; page++) {
+      source.send(0, page + 1);
+      deleteBefore(leader.logEndOffset());
+      assertThat(fetch()).isEqualTo(FollowerStep.COPYING_PRODUCERS);
+    }
+    leader.appendMarker(new TransactionMarker(200, (short) 0, 0, 1, true), 1, Batches.NOW);
+    deleteBefore(leader.logEndOffset());
+
+    assertThat(fetch()).isEqualTo(FollowerStep.COPYING_PRODUCERS);
+    assertThat(fetch()).as("a later pass has only the changes").isEqualTo(FollowerStep.TRUNCATED);
+
+    assertKnowsProducers();
+    assertThat(offsetOfRetry(0, 4)).isEqualTo(PRODUCERS + 4);
+    assertThat(log.producers().transactions().count()).isZero();
+  }
+
+  @Test
+  void aRepeatedPageIsIgnoredAndANewLeaderStartsTheTransferAgain() {
+    writeProducers();
+    deleteBefore(PRODUCERS);
+    fetch();
+    LeaderResponse page = response(null);
+    follower.onFetchResponse(page);
+
+    assertThat(follower.onFetchResponse(page)).isEqualTo(FollowerStep.STALE);
+    follower = follow();
+    assertThat(follower.onFetchResponse(page)).isEqualTo(FollowerStep.STALE);
+    catchUp();
+
+    assertKnowsProducers();
+  }
+
+  @Test
+  void anUncommittedBatchDoesNotHideTheDeletedOnes() {
+    source.send(1, 0);
+    deleteBefore(1);
+    source.send(leader, Batches.produced(Batches.NOW, 1, 1, 0, "next epoch"));
+    uncommitted = 1;
+
+    catchUp();
+
+    assertThat(offsetOfRetry(1, 0)).isZero();
+  }
+
+  @Test
+  void anOpenTransactionAndTheLastMarkerSurviveTheDeletionOfTheirRecords() {
+    TransactionMarker old = new TransactionMarker(7, (short) 0, 0, 1, false);
+    leader.appendValidated(TransactionalLogs.batch(7, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appendMarker(old, 1, Batches.NOW);
+    leader.appendValidated(TransactionalLogs.batch(7, 0, 1, "a=2"), 1, Batches.NOW, true, 2);
+    deleteBefore(3);
+    source.send(1, 0);
+    catchUp();
+    losePower(1);
+    log.startEpoch(2);
+
+    assertThat(log.appendMarker(old, 2, Batches.NOW).nextOffset()).as("nothing is appended").isEqualTo(4);
+    assertThat(log.lastStableOffset(4)).isEqualTo(3);
+    log.appendMarker(new TransactionMarker(7, (short) 0, 0, 2, true), 2, Batches.NOW);
+    assertThat(log.lastStableOffset(5)).isEqualTo(5);
+  }
+
+  @Test
+  void aFollowerWhoseOldLogFillsTheDiskDeletesItFirst() {
+    writeProducers();
+    for (int i = 0; i < 20; i++) {
+      leader.appendAsLeader(Batches.of("x".repeat(500)), 1, Batches.NOW);
+    }
+    catchUp();
+    source.send(100, 0);
+    deleteBefore(leader.logEndOffset());
+    disk.setRoom(400);
+    disk.setReserve(1_000);
+    fetch();
+
+    assertThatThrownBy(this::fetch).isInstanceOf(OttlaException.class);
+
+    assertThat(log.sizeInBytes()).isZero();
+    disk.setRoom(10_000);
+    catchUp();
+    assertKnowsProducers();
+  }
+}
