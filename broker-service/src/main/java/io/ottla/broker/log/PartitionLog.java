@@ -604,7 +604,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     boolean deletesSegments = segments.view().segmentOf(offset) > 0;
     try {
       guards.beforeDeletion(logEndOffset());
-      producers.beforeDeletion(logEndOffset(), deletesSegments);
+      producers.beforeDeletion(logEndOffset());
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
       guards.deleted(offset, logEndOffset());
@@ -638,7 +638,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     segments.roll();
     try {
-      producers.beforeDeletion(logEndOffset(), true);
+      producers.beforeDeletion(logEndOffset());
       segments.startAt(logStartOffset());
       producers.aborts().startAt(logStartOffset());
     } catch (IOException | MalformedBatchException e) {

@@ -264,7 +264,7 @@ public final class ProducerTracker {
     if (evicted.reaches(end)) {
       repairEvicted(end);
     } else if (view.logStartOffset() > 0) {
-      beforeDeletion(end, false); // the truncation may have removed the snapshot that covers deleted markers
+      beforeDeletion(end); // the truncation may have removed the snapshot that covers deleted batches
     }
   }
 
@@ -393,11 +393,10 @@ public final class ProducerTracker {
 
   /**
    * Makes the state durable before the log start offset advances, if recovery could not derive it afterwards. Recovery
-   * can drop transaction markers even if their segment is still in use. An older snapshot would override evicted
-   * entries.
+   * can drop deleted batches even if their segment is still in use. An older snapshot would override evicted entries.
    */
-  public void beforeDeletion(long logEndOffset, boolean deletesSegments) throws IOException {
-    if ((deletesSegments && (states().size() > 0 || !evicted.isEmpty())) || states().hasTransactions()) {
+  public void beforeDeletion(long logEndOffset) throws IOException {
+    if (!isEmpty() || states().hasTransactions()) {
       snapshot(logEndOffset, true);
       directory.flush();
     }
