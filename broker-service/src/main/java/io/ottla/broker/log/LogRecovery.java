@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.guard.GuardFile;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
@@ -102,6 +103,7 @@ final class LogRecovery {
     if (start != null && start.resetting()) {
       if (start.withProducers()) {
         IncomingProducers.install(directory, start.offset());
+        GuardFile.install(directory);
       }
       LogReset.finish(directory, start.offset(), start.withProducers()).close();
       LeaderEpochCache.write(directory, List.of());

@@ -31,7 +31,7 @@ final class LogReset {
    * The content of the checkpoint.
    *
    * @param resetting whether a reset to the offset is still in progress
-   * @param withProducers whether the log has producer state after that reset
+   * @param withProducers whether the log has producer state or sessions after that reset
    */
   record LogStart(long offset, boolean resetting, boolean withProducers) {}
 
@@ -66,8 +66,8 @@ final class LogReset {
     }
     if (!withProducers) {
       ProducerFiles.deleteAll(directory);
+      GuardFile.delete(directory);
     }
-    GuardFile.delete(directory);
     Segment fresh = Segment.create(directory, newStartOffset);
     directory.flush();
     return fresh;

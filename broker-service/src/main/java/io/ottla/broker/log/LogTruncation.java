@@ -137,6 +137,9 @@ final class LogTruncation {
       if (mode != OnReset.DROP) {
         finishReset(); // the intent of an earlier reset must not apply to the files of this one
       }
+      if (mode == OnReset.INSTALL) {
+        guards.prepareInstall(newStartOffset); // the next step flushes the directory
+      }
       producers.prepareReset(newStartOffset, mode);
       LogReset.recordIntent(segments.directory(), newStartOffset, mode != OnReset.DROP);
       restart(newStartOffset, mode);
@@ -153,7 +156,11 @@ final class LogTruncation {
   private void restart(long newStartOffset, OnReset mode) throws IOException {
     resetPending = true;
     withProducers = mode != OnReset.DROP;
-    guards.reset();
+    switch (mode) {
+      case DROP -> guards.reset();
+      case KEEP -> guards.truncated(newStartOffset);
+      case INSTALL -> guards.install(newStartOffset);
+    }
     producers.beforeReset(newStartOffset, mode);
     try {
       try {

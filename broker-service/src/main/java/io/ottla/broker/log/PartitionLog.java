@@ -2,6 +2,7 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.log.guard.GuardTracker;
+import io.ottla.broker.log.guard.SessionPage;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerBatch;
@@ -277,16 +278,20 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   public AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch) {
     segments.checkUsable();
     FollowerBatches sent = new FollowerBatches(id(), batches, leaderEpoch);
-    if (logStartOffset() == logEndOffset() && !producers.isEmpty()) {
+    if (logStartOffset() == logEndOffset() && knowsProducers()) {
       sent.trimVacancy(logEndOffset()); // first, because the producer state can refer to the offsets of a placeholder
     }
     if (logStartOffset() == logEndOffset() && sent.beginBefore(logEndOffset())) {
-      truncation.resetTo(sent.firstOffset(), producers.isEmpty() ? OnReset.DROP : OnReset.KEEP);
+      truncation.resetTo(sent.firstOffset(), knowsProducers() ? OnReset.KEEP : OnReset.DROP);
     }
     long end = logEndOffset();
     sent.trimVacancy(end);
     int lastEpoch = end > logStartOffset() ? epochs.epochOf(end - 1) : -1;
     return write(batches, sent.check(end, lastEpoch, epochs.entries()), TimestampRules.NONE);
+  }
+
+  private boolean knowsProducers() {
+    return !producers.isEmpty() || guards.hasSessions();
   }
 
   /** Writes validated batches with assigned offsets, rolls segments as needed, and publishes all of them atomically. */
@@ -527,9 +532,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   // ---- transfer of producer state
 
-  /** See {@link ProducerTracker#page}. */
+  /** See {@link ProducerTracker#page} and {@link SessionPage#of}. */
   public ByteBuffer producerPage(ProducerCursor cursor, long highWatermark, int maxBytes) {
     segments.checkUsable();
+    if (cursor.isAtSessions()) {
+      return SessionPage.of(guards.state(), cursor.sinceOffset(), cursor.startOffset(), maxBytes).encode();
+    }
     try {
       return producers.page(cursor, highWatermark, maxBytes);
     } catch (StorageFullException e) {
@@ -544,6 +552,14 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     segments.checkUsable();
     try {
       truncation.finishReset(); // otherwise, recovery would install an incomplete transfer
+      if (cursor.isAtSessions()) {
+        SessionPage sessions = SessionPage.decode(page);
+        guards.stage(sessions);
+        return cursor.afterSessions(sessions.endOffset());
+      }
+      if (cursor.startsTransfer()) {
+        guards.startTransfer(); // the next step deletes all staged files
+      }
       return producers.stage(cursor, page);
     } catch (StorageFullException e) {
       throw segments.full(e);
@@ -554,7 +570,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   @Override
   public void resetWithStagedProducers(long offset) {
-    truncation.resetTo(offset, producers.hasStaged() ? OnReset.INSTALL : OnReset.DROP);
+    truncation.resetTo(offset, producers.hasStaged() || guards.hasStaged() ? OnReset.INSTALL : OnReset.DROP);
   }
 
   // ---- removal horizon

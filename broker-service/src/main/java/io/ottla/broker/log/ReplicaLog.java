@@ -99,8 +99,8 @@ public interface ReplicaLog {
   void resetTo(long offset);
 
   /**
-   * Stores a page of the leader's producer state for {@link #resetWithStagedProducers}. The log's own records and
-   * producer state are unchanged. The first page discards the pages of an earlier transfer.
+   * Stores a page of the leader's producers or sessions for {@link #resetWithStagedProducers}. The log's own records
+   * and producer state are unchanged. The first page discards the pages of an earlier transfer.
    *
    * @return the cursor of the next page
    * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH or STORAGE_FULL; the transfer must then start again

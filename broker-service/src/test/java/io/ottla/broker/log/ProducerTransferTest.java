@@ -3,6 +3,9 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.guard.GuardEntry;
+import io.ottla.broker.log.guard.GuardMatch;
+import io.ottla.broker.log.guard.SessionPage;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.log.producer.ProducerCursor;
@@ -16,8 +19,11 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.TransactionMarker;
+import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -108,6 +114,104 @@ class ProducerTransferTest {
   private void assertKnowsProducers() {
     for (int producer = 0; producer < PRODUCERS; producer++) {
       assertThat(offsetOfRetry(producer, 0)).as("producer %d", producer).isEqualTo(producer);
+    }
+  }
+
+  private static WriteGuard.Session request(int session, long epoch, long sequence) {
+    return new WriteGuard.Session(new UUID(0, session), Batches.NOW, epoch, sequence);
+  }
+
+  /** Writes a request with two records. */
+  private GuardEntry write(WriteGuard.Session request) {
+    BatchBuilder batch = new BatchBuilder(0);
+    batch.guard(request);
+    batch.add(Batches.NOW, null, new byte[1], List.of());
+    batch.add(Batches.NOW, null, new byte[1], List.of());
+    return new GuardEntry(request, leader.appendAsLeader(batch.build(), 1, Batches.NOW).baseOffset(), 2);
+  }
+
+  private void assertReplays(List<GuardEntry> requests) {
+    for (GuardEntry original : requests) {
+      assertThat(log.guards().match(original.guard(), 2))
+          .isEqualTo(new GuardMatch.Duplicate(List.of(original), original.endOffset()));
+    }
+  }
+
+  @Test
+  void aPowerFailureAtAnyStepLeavesTheOldSessionsOrAllSessions() {
+    List<GuardEntry> requests = new ArrayList<>(List.of(write(request(0, 3, 0))));
+    ByteBuffer first = leader.read(0, 1 << 20, 2).readFully();
+    for (int session = 1; session < 50; session++) { // three pages
+      requests.add(write(request(session, 3, 0)));
+    }
+    deleteBefore(leader.logEndOffset() - 1); // inside a batch, so the follower resets its log a second time
+    boolean finished = false;
+    for (int steps = 0; !finished; steps++) {
+      disk = new MemoryDisk();
+      log = open();
+      log.appendAsFollower(first.duplicate(), 1);
+      log.flush();
+      follower = follow();
+      disk.planPowerCut(steps);
+      try {
+        catchUp();
+        assertReplays(requests);
+        finished = true;
+      } catch (MemoryDisk.PowerCut e) {
+        // The state after the restart is checked below.
+      }
+      losePower(steps);
+      assertReplays(requests.subList(0, log.logEndOffset() == 2 ? 1 : 49));
+      catchUp();
+      assertReplays(requests);
+      assertThat(log.guards().match(request(1, 2, 0), 2)).isEqualTo(new GuardMatch.Fenced(3, 4));
+    }
+  }
+
+  @Test
+  void aNewReplicaAdmitsNoSessionThatItsLeaderMayHaveEvicted() {
+    ProducerCursor cursor = ProducerCursor.first(10);
+    cursor = log.stageProducers(cursor, leader.producerPage(cursor, 0, PAGE_BYTES));
+    log.stageProducers(cursor, new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW).encode());
+    log.resetWithStagedProducers(10);
+    losePower(1);
+
+    assertThatThrownBy(() -> log.guards().admit(request(1, 0, 0))).hasMessageContaining("evicted producer sessions");
+    assertThat(SessionPage.decode(log.producerPage(cursor, 10, PAGE_BYTES)).evictedSessionMs()).isEqualTo(Batches.NOW);
+  }
+
+  @Test
+  void aFollowerRecognizesAllRecentRetriesAfterRandomDeletionsAndRestarts() {
+    Random random = new Random(1);
+    int[] sequences = new int[PRODUCERS];
+    long[] offsets = new long[PRODUCERS];
+    List<GuardEntry> requests = new ArrayList<>();
+    for (int round = 0; round < 40; round++) {
+      for (int step = 0; step < 60; step++) {
+        int kind = random.nextInt(100);
+        if (kind < 40) {
+          int id = random.nextInt(PRODUCERS);
+          offsets[id] = source.send(id, sequences[id]);
+          requests.add(write(request(id, 0, sequences[id]++)));
+        } else if (kind < 50) {
+          deleteBefore(Math.max(0, leader.logEndOffset() - random.nextInt(6)));
+        } else if (kind < 52) {
+          losePower(random.nextLong());
+        } else if (kind < 54) {
+          leader.evictProducers(Long.MAX_VALUE);
+        } else {
+          leader.onCommitted(leader.logEndOffset());
+          fetch();
+        }
+      }
+      catchUp();
+      assertReplays(requests.stream().filter(one -> one.guard() instanceof WriteGuard.Session sent
+          && sent.sequence() >= sequences[(int) sent.digest().getLeastSignificantBits()] - 5).toList());
+      for (int id = 0; id < PRODUCERS; id++) {
+        if (sequences[id] > 0) {
+          assertThat(offsetOfRetry(id, sequences[id] - 1)).as("round %d", round).isEqualTo(offsets[id]);
+        }
+      }
     }
   }
 
@@ -244,6 +348,7 @@ class ProducerTransferTest {
     leader.appendMarker(new TransactionMarker(200, (short) 0, 0, 1, true), 1, Batches.NOW);
     deleteBefore(leader.logEndOffset());
 
+    assertThat(fetch()).as("the sessions end the first pass").isEqualTo(FollowerStep.COPYING_PRODUCERS);
     assertThat(fetch()).isEqualTo(FollowerStep.COPYING_PRODUCERS);
     assertThat(fetch()).as("a later pass has only the changes").isEqualTo(FollowerStep.TRUNCATED);
 

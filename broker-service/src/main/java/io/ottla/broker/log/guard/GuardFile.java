@@ -23,6 +23,8 @@ public final class GuardFile {
   static final String NAME = "request-markers";
   static final int SLOT_BYTES = 64;
   private static final String TEMPORARY = NAME + ".new";
+  /** The sessions that a follower is copying. The file is discarded with the other files that have this suffix. */
+  private static final String INCOMING = NAME + ".incoming";
   private static final int CHECKSUM_AT = SLOT_BYTES - Integer.BYTES;
   private static final int CHUNK_BYTES = 256 * SLOT_BYTES;
   private static final byte ENTRY = 1;
@@ -57,6 +59,34 @@ public final class GuardFile {
   public static void delete(PartitionDirectory directory) throws IOException {
     if (directory.list().contains(NAME)) {
       directory.delete(NAME);
+    }
+  }
+
+  /** Replaces the file with the staged one, if there is one. The caller must flush the directory. */
+  public static void install(PartitionDirectory directory) throws IOException {
+    if (directory.list().contains(INCOMING)) {
+      try (SegmentFile file = directory.open(INCOMING)) {
+        file.renameTo(NAME);
+      }
+    }
+  }
+
+  /** Appends entries to the staged file. An instance writes either that file or the log's own file. */
+  void stage(List<GuardEntry> entries) throws IOException {
+    List<ByteBuffer> chunks = new ArrayList<>();
+    entries.forEach(entry -> encode(entry, chunks));
+    try (SegmentFile file = directory.open(INCOMING)) {
+      write(file, chunks);
+    }
+  }
+
+  /** Ends the staged file with a mark, and flushes the file. The caller must flush the directory. */
+  void completeStaged(Mark mark, GuardState.Bounds bounds) throws IOException {
+    List<ByteBuffer> chunks = new ArrayList<>();
+    encode(mark, bounds, chunks);
+    try (SegmentFile file = directory.open(INCOMING)) {
+      write(file, chunks);
+      file.flush();
     }
   }
 
@@ -170,17 +200,22 @@ public final class GuardFile {
   /** Encodes all slots before the first write, so that the state is not locked during I/O. */
   private List<ByteBuffer> encode(GuardState state, long fromOffset, Mark mark) {
     List<ByteBuffer> chunks = new ArrayList<>();
-    state.forEach(fromOffset, entry -> {
-      ByteBuffer slot = nextSlot(chunks).put(ENTRY).putLong(entry.baseOffset()).putInt(entry.count());
-      GuardFormat.write(entry.guard(), slot);
-      seal(slot);
-    });
-    GuardState.Bounds bounds = state.bounds();
+    state.forEach(fromOffset, entry -> encode(entry, chunks));
+    encode(mark, state.bounds(), chunks);
+    return chunks;
+  }
+
+  private void encode(GuardEntry entry, List<ByteBuffer> chunks) {
+    ByteBuffer slot = nextSlot(chunks).put(ENTRY).putLong(entry.baseOffset()).putInt(entry.count());
+    GuardFormat.write(entry.guard(), slot);
+    seal(slot);
+  }
+
+  private void encode(Mark mark, GuardState.Bounds bounds, List<ByteBuffer> chunks) {
     seal(nextSlot(chunks).put(MARK).putLong(mark.offset()).putInt(mark.epochBefore())
         .putLong(bounds.limits().windowMs()).putInt(bounds.limits().maxKeys()).putLong(bounds.expiredAtMs())
         .putLong(bounds.highWatermark()).put((byte) (bounds.limits().strict() ? 0 : 1))
         .putLong(bounds.forgottenKeyMs()).putLong(bounds.evictedSessionMs()));
-    return chunks;
   }
 
   private static void write(SegmentFile file, List<ByteBuffer> chunks) throws IOException {

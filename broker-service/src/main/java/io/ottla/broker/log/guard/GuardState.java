@@ -325,6 +325,12 @@ public final class GuardState {
     }
   }
 
+  synchronized void forEachSessionRequest(Consumer<GuardEntry> action) {
+    if (tables != null) {
+      tables.sessions().forEach(0, action);
+    }
+  }
+
   /** Returns the number of batches in the state. */
   synchronized int size() {
     return tables == null ? 0 : tables.keys().runs() + tables.oneTimeKeys().runs() + tables.sessions().requests();

@@ -38,7 +38,10 @@ public final class GuardTracker {
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
   private final GuardState state;
-  private final GuardFile file;
+  private GuardFile file;
+  /** The sessions that a follower has copied from its leader for the next reset. */
+  private GuardFile staged;
+  private long stagedEvictionMs;
   private boolean hasFile;
   /** Whether the file describes batches that the log has lost. */
   private boolean stale;
@@ -52,6 +55,7 @@ public final class GuardTracker {
     this.epochs = epochs;
     this.state = new GuardState(budget, directory.metadata().replicaIncarnation().getLeastSignificantBits());
     this.file = new GuardFile(directory);
+    this.staged = new GuardFile(directory);
   }
 
   public GuardState state() {
@@ -166,6 +170,65 @@ public final class GuardTracker {
     hasFile = false;
     stale = false;
     markedOffset = 0;
+  }
+
+  /** Returns whether the log knows sessions, or knows that sessions were evicted. */
+  public boolean hasSessions() {
+    return hasFile && (state.stats().sessions() > 0 || state.bounds().evictedSessionMs() > 0);
+  }
+
+  /** Starts a transfer of the leader's sessions. The staged file of an earlier transfer must have been deleted. */
+  public void startTransfer() {
+    staged = new GuardFile(directory);
+    stagedEvictionMs = 0;
+  }
+
+  /** Stores a leader's page, which has no effect until {@link #install}. */
+  public void stage(SessionPage page) throws IOException {
+    stagedEvictionMs = Math.max(stagedEvictionMs, page.evictedSessionMs());
+    if (!page.requests().isEmpty()) {
+      staged.stage(page.requests());
+    }
+  }
+
+  /** Returns whether the staged pages have any session or eviction. */
+  public boolean hasStaged() {
+    return staged.slots() > 0 || stagedEvictionMs > 0;
+  }
+
+  /**
+   * Completes the file that replaces the log's own file in a reset, even if it has no sessions. The caller must flush
+   * the directory before it records the reset.
+   */
+  public void prepareInstall(long newStartOffset) throws IOException {
+    if (hasFile || hasStaged()) {
+      GuardState.Bounds own = state.bounds();
+      staged.completeStaged(new GuardFile.Mark(newStartOffset, -1),
+          new GuardState.Bounds(own.limits(), own.expiredAtMs(), newStartOffset, own.forgottenKeyMs(),
+              stagedEvictionMs));
+    }
+  }
+
+  /** Replaces the state and the file with the staged sessions, after the reset has been recorded. */
+  public void install(long newStartOffset) throws IOException {
+    reset();
+    if (staged.slots() == 0) {
+      return;
+    }
+    GuardLimits limits = state.bounds().limits();
+    file = new GuardFile(directory);
+    try {
+      GuardFile.install(directory);
+      if (file.load(state) == null) {
+        throw new IOException("the copied producer sessions in " + GuardFile.NAME + " are corrupt");
+      }
+    } catch (StorageFullException e) {
+      // The log must not serve without its sessions, so this step cannot be deferred. Recovery repeats it.
+      throw new IOException("cannot install the producer sessions at offset " + newStartOffset, e);
+    }
+    state.configure(limits);
+    hasFile = true;
+    markedOffset = newStartOffset;
   }
 
   /** Writes a mark at the log end offset, unless the file is up to date or the disk is full. */

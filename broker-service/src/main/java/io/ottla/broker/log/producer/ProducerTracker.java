@@ -306,7 +306,7 @@ public final class ProducerTracker {
   /** Stores a leader's page for a later reset, and returns the cursor after it. The first page starts over. */
   public ProducerCursor stage(ProducerCursor cursor, ByteBuffer bytes) throws IOException {
     ProducerPage page = ProducerPage.decode(bytes, budget.nowMs());
-    if (cursor.startsPass() && cursor.sinceOffset() == 0) {
+    if (cursor.startsTransfer()) {
       discardStaged();
       incoming = new IncomingProducers(directory);
     }

@@ -55,7 +55,8 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    * @param startOffset the page describes the batches below this offset
    * @param sinceOffset if above 0, the page omits the producers that have no open transaction and have not written at
    *     or above this offset
-   * @param afterId the page has the producers with higher ids
+   * @param afterId the page has the producers with higher ids. If this is {@link Long#MAX_VALUE}, the page has the
+   *     requests of producer sessions that end after {@code sinceOffset}.
    */
   public record Producers(long startOffset, long sinceOffset, long afterId) {}
 

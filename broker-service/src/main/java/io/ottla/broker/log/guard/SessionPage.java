@@ -1,0 +1,85 @@
+package io.ottla.broker.log.guard;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.GuardFormat;
+import io.ottla.common.record.WriteGuard;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * One page of the producer sessions that a leader sends to a follower before the follower resets its log. The encoding
+ * has the end offset and the eviction time, then the base offset, count and marker of each request, and a CRC32C.
+ *
+ * @param requests in the order of their offsets
+ * @param endOffset the page covers the requests that end at or before this offset; {@link Long#MAX_VALUE} in the last
+ *     page
+ * @param evictedSessionMs the latest time of a request whose session the leader has evicted, or 0
+ */
+public record SessionPage(List<GuardEntry> requests, long endOffset, long evictedSessionMs) {
+  private static final int MAX_REQUESTS = 8 * 1024;
+  private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES + GuardFormat.BYTES;
+  private static final int EMPTY_BYTES = 2 * Long.BYTES + Integer.BYTES;
+
+  /**
+   * Selects the first requests that end after {@code sinceOffset} and at or before {@code startOffset}. The follower
+   * copies the later requests from the log, including one whose batch contains {@code startOffset}.
+   */
+  public static SessionPage of(GuardState state, long sinceOffset, long startOffset, int maxBytes) {
+    int capacity = Math.clamp((maxBytes - EMPTY_BYTES) / REQUEST_BYTES, 1, MAX_REQUESTS);
+    TreeMap<Long, GuardEntry> first = new TreeMap<>();
+    state.forEachSessionRequest(request -> {
+      if (request.endOffset() > sinceOffset && request.endOffset() <= startOffset) {
+        first.put(request.endOffset(), request);
+        if (first.size() > capacity) {
+          first.pollLastEntry();
+        }
+      }
+    });
+    // The time is read last, because the appends of other logs can evict a session at any time.
+    return new SessionPage(List.copyOf(first.values()), first.size() < capacity ? Long.MAX_VALUE : first.lastKey(),
+        state.bounds().evictedSessionMs());
+  }
+
+  public ByteBuffer encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(EMPTY_BYTES + requests.size() * REQUEST_BYTES);
+    bytes.putLong(endOffset).putLong(evictedSessionMs);
+    for (GuardEntry request : requests) {
+      GuardFormat.write(request.guard(), bytes.putLong(request.baseOffset()).putInt(request.count()));
+    }
+    return bytes.putInt(checksum(bytes.slice(0, bytes.position()))).flip();
+  }
+
+  /** @throws OttlaException CORRUPT_BATCH if the page is invalid */
+  public static SessionPage decode(ByteBuffer page) {
+    int length = page.remaining() - Integer.BYTES;
+    if (page.remaining() < EMPTY_BYTES || (page.remaining() - EMPTY_BYTES) % REQUEST_BYTES != 0
+        || page.getInt(page.position() + length) != checksum(page.slice(page.position(), length))) {
+      throw corrupt();
+    }
+    List<GuardEntry> requests = new ArrayList<>();
+    for (int at = 2 * Long.BYTES; at < length; at += REQUEST_BYTES) {
+      ByteBuffer request = page.slice(page.position() + at, REQUEST_BYTES);
+      long baseOffset = request.getLong();
+      int count = request.getInt();
+      if (!(GuardFormat.read(request) instanceof WriteGuard.Session session)) {
+        throw corrupt();
+      }
+      requests.add(new GuardEntry(session, baseOffset, count));
+    }
+    return new SessionPage(requests, page.getLong(page.position()), page.getLong(page.position() + Long.BYTES));
+  }
+
+  private static OttlaException corrupt() {
+    return new OttlaException(ErrorCode.CORRUPT_BATCH, "a page of the leader's producer sessions is corrupt");
+  }
+
+  private static int checksum(ByteBuffer bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+}
