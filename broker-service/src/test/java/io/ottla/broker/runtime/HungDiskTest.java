@@ -67,7 +67,7 @@ class HungDiskTest {
   @BeforeEach
   void start() throws Exception {
     log.add(new ConfigRecord(ConfigResource.CLUSTER, TopicConfigs.MIN_INSYNC_REPLICAS, "1"));
-    hosts.add(new TestHost(root, 1, 1, this::fetch, List.of(FaultyLogDirectory.over(first, faults), second)));
+    hosts.add(TestHost.withCleaners(root, this::fetch, List.of(FaultyLogDirectory.over(first, faults), second)));
     hosts.add(new TestHost(root, 2, log.image().broker(2).orElseThrow().brokerEpoch(), this::fetch,
         List.of(new MemoryDisk(new UUID(2, 2)))));
   }

@@ -107,6 +107,12 @@ final class TestHost implements AutoCloseable {
     this(config(root, id, "sync"), brokerEpoch, leaders, EventLoop.NONE, directories);
   }
 
+  /** Broker 1, whose cleaners compact in the background. With the other constructors, a test runs its own cleaner. */
+  static TestHost withCleaners(Path root, LeaderFetchCalls leaders, List<? extends LogDirectory> directories)
+      throws InterruptedException {
+    return new TestHost(config(root, ID, "sync", 500), 1, leaders, EventLoop.NONE, directories);
+  }
+
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
       List<? extends LogDirectory> directories) throws InterruptedException {
     List<StartedDirectory> evidence = new ArrayList<>();
@@ -139,6 +145,10 @@ final class TestHost implements AutoCloseable {
   }
 
   private static NodeConfig config(Path root, int id, String durability) {
+    return config(root, id, durability, 600_000);
+  }
+
+  private static NodeConfig config(Path root, int id, String durability, int cleanerBackoffMs) {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("process.roles", "broker");
     values.put("node.id", Integer.toString(id));
@@ -147,7 +157,7 @@ final class TestHost implements AutoCloseable {
     values.put("log.dirs", root.toString());
     values.put("durability", durability);
     values.put("broker.session.timeout.ms", "600000"); // nobody sends heartbeats here
-    values.put("log.cleaner.backoff.ms", "600000"); // tests run their own cleaner
+    values.put("log.cleaner.backoff.ms", Integer.toString(cleanerBackoffMs));
     return NodeSettings.read(values);
   }
 
