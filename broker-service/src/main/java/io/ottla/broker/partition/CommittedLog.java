@@ -101,10 +101,25 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
         return null;
       }
       memory.add(slice.sizeInBytes());
-      return found(offset, visible(slice, isolation, memory));
+      return found(offset, slice.isEmpty() ? vacancyBelowLimit(offset, isolation) : visible(slice, isolation, memory));
     } catch (SliceGoneException e) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "the leadership ended");
     }
+  }
+
+  /**
+   * Returns the part of the empty placeholder at {@code offset} that lies below the limit, or an empty buffer if the
+   * batch is no placeholder. After a restart, the high watermark and the last stable offset can be older than the last
+   * compaction, and lie inside a placeholder that it has merged. A slice has only whole batches, so it is then empty.
+   */
+  ByteBuffer vacancyBelowLimit(long offset, Isolation isolation) {
+    LogSlice slice = log.read(offset, 1, logEnd);
+    ByteBuffer batch = slice.sizeInBytes() == BatchFormat.RECORDS ? log.verified(slice) : null;
+    if (batch == null || offset >= limit(isolation) || !BatchCleaning.isVacancy(batch, batch.position())) {
+      return ByteBuffer.allocate(0);
+    }
+    return BatchCleaning.vacancy(slice.baseOffset(), Math.min(slice.nextOffset(), limit(isolation)) - 1,
+        BatchFormat.partitionLeaderEpoch(batch, batch.position()));
   }
 
   /**

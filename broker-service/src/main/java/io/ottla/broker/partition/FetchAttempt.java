@@ -116,8 +116,12 @@ public final class FetchAttempt {
     while (true) {
       LogSlice slice = slice(source, offset, limit);
       long held = memory.bytes();
-      if (slice.isEmpty() || (hasRecords && slice.sizeInBytes() > limit)) {
+      if (hasRecords && (slice.isEmpty() || slice.sizeInBytes() > limit)) {
         return nothing(source);
+      }
+      if (slice.isEmpty()) {
+        return found(source.committed(), source.committed().vacancyBelowLimit(offset, source.position().isolation()),
+            AbortedRanges.NONE);
       }
       if (!memory.tryHold(held + slice.sizeInBytes())) {
         if (!hasRecords) {

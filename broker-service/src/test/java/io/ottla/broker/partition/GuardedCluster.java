@@ -121,6 +121,14 @@ final class GuardedCluster {
     elect(1 + random.nextInt(3));
   }
 
+  /** Restarts the leader with a checkpointed high watermark, and elects it again. */
+  void restartLeader(long highWatermark) {
+    Node old = leader();
+    old.replica.close();
+    nodes.put(leader, new Node(leader, old.disk, highWatermark));
+    elect(leader);
+  }
+
   /** Gives a follower an empty disk, and lets it copy the leader's log. */
   void replaceDisk(int follower) {
     node(follower).replica.close();
@@ -172,6 +180,10 @@ final class GuardedCluster {
     private MetadataImage image = MetadataImage.EMPTY;
 
     private Node(int broker, MemoryDisk disk) {
+      this(broker, disk, 0);
+    }
+
+    private Node(int broker, MemoryDisk disk, long highWatermark) {
       this.broker = broker;
       this.disk = disk;
       LogStore store = new LogStore(disk, CONFIG.within(LogBudget.UNLIMITED
@@ -186,7 +198,7 @@ final class GuardedCluster {
           (_, e) -> fail(e), GuardedCluster::fail, new LongAdder(), new PartitionObserver() {});
       replica = new LocalReplica(id, "orders",
           new LogDir("dir", new UUID(2, broker), store, new DirectoryState(disk), List.of()), log,
-          new PartitionReplica(broker, log, 0, new ReplicationSettings(true, 10_000), (_, _) -> {}), context);
+          new PartitionReplica(broker, log, highWatermark, new ReplicationSettings(true, 10_000), (_, _) -> {}), context);
       partition = new Partition(replica, context);
       guarded = new GuardedPartition(partition, new GuardedPartition.Services(() -> image, replays));
     }

@@ -8,6 +8,7 @@ import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -106,6 +107,44 @@ class TransactionalPartitionTest {
     assertThat(aborted).isCompletedWithValueMatching(AppendOutcome.Ok.class::isInstance);
     assertThat(TransactionalLogs.readCommitted(cluster.leader().log, 0, 62, 200).values()).endsWith("k0=28", "k1=29")
         .doesNotContain("k1=27", "k0=2");
+  }
+
+  @Test
+  void aReadAdvancesToAStableOffsetInsideAPlaceholderAfterARestart() {
+    var _ = send(batch(2, 0, 0, "k=0"), 1);
+    var _ = send(batch(2, 0, 1, "k=1"), 1);
+    for (int sequence = 0; sequence < 4; sequence++) {
+      var _ = send(batch(1, 0, sequence, "k=first"), 1);
+    }
+    var _ = send(batch(2, 0, 2, "k=2"), 1);
+    TransactionMarker other = new TransactionMarker(2, (short) 0, 0, 1, true);
+    var _ = leader().appendMarker(other, leader().beginVerification(other), 1_000);
+    var _ = end(1, true);
+    for (int sequence = 4; sequence < 30; sequence++) {
+      var _ = send(batch(1, 0, sequence, "k=second"), 2);
+    }
+    var _ = end(2, true);
+    cluster.replicate();
+    cluster.leader().compact();
+    cluster.restartLeader(8);
+    assertThat(cluster.leader().batches(0).getFirst().nextOffset()).as("end of the placeholder").isEqualTo(6);
+    assertReadsAdvanceTo(2, Isolation.READ_COMMITTED);
+
+    cluster.restartLeader(4);
+    assertReadsAdvanceTo(4, Isolation.READ_UNCOMMITTED);
+  }
+
+  private void assertReadsAdvanceTo(long limit, Isolation isolation) {
+    assertThat(cluster.leader().partition.committed().limit(isolation)).isEqualTo(limit);
+    ReadOutcome.Ok read = (ReadOutcome.Ok) cluster.leader().partition
+        .read(new OffsetSpec.At(1), isolation, 1_000, 0, 0, HeldMemory.unlimited()).join();
+    assertThat(read.nextOffset()).isEqualTo(limit);
+
+    FetchAttempt attempt = new FetchAttempt(1);
+    attempt.add(leader(), new FetchPosition("orders", 0, 1, 1_000, -1, -1, isolation));
+    FetchResult.Ok fetched = (FetchResult.Ok) attempt.read(1_000, HeldMemory.unlimited()).getFirst();
+    assertThat(RecordBatches.verified(fetched.batches())).singleElement()
+        .matches(batch -> batch.count() == 0 && batch.nextOffset() == limit);
   }
 
   @Test

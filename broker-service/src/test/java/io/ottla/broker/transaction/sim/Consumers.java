@@ -73,19 +73,10 @@ final class Consumers {
     Page page = wrongEnd != null ? filtered(StableReads.read(replica.partition, from, maxBytes, wrongEnd))
         : world.chance(50) ? readFiltered(replica, from, maxBytes) : fetch(replica, from, maxBytes);
     cluster.history.onRead(partition, page, replica.log.config().compaction() != null);
-    if (page.next() <= from && !endsInsideBatch(replica)) {
+    if (page.next() <= from) {
       cluster.history.onNoProgress(partition, page);
     }
     return page.next();
-  }
-
-  /**
-   * Returns whether a restarted replica has an old high watermark inside a batch that compaction has since merged. A
-   * read returns only whole batches, so it may have to wait until the followers have advanced the high watermark.
-   */
-  private static boolean endsInsideBatch(SimReplica replica) {
-    long highWatermark = replica.local.highWatermark();
-    return replica.log.read(highWatermark, 1, Long.MAX_VALUE).baseOffset() < highWatermark;
   }
 
   private @Nullable Long wrongStableOffset(SimReplica replica) {
