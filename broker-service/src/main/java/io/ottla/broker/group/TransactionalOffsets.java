@@ -5,12 +5,14 @@ import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.GroupEntry.OfPending;
 import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionalOffsets {
   /** The age from which a pending offset is reported as overdue. It affects only how soon a lost end is noticed. */
   private static final long OVERDUE_MS = 30_000;
+  /** A partition that no topic has, so that a tombstone for it changes nothing. */
+  private static final TopicIdPartition NO_PARTITION = new TopicIdPartition(new UUID(0, 0), 0);
 
   private final CoordinatorContext context;
   private EndWatch ends = EndWatch.start();
@@ -89,6 +93,9 @@ public final class TransactionalOffsets {
   /**
    * Commits or drops the pending offsets of one transaction, and drops those of the producer's earlier transactions.
    * Idempotent. It succeeds for an unknown group, and memory limits do not apply.
+   *
+   * <p>An end always appends a record, whose commit proves that this coordinator was current. A replaced coordinator
+   * can still have a valid lease, and must not acknowledge an end that the watches of its successor have not seen.
    */
   public CoordinatorResult<Boolean> end(String groupId, long producerId, long serial, boolean commit, Now now) {
     return context.execute(() -> {
@@ -99,16 +106,18 @@ public final class TransactionalOffsets {
             + groupId + "'. If a newer version wrote them, upgrade the brokers; otherwise delete the group.");
       }
       Group group = context.store().groups().get(groupId);
-      if (group != null) {
-        end(group, producerId, serial, commit, now);
+      List<OfPending> ended = group == null ? List.of() : group.pending().all().stream()
+          .filter(entry -> entry.producerId() == producerId && entry.value().serial() <= serial).toList();
+      if (group == null || ended.isEmpty()) {
+        context.writeOwn(List.of(new OfPending(groupId, producerId, NO_PARTITION, null)));
+      } else {
+        end(group, ended, serial, commit, now);
       }
       return true;
     });
   }
 
-  private void end(Group group, long producerId, long serial, boolean commit, Now now) {
-    List<OfPending> ended = group.pending().all().stream()
-        .filter(entry -> entry.producerId() == producerId && entry.value().serial() <= serial).toList();
+  private void end(Group group, List<OfPending> ended, long serial, boolean commit, Now now) {
     List<OfPending> committed = ended.stream().filter(entry -> commit && entry.value().serial() == serial).toList();
     List<OfOffset> commits = committed.stream().map(entry -> asCommit(entry, now)).toList();
     List<GroupEntry> entries = new ArrayList<>(commits);

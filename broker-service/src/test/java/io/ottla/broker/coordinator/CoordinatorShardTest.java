@@ -298,6 +298,16 @@ class CoordinatorShardTest {
   }
 
   @Test
+  void aReplacedCoordinatorWithAValidLeaseDoesNotAcknowledgeAnEnd() throws InterruptedException {
+    leadership.hold = true; // the successor no longer fetches, and may be verifying the transaction's offsets
+    CompletableFuture<Boolean> ended = ask(end(1, false));
+    assertThat(ended).isNotDone();
+
+    failOver();
+    assertRefused(ended, ErrorCode.INDETERMINATE);
+  }
+
+  @Test
   void aFailedVerificationIsARejection() throws InterruptedException {
     verifier = _ -> CompletableFuture.failedFuture(ErrorCode.PRODUCER_FENCED.exception("fenced"));
     assertRefused(ask(stage(1, 5, null)), ErrorCode.PRODUCER_FENCED);

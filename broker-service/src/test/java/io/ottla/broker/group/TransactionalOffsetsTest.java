@@ -99,7 +99,10 @@ class TransactionalOffsetsTest extends KafkaFixture {
   @Test
   void anEndSucceedsForAnUnknownGroupWithoutCreatingIt() {
     end(1, 1, true);
-    assertThat(log.records).isEmpty();
+    assertThat(log.records).singleElement().extracting(StateRecord::value).isNull();
+    assertThat(accepted(coordinator.groups(now()))).isEmpty();
+    failOver();
+    assertThat(accepted(coordinator.groups(now()))).isEmpty();
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 class TransactionSimulationTest {
   private static final SeedRange SEEDS = SeedRange.configured();
-  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("transaction", 200);
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("transaction", 1_000);
   /** The seeds that have reported a bug, and were therefore also run without it. */
   private static final Set<Long> CONTROL_SEEDS = new HashSet<>();
 
