@@ -198,7 +198,8 @@ final class GuardedCluster {
           (_, e) -> fail(e), GuardedCluster::fail, new LongAdder(), new PartitionObserver() {});
       replica = new LocalReplica(id, "orders",
           new LogDir("dir", new UUID(2, broker), store, new DirectoryState(disk), List.of()), log,
-          new PartitionReplica(broker, log, highWatermark, new ReplicationSettings(true, 10_000), (_, _) -> {}), context);
+          new PartitionReplica(broker, log, highWatermark, new ReplicationSettings(true, 10_000), (_, _) -> {}),
+          context);
       partition = new Partition(replica, context);
       guarded = new GuardedPartition(partition, new GuardedPartition.Services(() -> image, replays));
     }
