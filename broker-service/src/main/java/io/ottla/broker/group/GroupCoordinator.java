@@ -354,27 +354,43 @@ public final class GroupCoordinator {
 
   /** Deletes a group and its offsets. Fails if an unfenced member has a subscription or a manual assignment. */
   public CoordinatorResult<Boolean> deleteGroup(String groupId) {
+    return context.execute(() -> delete(groupId));
+  }
+
+  /**
+   * Like {@link #deleteGroup}, but first removes the members that have timed out since the last {@link #tick}. Kafka
+   * has a timer for each session, so its clients can delete a group as soon as the last session has ended.
+   */
+  public CoordinatorResult<Boolean> expireMembersAndDeleteGroup(String groupId, Now now) {
     return context.execute(() -> {
-      List<GroupEntry> entries = new ArrayList<>(context.store().unreadable().getOrDefault(groupId, Set.of()));
-      boolean readable = entries.isEmpty();
-      Group group = readable
-          ? context.group(groupId)
-          : context.store().groups().getOrDefault(groupId, new Group(groupId));
-      group.members().forEach((id, member) -> {
-        if (readable && !member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
-          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
-              "Cannot delete group '" + groupId + "': it has active consumers. Stop them first.");
-        }
-        entries.add(new OfMember(groupId, id, null));
-      });
-      group.offsets().keySet().forEach(partition -> entries.add(new OfOffset(groupId, partition, null)));
-      entries.addAll(group.pending().removals(_ -> true));
-      if (group.kafka() != null) {
-        entries.add(new GroupEntry.OfKafkaGroup(groupId, null));
+      Group group = context.store().groups().get(groupId);
+      if (group != null && !group.members().isEmpty() && !context.store().unreadable().containsKey(groupId)) {
+        expireMembers(group, now);
       }
-      entries.add(new Emptied(groupId, null));
-      context.write(entries);
-      return true;
+      return delete(groupId);
     });
+  }
+
+  private boolean delete(String groupId) {
+    List<GroupEntry> entries = new ArrayList<>(context.store().unreadable().getOrDefault(groupId, Set.of()));
+    boolean readable = entries.isEmpty();
+    Group group = readable
+        ? context.group(groupId)
+        : context.store().groups().getOrDefault(groupId, new Group(groupId));
+    group.members().forEach((id, member) -> {
+      if (readable && !member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
+            "Cannot delete group '" + groupId + "': it has active consumers. Stop them first.");
+      }
+      entries.add(new OfMember(groupId, id, null));
+    });
+    group.offsets().keySet().forEach(partition -> entries.add(new OfOffset(groupId, partition, null)));
+    entries.addAll(group.pending().removals(_ -> true));
+    if (group.kafka() != null) {
+      entries.add(new GroupEntry.OfKafkaGroup(groupId, null));
+    }
+    entries.add(new Emptied(groupId, null));
+    context.write(entries);
+    return true;
   }
 }

@@ -243,7 +243,8 @@ public final class AuthorizedKafkaGroups {
   public void delete(String group) {
     require(DELETE, group);
     AuditedChanges.run(context.caller(), new GroupCall.DeleteGroup(group),
-        () -> coordinators.call(Local.immediate(group, (groups, _) -> groups.deleteGroup(group))));
+        () -> coordinators
+            .call(Local.immediate(group, (groups, now) -> groups.expireMembersAndDeleteGroup(group, now))));
   }
 
   public boolean allows(AclOperation operation, String group) {

@@ -31,6 +31,19 @@ class ClassicGroupsTest extends KafkaFixture {
   }
 
   @Test
+  void aGroupCanBeDeletedAsSoonAsItsLastSessionHasEnded() {
+    formClassicGroup("i1", "i2");
+    accepted(commitAs("a", 2, 5));
+    nowMs += SESSION_MS;
+    assertThat(refused(coordinator.expireMembersAndDeleteGroup(GROUP, now()))).isEqualTo(ErrorCode.ILLEGAL_GROUP_STATE);
+
+    nowMs += 1;
+    accepted(coordinator.expireMembersAndDeleteGroup(GROUP, now()));
+    failOver();
+    assertThat(accepted(coordinator.groups(now()))).isEmpty();
+  }
+
+  @Test
   void aSubscriptionThatCannotBeStoredIsRejectedBeforeItIsDecoded() {
     // The coordinator decodes the subscription only after the step that issues the member id.
     Join join = new Join(GROUP, "", "a", new MemberClient("app", "/host", null, null), SESSION_MS, REBALANCE_MS,
