@@ -143,7 +143,7 @@ public final class ConfigAdmin {
     cluster.administer(new AlterClusterConfigsRequest(changes, validateOnly));
   }
 
-  /** Always throws, because the settings of a single broker change only with a restart. */
+  /** Always throws, because the effective settings of a single broker change only with a restart. */
   public void alterBroker(int id, List<String> names) {
     cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     List<ConfigEntry> known = ConfigEntry.ofBroker(cluster.image(), new BrokerAdmin(cluster).describe(id));

@@ -33,7 +33,9 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     DYNAMIC_DEFAULT_BROKER_CONFIG,
     /** Reported by the broker when it registered. */
     STATIC_BROKER_CONFIG,
-    DEFAULT_CONFIG
+    DEFAULT_CONFIG,
+    /** Reported only over the Kafka protocol. */
+    DYNAMIC_GROUP_CONFIG
   }
 
   /** The value of a setting at one level: topic, broker, cluster or default. */
@@ -79,6 +81,14 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
       configs.put("broker.rack", List.of(new Synonym("broker.rack", rack, Source.STATIC_BROKER_CONFIG)));
     }
     return entries(configs, _ -> true);
+  }
+
+  /** Returns only the settings that are stored for the group, because a default can depend on the broker. */
+  static List<ConfigEntry> ofGroup(MetadataImage image, ConfigResource group) {
+    SortedMap<String, List<Synonym>> configs = new TreeMap<>();
+    image.configs(group)
+        .forEach((name, value) -> configs.put(name, List.of(new Synonym(name, value, Source.DYNAMIC_GROUP_CONFIG))));
+    return entries(configs, _ -> false);
   }
 
   private static List<ConfigEntry> entries(SortedMap<String, List<Synonym>> configs, Predicate<String> readOnly) {

@@ -6,10 +6,13 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import java.util.List;
@@ -33,12 +36,16 @@ public final class ResourceConfigs {
     this.cluster = cluster;
   }
 
-  /** Returns all effective settings of a topic or broker, or the settings that are stored for the whole cluster. */
+  /** Returns all effective settings of a topic or broker, or the settings stored for a group or the cluster. */
   public List<ConfigEntry> describe(ConfigResource resource) {
     return switch (resource.type()) {
       case TOPIC -> ofTopic(resource.name());
       case BROKER -> new ConfigAdmin(cluster).ofBroker(Integer.parseInt(resource.name()));
       case CLUSTER -> new ConfigAdmin(cluster).ofCluster().stream().filter(entry -> !entry.isDefault()).toList();
+      case GROUP -> {
+        cluster.requireOnGroup(AclOperation.DESCRIBE_CONFIGS, resource.name());
+        yield ConfigEntry.ofGroup(cluster.image(), resource);
+      }
     };
   }
 
@@ -48,6 +55,12 @@ public final class ResourceConfigs {
         .filter(
             name -> cluster.allows(AclOperation.DESCRIBE, name) || cluster.allows(AclOperation.DESCRIBE_CONFIGS, name))
         .toList();
+  }
+
+  /** Returns the ids of the groups that have settings, and on which the caller has DESCRIBE or DESCRIBE_CONFIGS. */
+  public List<String> groups() {
+    return cluster.image().groupsWithConfigs().stream().filter(id -> cluster.allowsOnGroup(AclOperation.DESCRIBE, id)
+        || cluster.allowsOnGroup(AclOperation.DESCRIBE_CONFIGS, id)).toList();
   }
 
   private List<ConfigEntry> ofTopic(String name) {
@@ -85,12 +98,24 @@ public final class ResourceConfigs {
       case CLUSTER -> new ConfigAdmin(cluster).applyToCluster(effective, validateOnly);
       case BROKER -> {
         cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
-        if (!effective.isEmpty()) {
-          throw ErrorCode.INVALID_CONFIG.exception("Cannot change " + effective.getFirst().name() + " for broker "
+        effective.stream().filter(change -> !dynamic.contains(change.name())).findFirst().ifPresent(change -> {
+          throw ErrorCode.INVALID_CONFIG.exception("Cannot change " + change.name() + " for broker "
               + resource.name() + ": the settings of a single broker change only with a restart, and replication "
               + "cannot be throttled. To change a cluster-wide default, omit the broker id (--entity-default).");
-        }
+        });
+        alterGroupOrBroker(resource, effective, validateOnly);
       }
+      case GROUP -> {
+        cluster.requireOnGroup(AclOperation.ALTER_CONFIGS, resource.name());
+        alterGroupOrBroker(resource, effective, validateOnly);
+      }
+    }
+  }
+
+  private void alterGroupOrBroker(ConfigResource resource, List<Change> changes, boolean validateOnly) {
+    if (!changes.isEmpty()) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A setting for one group or broker");
+      cluster.administer(new AlterResourceConfigsRequest(resource.type(), resource.name(), changes, validateOnly));
     }
   }
 
@@ -103,10 +128,16 @@ public final class ResourceConfigs {
   }
 
   private Set<String> dynamicNames(ConfigResource resource) {
+    int level = cluster.image().level();
     return switch (resource.type()) {
-      case TOPIC -> Set.copyOf(TopicConfigs.supported(cluster.image().level()).stream().map(ConfigKey::name).toList());
-      case BROKER -> Set.of();
-      case CLUSTER -> ClusterConfigs.dynamicNames(cluster.image().level());
+      case TOPIC -> names(TopicConfigs.supported(level));
+      case BROKER -> names(BrokerConfigs.supported(level));
+      case GROUP -> names(GroupConfigs.supported(level));
+      case CLUSTER -> ClusterConfigs.dynamicNames(level);
     };
+  }
+
+  private static Set<String> names(List<ConfigKey> keys) {
+    return Set.copyOf(keys.stream().map(ConfigKey::name).toList());
   }
 }

@@ -10,6 +10,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -18,7 +19,7 @@ import java.util.UUID;
  *
  * @param image the latest metadata image
  * @param topics the topics of the image. The instance is reused until a topic is created, deleted or given more
- *     partitions, or the queues, security metadata or cluster settings change
+ *     partitions, or the queues, security metadata, cluster settings or group settings change
  * @param authorizer decides which topics a consumer may read
  */
 record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer) {
@@ -31,6 +32,7 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     boolean same = delta.createdTopics().isEmpty() && delta.deletedTopics().isEmpty()
         && delta.before().security().changedAt() == delta.image().security().changedAt()
         && !delta.changedConfigs().contains(ConfigResource.CLUSTER)
+        && delta.changedConfigs().stream().noneMatch(resource -> resource.type() == ConfigResource.Type.GROUP)
         && delta.before().queues().equals(delta.image().queues())
         && delta.changedPartitions().keySet().stream()
             .allMatch(id -> delta.before().partition(id.topicId(), id.partition()).isPresent());
@@ -73,6 +75,11 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     @Override
     public boolean isQueue(String name) {
       return image.queues().containsKey(name);
+    }
+
+    @Override
+    public Map<String, String> groupConfigs(String group) {
+      return image.configs(ConfigResource.group(group));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -74,7 +75,7 @@ public final class ControllerAdminGateway implements AdminGateway {
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
       // @formatter:off: the formatter cannot wrap a list of patterns
       case CreateTopicRequest _, CreateOffsetsTopicRequest _, CreateTransactionTopicRequest _,
-          DeleteTopicRequest _, AlterTopicConfigsRequest _,
+          DeleteTopicRequest _, AlterTopicConfigsRequest _, AlterResourceConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
           AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _ ->
         controllers.administer(request, clients);

@@ -4,6 +4,7 @@ import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.state.Now;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.settings.GroupConfigs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -191,7 +192,8 @@ public final class ConsumerHeartbeats {
   private Reply reply(Heartbeat beat, Member member, boolean withAssignment, KafkaGroupSettings settings, Now now) {
     member.renewSession(now.monotonicMs());
     MemberState state = member.state();
-    int intervalMs = Math.clamp(context.settings().sessionTimeoutMs() / 3, 1, settings.heartbeatIntervalMs());
+    int intervalMs = GroupConfigs.heartbeatIntervalMs(context.topics().groupConfigs(beat.group()),
+        settings.heartbeatIntervalMs(), context.consumerSessionTimeoutMs(beat.group()));
     if (!state.owned().equals(context.group(beat.group()).target(beat.memberId(), state, context.topics()))) {
       intervalMs = Math.min(intervalMs, RECONCILING_INTERVAL_MS);
     }

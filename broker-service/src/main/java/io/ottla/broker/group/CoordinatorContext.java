@@ -11,6 +11,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.settings.GroupConfigs;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * changes, and the safety rules that mutation tests override.
  */
 class CoordinatorContext {
-  private static final int MAX_NAME = 255;
+  private static final int MAX_NAME = GroupConfigs.MAX_ID_LENGTH;
 
   private final StateLog log;
   private final GroupSettings settings;
@@ -156,6 +157,11 @@ class CoordinatorContext {
       store.groups().values().stream().filter(group -> group.dependsOn(before, current))
           .forEach(group -> changedGroups.add(group.id()));
     }
+  }
+
+  /** Returns the session timeout of a group's members that use the consumer protocol (KIP-848). */
+  long consumerSessionTimeoutMs(String group) {
+    return GroupConfigs.sessionTimeoutMs(topics().groupConfigs(group), settings().sessionTimeoutMs());
   }
 
   void updateLevel(int current) {

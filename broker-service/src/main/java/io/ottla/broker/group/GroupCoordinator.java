@@ -230,7 +230,7 @@ public final class GroupCoordinator {
       try {
         expireMembers(group, now);
         for (Member member : group.members().values()) {
-          nextExpiryMs = Math.min(nextExpiryMs, now.monotonicMs() + sessions.remainingMs(member, now) + 1);
+          nextExpiryMs = Math.min(nextExpiryMs, now.monotonicMs() + sessions.remainingMs(group, member, now) + 1);
         }
         if (newPartitions.isDue(group)) {
           newPartitions.tryRecord(group, now);

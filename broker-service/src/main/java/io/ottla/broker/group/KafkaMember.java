@@ -58,8 +58,9 @@ record KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoc
     }
   }
 
-  long sessionTimeoutMs(GroupSettings settings) {
-    return classic == null ? settings.sessionTimeoutMs() : classic.sessionTimeoutMs();
+  /** @param ofGroupMs the group's session timeout, which does not apply to a classic member */
+  long sessionTimeoutMs(long ofGroupMs) {
+    return classic == null ? ofGroupMs : classic.sessionTimeoutMs();
   }
 
   KafkaMember withRevoking(SortedSet<TopicIdPartition> next) {

@@ -173,7 +173,7 @@ final class KafkaMembers {
         if (!kafka.revoking().isEmpty()) {
           member.startRebalanceTimer(now.monotonicMs());
         }
-        if (member.silentMs(now.monotonicMs()) > kafka.sessionTimeoutMs(context.settings())
+        if (member.silentMs(now.monotonicMs()) > kafka.sessionTimeoutMs(context.consumerSessionTimeoutMs(group.id()))
             || member.isRebalanceOverdue(now.monotonicMs(), kafka.rebalanceTimeoutMs())) {
           expired.add(id);
         }

@@ -30,10 +30,10 @@ final class MemberSessions {
   }
 
   /** Returns the time after which a member that stays silent is fenced or removed. */
-  long remainingMs(Member member, Now now) {
+  long remainingMs(Group group, Member member, Now now) {
     KafkaMember kafka = member.state().kafka();
     long memberTimeoutMs = context.settings().memberTimeoutMs();
-    long limitMs = kafka != null ? kafka.sessionTimeoutMs(context.settings())
+    long limitMs = kafka != null ? kafka.sessionTimeoutMs(context.consumerSessionTimeoutMs(group.id()))
         : member.state().isActive() ? Math.min(timeoutMs(member), memberTimeoutMs) : memberTimeoutMs;
     return limitMs - member.silentMs(now.monotonicMs());
   }

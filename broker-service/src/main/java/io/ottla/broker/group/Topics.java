@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -21,6 +22,11 @@ public interface Topics {
   /** Returns whether a queue or a subscription has this name, which a new group therefore cannot have. */
   default boolean isQueue(String name) {
     return false;
+  }
+
+  /** Returns the settings that the metadata has for a group, by name. */
+  default Map<String, String> groupConfigs(String group) {
+    return Map.of();
   }
 
   record Topic(UUID id, String name, int partitions) {}

@@ -73,6 +73,14 @@ public final class AuthorizedAdmin {
     access.require(context, operation, ResourceType.TOPIC, topic);
   }
 
+  public void requireOnGroup(AclOperation operation, String group) {
+    access.require(context, operation, ResourceType.GROUP, group);
+  }
+
+  public boolean allowsOnGroup(AclOperation operation, String group) {
+    return access.allows(context, operation, ResourceType.GROUP, group);
+  }
+
   public boolean allows(AclOperation operation, String topic) {
     return access.allows(context, operation, ResourceType.TOPIC, topic);
   }

@@ -9,6 +9,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,6 +45,21 @@ class ConsumerHeartbeatsTest extends KafkaFixture {
         List.of(new OffsetCommit(orders(2), at(1), "")), null, now()))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     failOver();
     assertThat(accepted(beat("a", 3, null))).isEqualTo(new Reply(3, 500, null));
+  }
+
+  @Test
+  void theSettingsOfAGroupApplyToItsRunningMembersAndAfterAFailover() {
+    assertThat(accepted(joinByHeartbeat("a", null)).intervalMs()).isEqualTo(500);
+    topicsAre(new FakeTopics(topics.byName(), Map.of(GROUP,
+        Map.of("consumer.session.timeout.ms", "50000", "consumer.heartbeat.interval.ms", "7000"))));
+
+    pass(50_000);
+    assertThat(coordinator.nextExpiryMs()).isEqualTo(now().monotonicMs() + 1);
+    assertThat(accepted(beat("a", 1, null)).intervalMs()).isEqualTo(7_000);
+    failOver();
+    assertThat(accepted(beat("a", 1, null)).intervalMs()).isEqualTo(7_000);
+    pass(50_001);
+    assertThat(refused(beat("a", 1, null))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Test

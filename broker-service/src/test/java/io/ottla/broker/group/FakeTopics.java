@@ -1,24 +1,29 @@
 package io.ottla.broker.group;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
 /** Topics as a test wants them; every change makes new ones, as every change of the metadata does. */
-record FakeTopics(SortedMap<String, Topic> byName) implements Topics {
+record FakeTopics(SortedMap<String, Topic> byName, Map<String, Map<String, String>> byGroup) implements Topics {
   static final FakeTopics NONE = new FakeTopics(new TreeMap<>());
+
+  FakeTopics(SortedMap<String, Topic> byName) {
+    this(byName, Map.of());
+  }
 
   FakeTopics with(String name, long id, int partitions) {
     SortedMap<String, Topic> next = new TreeMap<>(byName);
     next.put(name, new Topic(new UUID(0, id), name, partitions));
-    return new FakeTopics(next);
+    return new FakeTopics(next, byGroup);
   }
 
   FakeTopics without(String name) {
     SortedMap<String, Topic> next = new TreeMap<>(byName);
     next.remove(name);
-    return new FakeTopics(next);
+    return new FakeTopics(next, byGroup);
   }
 
   @Override
@@ -34,6 +39,11 @@ record FakeTopics(SortedMap<String, Topic> byName) implements Topics {
   @Override
   public Iterable<String> names(MemberSettings member) {
     return byName.keySet();
+  }
+
+  @Override
+  public Map<String, String> groupConfigs(String group) {
+    return byGroup.getOrDefault(group, Map.of());
   }
 
   @Override

@@ -2,7 +2,10 @@ package io.ottla.common.metadata;
 
 import java.util.Comparator;
 
-/** The target of a setting. The name is a topic name, a decimal broker id, or an empty string for the cluster. */
+/**
+ * The target of a setting. The name is a topic name, a group id, a decimal broker id, or an empty string for the
+ * cluster.
+ */
 public record ConfigResource(Type type, String name) implements Comparable<ConfigResource> {
   public static final ConfigResource CLUSTER = new ConfigResource(Type.CLUSTER, "");
 
@@ -12,11 +15,17 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
   public enum Type {
     CLUSTER,
     BROKER,
-    TOPIC
+    TOPIC,
+    /** Requires metadata level {@link MetadataLevel#RELEASE_0_3}. The group does not have to exist. */
+    GROUP
   }
 
   public static ConfigResource topic(String name) {
     return new ConfigResource(Type.TOPIC, name);
+  }
+
+  public static ConfigResource group(String id) {
+    return new ConfigResource(Type.GROUP, id);
   }
 
   public static ConfigResource broker(int brokerId) {

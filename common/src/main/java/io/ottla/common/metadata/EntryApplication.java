@@ -174,6 +174,8 @@ final class EntryApplication {
     String value = config.value();
     require(resource.type() != ConfigResource.Type.TOPIC || topicIdsByName.containsKey(resource.name()),
         "unknown topic", config);
+    require(resource.type() != ConfigResource.Type.GROUP || level >= MetadataLevel.RELEASE_0_3,
+        "group settings are not supported at this metadata level", config);
     TreePMap<String, String> old = or(configs.get(resource), TreePMap.empty());
     TreePMap<String, String> updated = value == null ? old.minus(config.key()) : old.plus(config.key(), value);
     configs = updated.isEmpty() ? configs.minus(resource) : configs.plus(resource, updated);

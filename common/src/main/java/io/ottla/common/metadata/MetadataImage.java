@@ -5,6 +5,7 @@ import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.security.SecurityImage;
@@ -180,6 +181,18 @@ public final class MetadataImage {
   public SortedMap<String, String> configs(ConfigResource resource) {
     TreePMap<String, String> stored = configs.get(resource);
     return stored == null ? TreePMap.empty() : stored;
+  }
+
+  /** Returns the sorted ids of the groups that have settings. Takes time linear in the resources with settings. */
+  public List<String> groupsWithConfigs() {
+    return configs.keySet().stream().filter(resource -> resource.type() == ConfigResource.Type.GROUP)
+        .map(ConfigResource::name).toList();
+  }
+
+  /** Returns the session timeout of the groups that do not set their own. */
+  public long defaultSessionTimeoutMs() {
+    ConfigKey key = GroupConfigs.SESSION_TIMEOUT;
+    return Long.parseLong(clusterConfig(key.clusterName()).orElse(key.defaultValue()));
   }
 
   public Optional<String> clusterConfig(String key) {

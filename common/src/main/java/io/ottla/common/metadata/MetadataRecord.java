@@ -132,7 +132,7 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** Sets a cluster, broker or topic setting, or deletes the setting if {@code value} is null. */
+  /** Sets a cluster, broker, topic or group setting, or deletes the setting if {@code value} is null. */
   record ConfigRecord(ConfigResource resource, String key, @Nullable String value) implements MetadataRecord {}
 
   /**

@@ -23,6 +23,7 @@ import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -233,6 +234,7 @@ public class ClusterControl {
         case AlterTopicConfigsRequest alter -> TopicConfigControl.alter(image, alter);
         case AlterTopicSchemaRequest alter -> TopicSchemaControl.alter(image, alter);
         case AlterClusterConfigsRequest alter -> ClusterConfigControl.alter(image, alter);
+        case AlterResourceConfigsRequest alter -> ResourceConfigControl.alter(image, alter);
         case ElectLeadersRequest elect -> new ElectLeaders(image, new BoundedEntry(maxEntryRecords), elect).decide();
         case ReassignPartitionsRequest reassign ->
             ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign);

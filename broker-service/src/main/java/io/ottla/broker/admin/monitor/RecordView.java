@@ -1,6 +1,5 @@
 package io.ottla.broker.admin.monitor;
 
-import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.AclRecord;
@@ -144,10 +143,13 @@ final class RecordView {
     String name = config.resource().name();
     return new Fields("Config").put("resource_type", config.resource().type()).put("resource_name", name)
         .put("key", config.key()).put("value", config.value())
-        .onlyIf(config.resource().type() == ConfigResource.Type.TOPIC
-            ? permissions.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
-                && permissions.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name)
-            : permissions.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME));
+        .onlyIf(switch (config.resource().type()) {
+          case TOPIC -> permissions.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
+              && permissions.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name);
+          case GROUP -> permissions.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, name);
+          case CLUSTER, BROKER ->
+              permissions.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+        });
   }
 
   /** Omits a webhook's secrets, and its URL, which may contain a token. */

@@ -24,6 +24,7 @@ import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -163,7 +164,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           reassign.targets().stream().allMatch(target -> target.replicas() != null);
       // @formatter:off
       case AlterTopicConfigsRequest _, AlterClusterConfigsRequest _, CreateOffsetsTopicRequest _,
-          CreateTransactionTopicRequest _,
+          CreateTransactionTopicRequest _, AlterResourceConfigsRequest _,
           DecommissionBrokerRequest _, AlterSecurityRequest _, AlterTopicSchemaRequest _, AlterQueueRequest _ ->
           true;
       // @formatter:on

@@ -15,7 +15,7 @@ const MAX_NAMED_TOPICS = 10;
 /** The operations that have an effect on each type of resource. @type {Record<string, string[]>} */
 const OPERATIONS = {
   TOPIC: ['READ', 'WRITE', 'DESCRIBE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'ALL'],
-  GROUP: ['READ', 'DESCRIBE', 'DELETE', 'ALL'],
+  GROUP: ['READ', 'DESCRIBE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'ALL'],
   TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE', 'ALL'],
   CLUSTER: ['DESCRIBE', 'CREATE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'ALL'],
 };

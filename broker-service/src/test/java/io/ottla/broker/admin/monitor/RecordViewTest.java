@@ -105,6 +105,10 @@ class RecordViewTest {
         List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "num.partitions", "3"));
     assertThat(types(cluster, (operation, _, _) -> operation == AclOperation.DESCRIBE)).isEmpty();
     assertThat(types(cluster, (_, type, _) -> type == ResourceType.CLUSTER)).containsExactly("Config");
+    List<MetadataRecord> group =
+        List.of(new MetadataRecord.ConfigRecord(ConfigResource.group("g"), "consumer.session.timeout.ms", "50000"));
+    assertThat(types(group, (_, type, _) -> type != ResourceType.GROUP)).isEmpty();
+    assertThat(types(group, (_, type, _) -> type == ResourceType.GROUP)).containsExactly("Config");
   }
 
   @Test

@@ -63,6 +63,7 @@ import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
@@ -521,6 +522,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
           () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + delete.name() + " not found.")).id(), 5);
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,AlterSecurityRequest _ ->
           new AlterTopicConfigsResponse(5);
+      case AlterResourceConfigsRequest _ -> new AlterTopicConfigsResponse(5);
       case AlterTopicSchemaRequest alter -> alterSchema(alter);
       case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(2, 2, List.of(), 0);
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);

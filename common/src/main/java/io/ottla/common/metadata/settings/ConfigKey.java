@@ -12,11 +12,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of one topic setting, like Kafka's {@code ConfigDef.ConfigKey}. Values are passed and stored as
- * strings. Only this definition validates them and converts them to the canonical form that {@link TopicSettings}
- * parses.
+ * The definition of one topic, group or broker setting, like Kafka's {@code ConfigDef.ConfigKey}. Values are passed and
+ * stored as strings. Only this definition validates them and converts them to the canonical form that readers such as
+ * {@link TopicSettings} parse.
  *
- * @param name the topic-level name, such as {@code retention.ms}
+ * @param name the name on the topic, group or broker, such as {@code retention.ms}
  * @param clusterName the name of the cluster-wide default, such as {@code log.retention.ms}
  * @param defaultValue the value that applies if neither the topic nor the cluster sets one
  * @param expected a human-readable description of the valid values

@@ -9,6 +9,7 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -20,6 +21,7 @@ import io.ottla.common.security.SecurityImage;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
@@ -121,7 +123,9 @@ public final class AclEnforcer {
       case AlterTopicConfigsRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterTopicSchemaRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterQueueRequest alter -> requireOnQueue(image, client, alter);
-      case AlterClusterConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
+      case AlterResourceConfigsRequest alter when alter.type() == ConfigResource.Type.GROUP ->
+          require(image, client, ALTER_CONFIGS, ResourceType.GROUP, alter.name());
+      case AlterClusterConfigsRequest _,AlterResourceConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
       case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(image, client, DESCRIBE);
       case AlterSecurityRequest alter when alter.isPasswordChangeOf(client.principal()) -> {
         // the broker that authenticated the client also calls requireWithoutPassword

@@ -19,6 +19,8 @@ public enum AdminCall {
   CREATE_TRANSACTION_TOPIC("/cluster/v1/topics/transactions", CreateTransactionTopicRequest.class,
       CreateTopicResponse.class),
   ALTER_CLUSTER_CONFIGS("/cluster/v1/configs", AlterClusterConfigsRequest.class, AlterTopicConfigsResponse.class),
+  ALTER_RESOURCE_CONFIGS("/cluster/v1/resources/configs", AlterResourceConfigsRequest.class,
+      AlterTopicConfigsResponse.class),
   ALTER_QUEUE("/cluster/v1/queues", AlterQueueRequest.class, AlterTopicConfigsResponse.class),
   ALTER_SECURITY("/cluster/v1/security", AlterSecurityRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);

@@ -7,8 +7,8 @@ package io.ottla.common.wire.admin;
  * @param <R> the response type
  */
 public sealed interface AdminRequest<R extends AdminResponse>
-    permits AlterClusterConfigsRequest, AlterQueueRequest, AlterSecurityRequest, AlterTopicConfigsRequest,
-    AlterTopicSchemaRequest,
+    permits AlterClusterConfigsRequest, AlterQueueRequest, AlterResourceConfigsRequest, AlterSecurityRequest,
+    AlterTopicConfigsRequest, AlterTopicSchemaRequest,
     CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, CreateTransactionTopicRequest,
     DecommissionBrokerRequest,
     DeleteTopicRequest, ElectLeadersRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,

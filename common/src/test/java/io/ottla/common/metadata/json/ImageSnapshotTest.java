@@ -14,6 +14,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
@@ -72,6 +73,22 @@ class ImageSnapshotTest {
       Files.write(file, bytes);
     }
     assertThat(new String(bytes, UTF_8)).isEqualTo(Files.readString(file));
+  }
+
+  @Test
+  void groupSettingsHaveAFixedFormAndRequireLevel4() {
+    ConfigRecord setting = new ConfigRecord(ConfigResource.group("g"), "consumer.session.timeout.ms", "50000");
+    String stored = """
+        {"type":"Config","version":1,"resourceType":"GROUP","resourceName":"g",\
+        "key":"consumer.session.timeout.ms","value":"50000"}""";
+    MetadataImage old = threeBrokersOneTopic();
+    MetadataImage image =
+        next(old, new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3), setting);
+
+    assertThat(new String(MetadataJson.encode(List.of(setting)), UTF_8)).isEqualTo("[" + stored + "]");
+    assertThat(new String(bytes(image), UTF_8).lines()).contains(stored);
+    assertThat(read(bytes(image), image.index(), image.term()).allConfigs()).isEqualTo(image.allConfigs());
+    assertThatThrownBy(() -> next(old, setting)).isInstanceOf(MetadataReplayException.class);
   }
 
   @Test

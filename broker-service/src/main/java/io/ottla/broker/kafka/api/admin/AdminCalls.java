@@ -158,6 +158,11 @@ public final class AdminCalls {
     return KafkaErrors.of(failure.code(), Errors.TOPIC_AUTHORIZATION_FAILED).code();
   }
 
+  /** Returns the error code for a failed operation on a group. */
+  static short groupError(OttlaException failure) {
+    return KafkaErrors.of(failure.code(), Errors.GROUP_AUTHORIZATION_FAILED).code();
+  }
+
   /** Returns the error code for a failed operation on the cluster. */
   static short clusterError(OttlaException failure) {
     return KafkaErrors.of(failure.code(), Errors.CLUSTER_AUTHORIZATION_FAILED).code();

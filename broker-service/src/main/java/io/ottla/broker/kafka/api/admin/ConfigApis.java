@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.admin.ResourceConfigs;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
@@ -7,6 +8,9 @@ import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.settings.BrokerConfigs;
+import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.ListOperation;
@@ -38,8 +42,8 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves DescribeConfigs, AlterConfigs and IncrementalAlterConfigs for topics, brokers and the cluster-wide defaults.
- * {@link ReportedConfigs} decides what is described, and every value that is described can be sent back.
+ * Serves DescribeConfigs, AlterConfigs and IncrementalAlterConfigs for topics, groups, brokers and the cluster-wide
+ * defaults. {@link ReportedConfigs} decides what is described, and every value that is described can be sent back.
  */
 public final class ConfigApis implements KafkaApi.Family {
   // Estimated heap sizes of one described setting, including its serialized form.
@@ -48,6 +52,7 @@ public final class ConfigApis implements KafkaApi.Family {
   private static final int RESOURCE_BYTES = 300;
   private static final byte TOPIC = org.apache.kafka.common.config.ConfigResource.Type.TOPIC.id();
   private static final byte BROKER = org.apache.kafka.common.config.ConfigResource.Type.BROKER.id();
+  private static final byte GROUP = org.apache.kafka.common.config.ConfigResource.Type.GROUP.id();
 
   private final AdminCalls calls;
   private final ReportedConfigs reported;
@@ -74,7 +79,7 @@ public final class ConfigApis implements KafkaApi.Family {
       DescribeConfigsResult result = new DescribeConfigsResult().setResourceType(resource.resourceType())
           .setResourceName(resource.resourceName());
       try {
-        result.setConfigs(describe(configs, resource, data)).setErrorMessage(null);
+        result.setConfigs(describe(cluster, configs, resource, data)).setErrorMessage(null);
       } catch (OttlaException e) {
         result.setErrorCode(error(resource.resourceType(), e)).setErrorMessage(AdminCalls.message(e));
       }
@@ -84,11 +89,12 @@ public final class ConfigApis implements KafkaApi.Family {
     return new DescribeConfigsResponse(new DescribeConfigsResponseData().setResults(results));
   }
 
-  private List<DescribeConfigsResourceResult> describe(ResourceConfigs configs, DescribeConfigsResource wanted,
-      DescribeConfigsRequestData request) {
+  private List<DescribeConfigsResourceResult> describe(AuthorizedAdmin cluster, ResourceConfigs configs,
+      DescribeConfigsResource wanted, DescribeConfigsRequestData request) {
     ConfigResource resource = resource(wanted.resourceType(), wanted.resourceName());
     Set<String> names = wanted.configurationKeys() == null ? Set.of() : new HashSet<>(wanted.configurationKeys());
-    return reported.of(resource, configs.describe(resource)).stream()
+    List<ConfigEntry> stored = configs.describe(resource);
+    return reported.of(cluster.image(), resource, stored).stream()
         .filter(entry -> names.isEmpty() || names.contains(entry.name()))
         .map(entry -> new DescribeConfigsResourceResult().setName(entry.name()).setValue(entry.value())
             .setReadOnly(entry.readOnly()).setIsSensitive(entry.sensitive())
@@ -166,34 +172,58 @@ public final class ConfigApis implements KafkaApi.Family {
 
   /** Omits the values that are accepted without being stored. */
   private List<Change> toStore(AuthorizedAdmin cluster, ConfigResource resource, List<Change> changes) {
-    int level = cluster.image().level();
+    MetadataImage image = cluster.image();
+    int level = image.level();
     BiPredicate<String, String> omitted = switch (resource.type()) {
       case TOPIC -> (name, value) -> KafkaConfigs.isDropped(TopicConfigs.key(name), value, level);
       case CLUSTER -> (name, value) -> KafkaConfigs.isDropped(TopicConfigs.keyOfDefault(name), value, level);
-      case BROKER -> changes.stream().allMatch(change -> change.value() == null)
-          ? (_, _) -> false
-          : isCurrentValue(cluster, resource);
+      case BROKER -> isCurrentValue(cluster, resource, changes)
+          .or((name, value) -> KafkaConfigs.isDropped(BrokerConfigs.key(name), value, level));
+      case GROUP -> (_, _) -> false;
     };
     return changes.stream().filter(change -> change.value() == null || change.operation() != null
-        || !omitted.test(change.name(), change.value())).toList();
+        || !omitted.test(change.name(), change.value()))
+        .map(change -> isDefaultOutOfBounds(image, resource, change) ? new Change(change.name(), null) : change)
+        .toList();
   }
 
-  /** The settings of a single broker cannot change, but a client may send back the values that it has read. */
-  private BiPredicate<String, String> isCurrentValue(AuthorizedAdmin cluster, ConfigResource broker) {
+  /**
+   * A group's default can be outside the bounds for a group's own value. A client may send back that default, which
+   * resets the setting.
+   */
+  private boolean isDefaultOutOfBounds(MetadataImage image, ConfigResource resource, Change change) {
+    String value = change.value();
+    return resource.type() == ConfigResource.Type.GROUP && value != null && change.operation() == null
+        && GroupConfigs.supported(image.level()).stream().anyMatch(key -> key.name().equals(change.name())
+            && key.canonical(value).isEmpty() && value.equals(reported.groupDefault(image, resource, key).value()));
+  }
+
+  /** Most settings of a single broker cannot change, but a client may send back the values that it has read. */
+  private BiPredicate<String, String> isCurrentValue(AuthorizedAdmin cluster, ConfigResource broker,
+      List<Change> changes) {
+    if (changes.stream().allMatch(change -> change.value() == null || BrokerConfigs.key(change.name()).isPresent())) {
+      return (_, _) -> false;
+    }
     Map<String, @Nullable String> current = new HashMap<>();
-    reported.of(broker, new ResourceConfigs(cluster).describe(broker))
+    reported.of(cluster.image(), broker, new ResourceConfigs(cluster).describe(broker))
         .forEach(setting -> current.put(setting.name(), setting.value()));
-    return (name, value) -> value.equals(current.get(name));
+    return (name, value) -> BrokerConfigs.key(name).isEmpty() && value.equals(current.get(name));
   }
 
   private static ConfigResource resource(byte type, String name) {
     if (type == TOPIC) {
       return ConfigResource.topic(name);
     }
+    if (type == GROUP) {
+      GroupConfigs.idProblem(name).ifPresent(problem -> {
+        throw ErrorCode.INVALID_REQUEST.exception(problem);
+      });
+      return ConfigResource.group(name);
+    }
     if (type != BROKER) {
       throw ErrorCode.INVALID_REQUEST
           .exception("Resources of type " + org.apache.kafka.common.config.ConfigResource.Type.forId(type)
-              + " have no settings in Ottla; use TOPIC or BROKER.");
+              + " have no settings in Ottla; use TOPIC, GROUP or BROKER.");
     }
     try {
       return name.isEmpty() ? ConfigResource.CLUSTER : ConfigResource.broker(Integer.parseInt(name));
@@ -203,6 +233,9 @@ public final class ConfigApis implements KafkaApi.Family {
   }
 
   private static short error(byte type, OttlaException failure) {
+    if (type == GROUP) {
+      return AdminCalls.groupError(failure);
+    }
     return type == TOPIC ? AdminCalls.topicError(failure) : AdminCalls.clusterError(failure);
   }
 }

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListConfigResourcesResponse;
 
-/** Serves ListConfigResources (KIP-1142). Only topics and brokers have settings, so the other types have no entries. */
+/** Serves ListConfigResources (KIP-1142). Only topics, brokers and groups have settings. */
 public final class ConfigResourcesApi implements KafkaApi.Family {
   /** The estimated heap size of one resource in a response, without its name. */
   private static final int RESOURCE_BYTES = 100;
@@ -46,6 +46,9 @@ public final class ConfigResourcesApi implements KafkaApi.Family {
     if (types.contains(ConfigResource.Type.BROKER.id())) {
       add(call, resources, ConfigResource.Type.BROKER,
           MetadataApis.nodes(call, cluster.image()).keySet().stream().map(String::valueOf).toList());
+    }
+    if (types.contains(ConfigResource.Type.GROUP.id())) {
+      add(call, resources, ConfigResource.Type.GROUP, new ResourceConfigs(cluster).groups());
     }
     if (types.contains(ConfigResource.Type.TOPIC.id())) {
       add(call, resources, ConfigResource.Type.TOPIC, new ResourceConfigs(cluster).topics());

@@ -27,6 +27,7 @@ final class KafkaConfigs {
   static byte source(ConfigEntry.Source source) {
     return (switch (source) {
       case DYNAMIC_TOPIC_CONFIG -> ConfigSource.TOPIC_CONFIG;
+      case DYNAMIC_GROUP_CONFIG -> ConfigSource.GROUP_CONFIG;
       case DYNAMIC_BROKER_CONFIG -> ConfigSource.DYNAMIC_BROKER_CONFIG;
       case DYNAMIC_DEFAULT_BROKER_CONFIG -> ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
       case STATIC_BROKER_CONFIG -> ConfigSource.STATIC_BROKER_CONFIG;

@@ -9,9 +9,11 @@ import io.ottla.broker.admin.ConfigEntry.Synonym;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.SettingValue;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
@@ -65,14 +68,33 @@ public final class ReportedConfigs {
   }
 
   /** Returns the settings of a resource, sorted by name, given those that the metadata has for it. */
-  List<Reported> of(ConfigResource resource, List<ConfigEntry> stored) {
+  List<Reported> of(MetadataImage image, ConfigResource resource, List<ConfigEntry> stored) {
     return switch (resource.type()) {
       case TOPIC -> stored.stream()
           .map(entry -> report(entry.name(), withOwnDefault(entry.synonyms()), false, TopicConfigs.key(entry.name())))
           .toList();
       case CLUSTER -> stored.stream().map(entry -> clusterWide(entry.name(), entry.synonyms())).toList();
-      case BROKER -> ofBroker(resource.name(), stored);
+      case BROKER -> ofBroker(image, resource, stored);
+      case GROUP -> GroupConfigs.supported(image.level()).stream()
+          .map(key -> withDefault(key, stored, groupDefault(image, resource, key))).toList();
     };
+  }
+
+  /** Returns the value that applies on this broker if the group does not set the setting. */
+  Synonym groupDefault(MetadataImage image, ConfigResource group, ConfigKey key) {
+    long sessionMs = image.defaultSessionTimeoutMs();
+    String value = Long.toString(key.equals(GroupConfigs.SESSION_TIMEOUT)
+        ? sessionMs
+        : GroupConfigs.heartbeatIntervalMs(Map.of(), node.groups().heartbeatMs(),
+            GroupConfigs.sessionTimeoutMs(image.configs(group), sessionMs)));
+    return new Synonym(key.clusterName(), value,
+        value.equals(key.defaultValue()) ? DEFAULT_CONFIG : STATIC_BROKER_CONFIG);
+  }
+
+  private Reported withDefault(ConfigKey key, List<ConfigEntry> stored, Synonym fallback) {
+    Stream<Synonym> set =
+        stored.stream().filter(entry -> entry.name().equals(key.name())).flatMap(entry -> entry.synonyms().stream());
+    return report(key.name(), Stream.concat(set, Stream.of(fallback)).toList(), false, Optional.of(key));
   }
 
   /** Returns the value that a new topic's setting has on this broker, given its value according to the metadata. */
@@ -83,7 +105,8 @@ public final class ReportedConfigs {
   }
 
   /** Only the broker itself knows its configuration, so clients send this request to the broker that it describes. */
-  private List<Reported> ofBroker(String id, List<ConfigEntry> stored) {
+  private List<Reported> ofBroker(MetadataImage image, ConfigResource broker, List<ConfigEntry> stored) {
+    String id = broker.name();
     boolean self = id.equals(node.nodeId().toString());
     SortedMap<String, Reported> settings = new TreeMap<>();
     List<Reported> derived = new ArrayList<>();
@@ -95,6 +118,8 @@ public final class ReportedConfigs {
     // A cluster-wide value replaces the node's value, which only initializes a new cluster.
     stored.forEach(entry -> settings.put(entry.name(),
         clusterWide(entry.name(), self ? withOwnDefault(entry.synonyms()) : entry.synonyms())));
+    BrokerConfigs.supported(image.level()).forEach(key -> settings.put(key.name(),
+        withDefault(key, stored, new Synonym(key.name(), key.defaultValue(), DEFAULT_CONFIG))));
     COARSE_TIMES.forEach(time -> derived.add(time.of(Objects.requireNonNull(settings.get(time.exactName())))));
     derived.add(derived("broker.id", id, STATIC_BROKER_CONFIG, ConfigType.INT, "The value of `node.id`."));
     // Consoles read these two settings to decide which features to offer.

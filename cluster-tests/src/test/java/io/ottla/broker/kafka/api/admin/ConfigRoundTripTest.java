@@ -1,6 +1,7 @@
 package io.ottla.broker.kafka.api.admin;
 
 import static io.ottla.broker.kafka.api.admin.Requests.BROKER;
+import static io.ottla.broker.kafka.api.admin.Requests.GROUP;
 import static io.ottla.broker.kafka.api.admin.Requests.TOPIC;
 import static org.apache.kafka.clients.admin.AlterConfigOp.OpType.SET;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,12 +13,14 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import java.util.List;
@@ -119,11 +122,30 @@ class ConfigRoundTripTest {
 
     assertRoundTrip(BROKER, "1");
     assertRoundTrip(BROKER, "2");
-    assertThat(cluster.requests).isEmpty();
+    assertThat(cluster.requests).as("only settings without effect reach the controller")
+        .flatMap(request -> ((AlterResourceConfigsRequest) request).changes())
+        .allMatch(change -> BrokerConfigs.key(change.name()).orElseThrow().withoutEffect() != null);
     Map.of("log.dirs", "/c", "num.partitions", "1", "compression.zstd.level", "9", "broker.secret.file",
         AdminFixture.SECRET_FILE)
         .forEach((name, value) -> assertThat(cluster.errors(Requests.alterConfig(BROKER, "1", SET, name, value)))
             .as(name).containsExactly(Errors.INVALID_CONFIG));
+  }
+
+  @Test
+  void aGroupAcceptsItsReportedSettings() {
+    assertRoundTrip(GROUP, "g");
+    assertThat(values(GROUP, "g"))
+        .isEqualTo(Map.of("consumer.heartbeat.interval.ms", "5000", "consumer.session.timeout.ms", "45000"));
+  }
+
+  @Test
+  void aGroupAcceptsReportedDefaultsThatAreOutsideTheBoundsOfItsOwnValues() {
+    cluster.append(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.GROUP_CONSUMER_SESSION_TIMEOUT_MS, "6000"));
+
+    assertRoundTrip(GROUP, "g");
+    assertThat(values(GROUP, "g"))
+        .isEqualTo(Map.of("consumer.heartbeat.interval.ms", "2000", "consumer.session.timeout.ms", "6000"));
+    assertThat(cluster.image().groupsWithConfigs()).isEmpty();
   }
 
   @Test

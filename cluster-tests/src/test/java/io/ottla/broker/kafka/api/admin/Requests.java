@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Requests {
   static final byte TOPIC = org.apache.kafka.common.config.ConfigResource.Type.TOPIC.id();
   static final byte BROKER = org.apache.kafka.common.config.ConfigResource.Type.BROKER.id();
+  static final byte GROUP = org.apache.kafka.common.config.ConfigResource.Type.GROUP.id();
 
   private Requests() {
   }

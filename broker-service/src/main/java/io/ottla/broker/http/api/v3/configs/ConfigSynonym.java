@@ -8,7 +8,7 @@ import java.util.List;
 /** The value of a setting at one level: topic, broker, cluster or default. */
 record ConfigSynonym(String name, String value, ConfigSource source) {
 
-  /** The constants of {@link ConfigEntry.Source}, as a named schema of the API. */
+  /** The constants of {@link ConfigEntry.Source} that the REST API reports, as a named schema. */
   @Schema(enumAsRef = true)
   enum ConfigSource {
     DYNAMIC_TOPIC_CONFIG,
