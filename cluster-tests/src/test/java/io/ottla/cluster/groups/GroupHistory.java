@@ -47,7 +47,8 @@ final class GroupHistory {
   synchronized void polls(String member, long now) {
     Given had = given.remove(member);
     if (had != null) {
-      long until = Math.min(now, had.answeredAt() + sessionNanos);
+      // The coordinator renews the session during the poll, possibly before the member has read the response.
+      long until = Math.min(now, had.askedAt() + sessionNanos);
       had.partitions()
           .forEach(one -> holdings.add(new Holding(member, one, had.askedAt(), had.answeredAt(), until)));
     }

@@ -50,6 +50,19 @@ class GroupHistoryTest {
   }
 
   @Test
+  void aSessionMayHaveBeenRenewedAtAnyTimeDuringThePoll() {
+    gets("m1", 0, 1, 20, "a");
+    gets("m2", 0, 90, 102, "b");
+    history.polls("m2", 110);
+    gets("m3", 1, 1, 20, "c");
+    gets("m4", 1, 90, 100, "d");
+    history.polls("m4", 110);
+    history.polls("m1", 200);
+    history.polls("m3", 200);
+    assertThat(history.sharedPartitions()).singleElement().asString().contains("m3", "m4");
+  }
+
+  @Test
   void offsetsGoBackOrGetLost() {
     history.committed(Map.of(0, 5L, 1, 7L));
     history.committed(Map.of(0, 6L, 1, 7L));
