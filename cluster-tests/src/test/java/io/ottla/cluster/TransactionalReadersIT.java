@@ -9,6 +9,7 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Ottla;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,8 +40,12 @@ class TransactionalReadersIT {
     return Ottla.run(arguments(broker, line), FIXTURE.cluster().environment());
   }
 
-  private static List<String> values(Node broker, String line) {
-    return ottla(broker, line + " --values").lines().toList();
+  /** Returns standard output alone, which is what a script reads. */
+  private static List<String> values(Node broker, String line) throws Exception {
+    Process process = Ottla.command(arguments(broker, line + " --values")).redirectError(Redirect.DISCARD).start();
+    List<String> values = process.inputReader().lines().toList();
+    assertThat(process.waitFor()).as(line).isZero();
+    return values;
   }
 
   private KafkaProducer<String, String> producer(String id) {
@@ -82,6 +87,8 @@ class TransactionalReadersIT {
             .containsExactly("a", "b", "aborted", "c", "d");
         assertThat(values(broker, "tail ledger --from-beginning --isolation read_uncommitted --max 5")).endsWith("d");
       }
+      assertThat(ottla(brokers.getLast(), "consume ledger --from-beginning"))
+          .contains("ledger-0: an open transaction holds back offsets 5 to 7");
       assertThat(values(first, "consume ledger --group audit --from-beginning")).containsExactly("a", "b");
       assertThat(ottla(first, "groups describe audit")).containsPattern("ledger +0 +5 +5 +0");
 
