@@ -2,6 +2,7 @@ package io.ottla.cluster.history;
 
 import io.ottla.cluster.history.Violation.Rule;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,11 +23,14 @@ import java.util.Set;
  * the coordinator assigned the partition twice or accepted the commit of a former owner.
  */
 final class GroupChecker {
+  private static final int MAX_COMMITS_IN_EVIDENCE = 4;
+
   private final Duration lease;
   private final Findings findings;
   private final Map<GroupPartition, State> partitions = new HashMap<>();
   private final Set<Subscription> subscriptions = new HashSet<>();
   private final Set<String> groupsWithCommits = new HashSet<>();
+  private final List<Regression> regressions = new ArrayList<>();
 
   private record Subscription(String group, String topic) {}
 
@@ -39,11 +43,15 @@ final class GroupChecker {
 
   private record Owner(String member, long assignedAt) {}
 
+  /** A return to a lower offset. It is reported last, because the commit that caused it may end later. */
+  private record Regression(State state, long offset, String evidence) {}
+
   private static final class State {
     final BitSet delivered = new BitSet();
     final Frontier acknowledged = new Frontier();
     final Frontier queried = new Frontier();
     final Map<Owner, Long> confirmedUntil = new HashMap<>();
+    final Map<Long, List<Event.Commit>> commitsByOffset = new HashMap<>();
   }
 
   /** @param lease how long a coordinator that has been replaced may still respond to queries */
@@ -70,13 +78,14 @@ final class GroupChecker {
   void add(Event.Commit commit) {
     String group = groupOf(commit.process());
     State state = state(group, commit.topic(), commit.partition());
+    state.commitsByOffset.computeIfAbsent(commit.offset(), _ -> new ArrayList<>()).add(commit);
     if (commit.outcome() != Outcome.OK) {
       return;
     }
     groupsWithCommits.add(group);
     long before = state.acknowledged.before(commit.start());
     if (commit.from() < before) {
-      findings.report(Rule.COMMIT_WENT_BACK, "offset " + before + " was committed before " + commit);
+      regressions.add(new Regression(state, commit.from(), "offset " + before + " was committed before " + commit));
     }
     state.acknowledged.add(commit.end(), commit.offset());
     state.confirmedUntil.merge(new Owner(commit.process(), commit.assignedAt()), commit.start(), Math::max);
@@ -87,12 +96,14 @@ final class GroupChecker {
     long known = query.start() - lease.toNanos();
     long before = Math.max(state.acknowledged.before(known), state.queried.before(known));
     if (query.offset() < before) {
-      findings.report(Rule.COMMIT_WENT_BACK, "offset " + before + " was committed long before " + query);
+      regressions
+          .add(new Regression(state, query.offset(), "offset " + before + " was committed long before " + query));
     }
     state.queried.add(query.end(), query.offset());
   }
 
   void conclude(Collection<Sent> records) {
+    regressions.forEach(this::report);
     partitions.forEach(this::checkOwners);
     for (Subscription subscription : subscriptions) {
       if (!groupsWithCommits.contains(subscription.group())) {
@@ -101,6 +112,15 @@ final class GroupChecker {
       records.stream().filter(record -> record.topic.equals(subscription.topic()))
           .flatMap(record -> record.places().stream()).forEach(place -> checkDelivered(subscription, place));
     }
+  }
+
+  /** Names the commits of the lower offset. A late one suggests a fencing error, and only early ones a lost commit. */
+  private void report(Regression regression) {
+    List<Event.Commit> commits = regression.state().commitsByOffset.getOrDefault(regression.offset(), List.of());
+    List<Event.Commit> latest = commits.stream().sorted(Comparator.comparingLong(Event.Commit::end).reversed())
+        .limit(MAX_COMMITS_IN_EVIDENCE).toList();
+    findings.report(Rule.COMMIT_WENT_BACK, regression.evidence() + "; commits of offset " + regression.offset() + " ("
+        + latest.size() + " of " + commits.size() + ", latest first): " + latest);
   }
 
   private void checkOwners(GroupPartition where, State state) {

@@ -140,6 +140,22 @@ class GroupCheckerTest {
   }
 
   @Test
+  void theEvidenceOfARegressionNamesTheCommitsOfTheLowerOffset() {
+    consume("g/b", 120, 0, 4, 130, Outcome.OK);
+    query(2, 300);
+    consume("g/unknown", 100, 0, 2, 298, Outcome.INFO);
+    consume("g/rejected", 100, 0, 2, 299, Outcome.FAIL);
+    consume("g/other-offset", 100, 0, 1, 299, Outcome.INFO);
+    consume("h/other-group", 100, 0, 2, 110, Outcome.OK);
+    consume("h/other-group", 100, 2, 4, 120, Outcome.OK);
+    consume("g/c", 400, 2, 4, 410, Outcome.OK);
+    assertThat(HistoryChecker.check(events::forEach, TERMS).violations()).hasSize(2)
+        .allSatisfy(violation -> assertThat(violation.toString())
+            .containsSubsequence("COMMIT_WENT_BACK", "commits of offset 2", "g/rejected", "FAIL", "g/unknown", "INFO")
+            .doesNotContain("other-offset", "other-group"));
+  }
+
+  @Test
   void aRecordBetweenTwoOwnersIsNotDelivered() {
     consume("g/a", 100, 0, 2, 110, Outcome.OK);
     consume("g/b", 120, 3, 4, 130, Outcome.OK);
