@@ -33,7 +33,10 @@ record DelayedCommit(RecordedGroup group, String member, ConsumerGroupMetadata i
   private static final short VERSION = 9;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Sends the commit to each of the brokers until it reaches the coordinator or has an unknown outcome. */
+  /**
+   * Sends the commit to each of the brokers until it reaches the coordinator or a connection fails. Every attempt is
+   * recorded, because a coordinator that loses its leadership may have stored the commit.
+   */
   void send(List<String> brokers, Account account) {
     if (partitions.isEmpty() || identity.generationId() <= 0) {
       return;
@@ -42,9 +45,9 @@ record DelayedCommit(RecordedGroup group, String member, ConsumerGroupMetadata i
       long start = System.nanoTime();
       try {
         OffsetCommitResponse response = exchange(broker, account);
+        response.data().topics().getFirst().partitions()
+            .forEach(result -> record(result.partitionIndex(), Errors.forCode(result.errorCode()), start));
         if (!response.errorCounts().containsKey(Errors.NOT_COORDINATOR)) {
-          response.data().topics().getFirst().partitions()
-              .forEach(result -> record(result.partitionIndex(), Errors.forCode(result.errorCode()), start));
           return;
         }
       } catch (IOException e) {
