@@ -32,7 +32,8 @@ import org.apache.kafka.common.errors.RetriableException;
 /**
  * The Kafka clients of a fault-injection test: idempotent producers, a consumer group for each rebalance protocol, and
  * a group that mixes classic, KIP-848 and HTTP members. Each group has one permanent member. Its other members join and
- * depart continually, so that faults also occur during rebalances. {@link HistoryChecker} is their checker.
+ * depart continually, so that faults also occur during rebalances. A group with KIP-848 members also has an
+ * {@link IdleMember}. {@link HistoryChecker} is their checker.
  */
 @Workload.Requires(kafka = true, settings = {"group.consumer.session.timeout.ms=" + KafkaWorkload.SESSION_MS,
     "group.consumer.heartbeat.interval.ms=500", "group.initial.rebalance.delay.ms=500",
@@ -59,6 +60,7 @@ final class KafkaWorkload implements Workload {
   private final HistoryWriter history;
   private final AtomicLong acknowledged = new AtomicLong();
   private final List<RecordedGroup> groups = new ArrayList<>();
+  private final List<IdleMember> idleMembers = new ArrayList<>();
 
   KafkaWorkload(WorkloadContext context) {
     this.context = context;
@@ -95,6 +97,14 @@ final class KafkaWorkload implements Workload {
   private RecordedGroup startGroup(String id, Protocol permanent, Protocol temporary) {
     RecordedGroup group = new RecordedGroup(GROUP_PREFIX + id, history);
     groups.add(group);
+    if (permanent == Protocol.KIP_848 || temporary == Protocol.KIP_848) {
+      IdleMember idle = IdleMember.join(group.id(), context);
+      idleMembers.add(idle);
+      threads.start(id + "-idle", random -> {
+        idle.heartbeat(run.broker(random));
+        Waiting.pause(2_000);
+      });
+    }
     threads.start(id + "-permanent", random -> reportErrors(() -> {
       try (Member member = new KafkaMember(group, permanent, context)) {
         consume(member, random, threads::isRunning);
@@ -214,6 +224,7 @@ final class KafkaWorkload implements Workload {
 
   @Override
   public void drain() {
+    idleMembers.forEach(IdleMember::verifyMembership);
     run.await(() -> "every group reaches the end of the topic: " + groups,
         () -> groups.stream().allMatch(group -> IntStream.range(0, PARTITIONS)
             .allMatch(partition -> group.deliveredUpTo(partition) >= run.topics().knownEnd(TOPIC, partition))));
