@@ -44,6 +44,8 @@ public final class AuthorizedPartitions {
   private final RequestContext context;
   /** The last denial, so that a request for many partitions of a topic writes one audit record. */
   private @Nullable Denial denial;
+  /** Set by the thread that appends the request's batches. */
+  private volatile @Nullable OttlaException transactionDenial;
 
   private record Denial(AclOperation operation, String topic, OttlaException error) {}
 
@@ -100,12 +102,13 @@ public final class AuthorizedPartitions {
   /**
    * Like the other {@code produce}, for a request with a transactional id.
    *
-   * @throws OttlaException NOT_AUTHORIZED if the transactional id is denied
+   * @throws OttlaException NOT_AUTHORIZED if the transactional id is denied on arrival. For a later denial, see
+   *     {@link #isTransactionDenied}.
    */
   public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
       DirectPartition.AppendOptions options, ProduceTransaction transaction, Consumer<PartitionBatch> check) {
     try {
-      access.require(context, WRITE, ResourceType.TRANSACTIONAL_ID, transaction.id());
+      require(transaction);
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.NOT_AUTHORIZED) {
         throw e;
@@ -116,9 +119,28 @@ public final class AuthorizedPartitions {
       });
     }
     return direct.produce(queue, batches, options, transaction, gateways.transactions(), batch -> {
+      require(transaction);
       require(WRITE, batch.topic());
       check.accept(batch);
     });
+  }
+
+  /** Returns whether the ACLs have denied the transactional id, which can also happen while the request is held. */
+  public boolean isTransactionDenied() {
+    return transactionDenial != null;
+  }
+
+  private void require(ProduceTransaction transaction) {
+    OttlaException denied = transactionDenial;
+    if (denied != null) {
+      throw denied;
+    }
+    try {
+      access.require(context, WRITE, ResourceType.TRANSACTIONAL_ID, transaction.id());
+    } catch (OttlaException e) {
+      transactionDenial = e.code() == ErrorCode.NOT_AUTHORIZED ? e : null;
+      throw e;
+    }
   }
 
   public List<FetchResult> fetch(FetchCommand command, HeldMemory memory, CompletableFuture<?> cancelled) {

@@ -82,11 +82,21 @@ public final class ProduceApis implements KafkaApi.Family {
       try {
         appended = partitions.produce(queue, batches, options, transaction, check);
       } catch (OttlaException denied) {
-        return rejectAll(request, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-            "The ACLs do not allow WRITE on the transactional id.");
+        return CompletableFuture.completedFuture(response(request, _ -> transactionDenied()));
       }
     }
-    return appended.thenApply(outcomes -> response(request, i -> result(outcomes.get(i), version)));
+    return appended.thenApply(outcomes -> response(request,
+        i -> partitions.isTransactionDenied() && isDenied(outcomes.get(i)) ? transactionDenied()
+            : result(outcomes.get(i), version)));
+  }
+
+  private static boolean isDenied(AppendOutcome outcome) {
+    return outcome instanceof AppendOutcome.Failed failed && failed.code() == ErrorCode.NOT_AUTHORIZED;
+  }
+
+  private static PartitionProduceResponse transactionDenied() {
+    return failure(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+        "The ACLs do not allow WRITE on the transactional id.");
   }
 
   private static void checkCodec(PartitionBatch batch, short version) {

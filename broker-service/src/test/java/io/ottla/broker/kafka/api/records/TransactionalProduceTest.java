@@ -136,6 +136,19 @@ class TransactionalProduceTest {
   }
 
   @Test
+  void theTransactionalIdOfAHeldBatchIsAuthorizedAgain() {
+    open(0, 1);
+    broker.pause();
+    broker.timer = (task, _) -> {
+      broker.acls(TOPICS);
+      Leases.grant(broker.session);
+      task.run();
+    };
+    assertThat(send(1).join()).isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    assertThat(broker.values("t")).containsExactly("0");
+  }
+
+  @Test
   void laterRequestsWaitForTheVerificationAndNeedNoneThemselves() {
     List<CompletableFuture<Errors>> responses = List.of(send(0), send(1), send(2));
     var plain = client.begin("t", TestClient.batch("plain"));
