@@ -1,11 +1,16 @@
 package io.ottla.broker.kafka;
 
 import io.ottla.broker.gateway.direct.ProducerConnection;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The state that a {@link KafkaConnection} shares with its produce requests. Thread-safe. */
 final class ConnectionState implements ProducerConnection {
+  /** The ApiVersions names of the libraries that retry their batches unchanged. */
+  private static final Set<String> RETRY_UNCHANGED = Set.of("apache-kafka-java", "kafka-python");
+
   private final AtomicLong idleChecks = new AtomicLong();
+  private volatile boolean retriesUnchanged;
   private volatile boolean clientGone;
   private volatile boolean stopping;
   private volatile boolean closesAfterResponses;
@@ -18,6 +23,15 @@ final class ConnectionState implements ProducerConnection {
   @Override
   public long idleMs() {
     return idleChecks.get() * KafkaServer.CHECK_INTERVAL_MS;
+  }
+
+  void onLibrary(ClientSoftware.Library library) {
+    retriesUnchanged = RETRY_UNCHANGED.contains(library.name());
+  }
+
+  @Override
+  public boolean retriesUnchanged() {
+    return retriesUnchanged;
   }
 
   void onClientGone() {

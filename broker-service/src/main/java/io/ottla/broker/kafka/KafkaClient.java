@@ -78,6 +78,7 @@ final class KafkaClient {
 
   void setLibrary(ClientSoftware.Library library) {
     this.library = library;
+    connectionState.onLibrary(library);
   }
 
   /**

@@ -31,7 +31,7 @@ import org.pcollections.TreePSet;
  * A Kafka server on loopback with the test's own handlers and a manual clock. The users alice and bob have the API keys
  * alice-key and bob-key, of which the second expires.
  */
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
   static final String SECRET = "the-secret";
   static final long BOB_EXPIRES_MS = 4_000_000_000_000L;
   /** The descriptor limit that allows 100 Kafka connections. */
@@ -47,7 +47,7 @@ final class TestServer implements AutoCloseable {
   private final Authenticator authenticator;
   private volatile SecurityImage image = image(true, Map.of());
 
-  TestServer(Map<String, String> settings, KafkaApi... apis) {
+  public TestServer(Map<String, String> settings, KafkaApi... apis) {
     this(settings, null, apis);
   }
 
@@ -90,6 +90,10 @@ final class TestServer implements AutoCloseable {
   void advance(long ms) {
     nowMs.addAndGet(ms);
     server.checkDeadlines();
+  }
+
+  public int port() {
+    return server.port();
   }
 
   TestClient connect() throws IOException {

@@ -26,6 +26,11 @@ final class ProduceOrder {
    * requests keep their memory, so on a busy broker they may be waiting for each other.
    */
   static final long MAX_SHORT_HOLD_MS = 5_000;
+  /**
+   * How long the rejection of an overtaking batch is delayed. The Java client puts a rejected batch at the head of its
+   * queue, and backs off. After an immediate rejection, it might never send the older batches that are queued next.
+   */
+  static final long OVERTAKING_HOLD_MS = 200;
 
   private final BrokerView view;
   private final ProducerConnection connection;
@@ -59,17 +64,28 @@ final class ProduceOrder {
       return oldest;
     }
 
-    /** Returns whether the batch must be rejected with an {@link OvertakingException} instead of being appended. */
+    /** Returns whether the batch must be rejected with {@link #overtaking} instead of being appended. */
     boolean isBlocked() {
       return position == Position.BLOCKED;
     }
 
+    /**
+     * BUSY makes a client refresh its metadata. That request would count as in flight, and could displace the oldest
+     * batch in every round of the Java client's retries.
+     */
+    OttlaException overtaking() {
+      return new OvertakingException(connection.retriesUnchanged() ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.BUSY);
+    }
+
     /** Returns whether to attempt the append again, after the request has been held for {@code heldMs}. */
     boolean shouldHold(OttlaException error, long heldMs) {
-      // A partition that has rejected the client's previous batch does not delay the connection again.
-      if (position != Position.CLEAR || !isTemporary(error.code()) || connection.isStopping()
-          || (options.acks() != 0 && connection.isClientGone())) {
+      if (!isTemporary(error.code()) || connection.isStopping() || (options.acks() != 0 && connection.isClientGone())) {
         return false;
+      }
+      if (position != Position.CLEAR) {
+        // A partition whose outage has outlasted one hold does not delay the connection again.
+        return error instanceof OvertakingException && connection.retriesUnchanged()
+            && heldMs < Math.min(OVERTAKING_HOLD_MS, options.clientTimeoutMs() / 2);
       }
       boolean brief = error.code() == ErrorCode.NOT_ENOUGH_REPLICAS || error.code() == ErrorCode.BUSY;
       long maxMs = brief ? MAX_SHORT_HOLD_MS : MAX_HOLD_MS;
@@ -98,11 +114,11 @@ final class ProduceOrder {
   }
 
   /** Rejects a batch that the partition would otherwise accept. */
-  static final class OvertakingException extends OttlaException {
+  private static final class OvertakingException extends OttlaException {
     private static final long serialVersionUID = 1L;
 
-    OvertakingException() {
-      super(ErrorCode.BUSY, "An earlier batch for this partition was rejected, and this batch must not overtake it. "
+    OvertakingException(ErrorCode code) {
+      super(code, "An earlier batch for this partition was rejected, and this batch must not overtake it. "
           + "Retry the unacknowledged batches in order.");
     }
   }

@@ -8,6 +8,9 @@ public interface ProducerConnection {
    */
   long idleMs();
 
+  /** Returns whether the client's library is known to retry each batch unchanged, and never to rebuild it. */
+  boolean retriesUnchanged();
+
   /** Returns whether the client can no longer receive responses, so that it may retry on another connection. */
   boolean isClientGone();
 

@@ -175,7 +175,7 @@ final class QueuedProduce {
         throw Objects.requireNonNull(errors[index]);
       }
       // As a check of the values, the order is examined last, so that the client learns of any other obstacle.
-      Consumer<ByteBuffer> check = turn.isBlocked() ? QueuedProduce::rejectOvertaking
+      Consumer<ByteBuffer> check = turn.isBlocked() ? _ -> rejectOvertaking(turn)
           : valueCheck(target.topic(), decompression);
       await(index, target.partition().append(batch.batch(), turn.isOldest(), options, decompression, check,
           verification == null ? null : verification.guard(index)));
@@ -197,8 +197,8 @@ final class QueuedProduce {
     return true;
   }
 
-  private static void rejectOvertaking(ByteBuffer batch) {
-    throw new ProduceOrder.OvertakingException();
+  private static void rejectOvertaking(ProduceOrder.Turn turn) {
+    throw turn.overtaking();
   }
 
   private @Nullable Consumer<ByteBuffer> valueCheck(TopicImage topic, DecompressionLimit decompression) {

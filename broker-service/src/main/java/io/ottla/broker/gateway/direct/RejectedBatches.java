@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link RetryOrder} of each partition that has temporarily rejected a batch without sequence numbers from one
- * connection. If an order is stuck, this class closes the connection. The client then has nothing in flight, and starts
- * with its oldest batch on a new connection, so no client stays blocked. Not thread-safe.
+ * connection. If an order is stuck, this class closes the connection, so that no client stays blocked. The client then
+ * has nothing in flight, and the order of its next batches is its own. Not thread-safe.
  */
 final class RejectedBatches {
   static final int MAX_PARTITIONS = 256;
@@ -72,9 +72,13 @@ final class RejectedBatches {
     }
     if (others == null && partitions.size() == MAX_PARTITIONS) {
       long idleMs = connection.idleMs();
-      others = partitions.values().removeIf(order -> order.isDrained(idleMs)) ? null : RetryOrder.unknown();
+      others = partitions.values().removeIf(order -> order.isDrained(idleMs)) ? null : PrefixRetryOrder.unknown();
     }
-    return others == null ? partitions.computeIfAbsent(key, _ -> new RetryOrder()) : others;
+    return others == null ? partitions.computeIfAbsent(key, _ -> newOrder()) : others;
+  }
+
+  private RetryOrder newOrder() {
+    return connection.retriesUnchanged() ? new ExactRetryOrder() : new PrefixRetryOrder();
   }
 
   /** Records that the {@link Position#NEXT_RETRY} was appended or permanently rejected. */

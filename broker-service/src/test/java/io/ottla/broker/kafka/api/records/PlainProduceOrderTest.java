@@ -14,6 +14,7 @@ import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -226,14 +227,60 @@ class PlainProduceOrderTest {
     assertThat(send("b")).containsExactly(NONE);
   }
 
-  @Test
-  void aBusyClientThatDoesNotRetryIsDisconnectedInsteadOfStayingBlocked() {
+  @ParameterizedTest
+  @CsvSource({"false, NOT_LEADER_OR_FOLLOWER", "true, NOT_ENOUGH_REPLICAS"})
+  void aBusyClientThatDoesNotRetryIsDisconnectedInsteadOfStayingBlocked(boolean java, Errors error) {
+    client.retriesUnchanged = java;
     rejectDuringOutage("a");
-    assertThat(send("b", "c", "d", "e", "f")).containsOnly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send("b", "c", "d", "e", "f")).containsOnly(error);
     assertThat(client.closing).isFalse();
     broker.ticks.addAndGet(3_000);
-    assertThat(send("g")).containsExactly(NOT_LEADER_OR_FOLLOWER);
+    assertThat(send("g")).containsExactly(error);
     assertThat(client.closing).isTrue();
+  }
+
+  @Test
+  void aJavaClientGetsTimeToSendItsOlderBatches() {
+    client.retriesUnchanged = true;
+    rejectDuringOutage("a", "b");
+    var overtaking = begin(-1, batch("b"));
+    assertThat(overtaking).isNotDone();
+    var oldest = begin(-1, batch("a"));
+    assertThat(Stream.of(overtaking, oldest).map(this::await)).containsExactly(NOT_ENOUGH_REPLICAS, NONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "abcdefghijklmnopqrstuvw"})
+  void aJavaClientWhoseOlderBatchesHaveExpiredKeepsTheOrderOfTheOthers(String expired) {
+    client.retriesUnchanged = true;
+    rejectDuringOutage(expired.split(""));
+    rejectDuringOutage("x", "y", "z");
+    List<String> queue = List.of("z", "y", "x");
+    for (int round = 0; round < 20 && !queue.isEmpty(); round++) {
+      broker.ticks.addAndGet(1_000);
+      queue = queue.stream().filter(value -> send(value).getFirst() != NONE).toList().reversed();
+    }
+    assertThat(broker.values("t")).containsExactly("x", "y", "z");
+    assertThat(client.closing).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10234", "32104", "30124", "24031", "43210"})
+  void aBusyJavaClientReturnsToTheRightOrder(String firstRound) {
+    client.retriesUnchanged = true;
+    rejectDuringOutage("0", "1", "2", "3", "4");
+    Deque<String> queue = new ArrayDeque<>(List.of(firstRound.split("")));
+    char next = '5';
+    for (int round = 0; round < 12 && !queue.isEmpty(); round++) {
+      while (queue.size() < 5) {
+        queue.add(String.valueOf(next++));
+      }
+      List<String> sent = List.copyOf(queue);
+      queue.clear();
+      sent.stream().filter(value -> send(value).getFirst() != NONE).forEach(queue::addFirst);
+    }
+    assertThat(queue).as("the rejected batches of the last round").isEmpty();
+    assertThat(broker.values("t")).hasSize(next - '0').isSorted();
   }
 
   @Test

@@ -28,6 +28,8 @@ final class PlainProducer {
   /** How a client retries. */
   enum Style {
     /** Five requests in flight. A failed batch returns to the head of the queue, which reverses several of them. */
+    UNIDENTIFIED_JAVA,
+    /** The same, but the client identifies itself, and reads the responses before it sends each next batch. */
     JAVA,
     /** No limit on requests in flight. Failed records return to a sorted queue, and are combined into new batches. */
     LIBRDKAFKA
@@ -62,7 +64,13 @@ final class PlainProducer {
     this.random = new Random(seed * 7919L);
     this.latencyMs = List.of(0, 10, 50, 150).get(random.nextInt(4));
     this.maxBatch = List.of(3, 20, 1_000).get(random.nextInt(3));
-    this.connection = new TestClient(broker);
+    this.connection = connect(broker, style);
+  }
+
+  private static TestClient connect(TestBroker broker, Style style) {
+    TestClient client = new TestClient(broker);
+    client.retriesUnchanged = style == Style.JAVA;
+    return client;
   }
 
   static ByteBuffer batch(List<?> values) {
@@ -122,6 +130,9 @@ final class PlainProducer {
           unread.add(records);
         }
       });
+      if (style == Style.JAVA) {
+        return;
+      }
     }
   }
 
@@ -155,7 +166,7 @@ final class PlainProducer {
     long retryMs = nowMs + 80 + random.nextInt(random.nextBoolean() ? 40 : 400);
     if (error == Errors.NONE) {
       acknowledged += records.size();
-    } else if (style == Style.JAVA) {
+    } else if (style != Style.LIBRDKAFKA) {
       unsent.addFirst(new Unsent(records, retryMs));
     } else {
       records.forEach(record -> unsent.add(new Unsent(List.of(record), retryMs)));
@@ -168,7 +179,7 @@ final class PlainProducer {
       onResponse(Errors.NETWORK_EXCEPTION);
     }
     unread.clear();
-    connection = new TestClient(broker);
+    connection = connect(broker, style);
     closed = false;
   }
 }

@@ -40,6 +40,7 @@ final class TestClient implements KafkaSession, ProducerConnection {
   int produceVersion = 9;
   long idleMs;
   boolean stopping;
+  boolean retriesUnchanged;
   /** Whether the broker has decided to close the connection. */
   boolean closing;
 
@@ -136,6 +137,11 @@ final class TestClient implements KafkaSession, ProducerConnection {
   @Override
   public long idleMs() {
     return idleMs;
+  }
+
+  @Override
+  public boolean retriesUnchanged() {
+    return retriesUnchanged;
   }
 
   @Override
