@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a delayed batch from opening a transaction that has ended, and a delayed marker from ending a later one. The
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods that append require the replica's lock. The others never block and may run on any thread.
  */
 final class TransactionGuards {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionGuards.class);
+
   private final PartitionLog log;
   /** The references are weak, because a request can be dropped at any point between its verification and its append. */
   private final Set<VerificationGuard> pending = Collections.newSetFromMap(new WeakHashMap<>(1));
@@ -89,7 +93,17 @@ final class TransactionGuards {
     if (isAmbiguous(marker, leaderEpoch)) {
       requireEpoch(guard, leaderEpoch);
     }
-    return ending(marker.producerId(), log.appendMarker(marker, leaderEpoch, nowMs));
+    ProducerEntry known = log.producers().entry(marker.producerId());
+    AppendResult result = ending(marker.producerId(), log.appendMarker(marker, leaderEpoch, nowMs));
+    // A transaction's own marker raises its epoch by at most one, so this marker belongs to a later transaction.
+    if (result.batches() > 0 && known != null && known.hasOpenTransaction()
+        && marker.producerEpoch() > known.epoch() + 1) {
+      LOG.warn(
+          "event=transaction_outcome_lost partition={} producerId={} firstOffset={} markerOffset={} committed={} "
+              + "remedy=\"a later marker has ended a hanging transaction; compare it with its other partitions\"",
+          log.id(), marker.producerId(), known.openOffset(), log.logEndOffset() - 1, marker.commit());
+    }
+    return result;
   }
 
   /** See {@link PartitionLog#abortHanging}. */

@@ -4,6 +4,9 @@ import static io.ottla.broker.log.TransactionalLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -14,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class TransactionalPartitionTest {
   private final GuardedCluster cluster = new GuardedCluster();
@@ -84,6 +88,47 @@ class TransactionalPartitionTest {
     var _ = end(2, true);
     cluster.replicate();
     assertCommittedEverywhere("b=1");
+  }
+
+  /** Leaves the new leader as an unclean election does: with a transaction's record, but without its marker. */
+  private void loseAMarker() {
+    var _ = send(batch(1, 0, 0, "a=1"), 1);
+    cluster.replicate();
+    var _ = end(1, true);
+    cluster.elect(2);
+    var _ = send(batch(2, 0, 0, "b=1"), 1);
+    var _ = leader().appendMarker(new TransactionMarker(2, (short) 1, 0, 1, true), null, 1_000);
+    cluster.replicate();
+  }
+
+  @Test
+  void aTransactionWithoutItsMarkerHasAnAgeAndBlocksReadersUntilAnOperatorAbortsIt() {
+    loseAMarker();
+    assertThat(latest(true)).isZero();
+    assertThat(cluster.leader().log.oldestOpenTransactionMs()).isPresent();
+
+    var aborted = leader().abortHanging(1, (short) 0, 0, 1_000);
+    cluster.replicate();
+    assertThat(aborted).isCompletedWithValueMatching(AppendOutcome.Ok.class::isInstance);
+    assertThat(cluster.leader().log.oldestOpenTransactionMs()).isEmpty();
+    assertCommittedEverywhere("b=1");
+  }
+
+  @Test
+  void aLeaderReportsThatALaterMarkerHasEndedATransactionWithoutItsMarker() {
+    Logger logger = (Logger) LoggerFactory.getLogger(TransactionGuards.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    logger.addAppender(events);
+    try {
+      loseAMarker();
+      var _ = leader().appendMarker(new TransactionMarker(1, (short) 2, 0, 2, false), null, 1_000);
+    } finally {
+      logger.detachAppender(events);
+    }
+
+    assertThat(events.list).singleElement().extracting(ILoggingEvent::getFormattedMessage).asString()
+        .contains("event=transaction_outcome_lost", "producerId=1 firstOffset=0 markerOffset=3 committed=false");
   }
 
   @Test
