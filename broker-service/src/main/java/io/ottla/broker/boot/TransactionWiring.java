@@ -46,7 +46,7 @@ class TransactionWiring {
       ObjectProvider<TransactionGateway> gateway, ProducerIdManager producerIds, MemoryBudget budget,
       MonotonicClock clock) {
     MarkerCalls local = new LocalMarkers(node::partition, id -> CompletableFuture
-        .supplyAsync(() -> gateway.getObject().call(new TransactionCall.Describe(id)), THREADS));
+        .supplyAsync(() -> gateway.getObject().call(new TransactionCall.Describe(id, true)), THREADS));
     MarkerWriter markers =
         new MarkerWriter(view, local, at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget),
             gateways.groups(List.of(), () -> true), clock);

@@ -1,5 +1,6 @@
 package io.ottla.broker.coordinator;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ottla.broker.transaction.AtomicWrite;
@@ -77,13 +78,28 @@ public sealed interface TransactionCall<A> {
   /** Aborts the ongoing transaction for an operator, and returns false if there is none. */
   record Abort(String id) implements TransactionCall<Boolean> {}
 
-  record Describe(String id) implements TransactionCall<TransactionDescription> {}
+  /**
+   * Returns the state of an id.
+   *
+   * @param confirmed whether the coordinator must commit a record to prove that it is current. A caller that ends a
+   *     transaction because of the response must set it. An older broker ignores it.
+   */
+  record Describe(String id, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirmed)
+      implements
+        TransactionCall<TransactionDescription> {
+    public Describe(String id) {
+      this(id, false);
+    }
+  }
 
   /**
    * Lists the ids in some partitions of the transaction state topic, without the atomic writes that have ended. The
    * request fails unless the broker coordinates all of these partitions.
+   *
+   * @param confirmed see {@link Describe}
    */
-  record ListAll(List<Integer> partitions, boolean onlyOpen) implements TransactionCall<Listing> {
+  record ListAll(List<Integer> partitions, boolean onlyOpen,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirmed) implements TransactionCall<Listing> {
     /** Returns an empty id, because the request is not for a specific transaction. */
     @Override
     public String id() {

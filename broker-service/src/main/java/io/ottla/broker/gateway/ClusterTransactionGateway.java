@@ -185,15 +185,20 @@ public final class ClusterTransactionGateway implements TransactionGateway {
 
   @Override
   public List<TransactionDescription> list(boolean onlyOpen) {
-    return whenLoaded(() -> list(onlyOpen, _ -> true), () -> true, ATTEMPT_MS);
+    return whenLoaded(() -> list(onlyOpen, false, _ -> true), () -> true, ATTEMPT_MS);
+  }
+
+  @Override
+  public List<TransactionDescription> listOpenConfirmed() {
+    return whenLoaded(() -> list(true, true, _ -> true), () -> true, ATTEMPT_MS);
   }
 
   @Override
   public List<TransactionDescription> listLocal(boolean onlyOpen) {
-    return whenLoaded(() -> list(onlyOpen, leader -> leader == view.brokerId()), () -> true, LOAD_WAIT_MS);
+    return whenLoaded(() -> list(onlyOpen, false, leader -> leader == view.brokerId()), () -> true, LOAD_WAIT_MS);
   }
 
-  private List<TransactionDescription> list(boolean onlyOpen, IntPredicate brokers) {
+  private List<TransactionDescription> list(boolean onlyOpen, boolean confirmed, IntPredicate brokers) {
     try {
       if (!listings.tryAcquire(ATTEMPT_MS, TimeUnit.MILLISECONDS)) {
         throw ErrorCode.BUSY.exception("Too many clients are listing transactions. Retry the request.");
@@ -203,13 +208,13 @@ public final class ClusterTransactionGateway implements TransactionGateway {
       throw ErrorCode.BUSY.exception("This broker is stopping.");
     }
     try {
-      return collect(onlyOpen, brokers);
+      return collect(onlyOpen, confirmed, brokers);
     } finally {
       listings.release();
     }
   }
 
-  private List<TransactionDescription> collect(boolean onlyOpen, IntPredicate brokers) {
+  private List<TransactionDescription> collect(boolean onlyOpen, boolean confirmed, IntPredicate brokers) {
     MetadataImage image = view.image();
     List<PartitionState> partitions =
         image.topic(InternalTopic.TRANSACTIONS).map(TopicImage::partitions).orElse(List.of());
@@ -218,7 +223,7 @@ public final class ClusterTransactionGateway implements TransactionGateway {
         .collect(Collectors.groupingBy(number -> partitions.get(number).leader()))
         .forEach((leader, numbers) -> {
           if (brokers.test(leader)) {
-            found.addAll(listAt(leader, image, new TransactionCall.ListAll(numbers, onlyOpen)));
+            found.addAll(listAt(leader, image, new TransactionCall.ListAll(numbers, onlyOpen, confirmed)));
           }
         });
     found.sort(Comparator.comparing(TransactionDescription::id));

@@ -41,6 +41,12 @@ public interface TransactionGateway extends TransactionVerifier {
   /** Returns the ids of all coordinators, sorted by id. */
   List<TransactionDescription> list(boolean onlyOpen);
 
+  /**
+   * Returns the open transactions of all coordinators, each of which commits a record to prove that it is current. Only
+   * this list shows that a transaction has ended.
+   */
+  List<TransactionDescription> listOpenConfirmed();
+
   /** Returns the ids that this broker coordinates. */
   List<TransactionDescription> listLocal(boolean onlyOpen);
 }

@@ -86,7 +86,7 @@ public final class AtomicWrites {
    */
   public CoordinatorResult<Boolean> end(String id, Producer producer, @Nullable String result, boolean producerRejected,
       Now now) {
-    return context.execute(id, () -> {
+    return context.executeConfirmed(id, () -> {
       if (result != null && result.length() > AtomicWrite.MAX_RESULT_LENGTH) {
         throw ErrorCode.REQUEST_TOO_LARGE.exception("The atomic write has too many partitions or batches.");
       }

@@ -58,7 +58,7 @@ public final class ClientTransactions {
 
   /** Adds participants to the producer's transaction, which starts if none is ongoing. Returns its serial number. */
   public CoordinatorResult<Long> add(String id, Producer producer, Participants participants, Now now) {
-    return context.execute(id, () -> {
+    return context.executeConfirmedIfAccepted(id, () -> {
       checkId(id);
       Transaction value = current(id, producer);
       if (value.state().isPrepared()) {
@@ -76,7 +76,7 @@ public final class ClientTransactions {
 
   /** Returns the serial number of the producer's ongoing transaction, provided that it has these participants. */
   public CoordinatorResult<Long> verify(String id, Producer producer, Participants participants) {
-    return context.execute(id, () -> {
+    return context.executeConfirmedIfAccepted(id, () -> {
       Transaction value = current(id, producer);
       if (value.state() != TransactionState.ONGOING || !value.participants().containsAll(participants)) {
         throw ErrorCode.INVALID_TXN_STATE.exception("The partition or group is not part of an ongoing transaction.");
@@ -91,7 +91,7 @@ public final class ClientTransactions {
    * @param newEpoch whether the end raises the epoch, so that no delayed request can affect the next transaction
    */
   public CoordinatorResult<Producer> end(String id, Producer producer, boolean commit, boolean newEpoch, Now now) {
-    return context.execute(id, () -> {
+    return context.executeConfirmed(id, () -> {
       checkId(id);
       Transaction value = context.require(id, producer);
       if (newEpoch && producer.equals(value.previous())) {

@@ -53,6 +53,33 @@ final class TransactionContext {
     return new CoordinatorResult<>(result, store.offsetOf(id), store.endOffset() != before);
   }
 
+  /** See {@link TransactionCoordinator#confirm}. */
+  <A> CoordinatorResult<A> confirm(CoordinatorResult<A> result) {
+    if (result.appended()) {
+      return result;
+    }
+    CoordinatorResult<CoordinatorResult.Result<A>> proof = execute("", () -> {
+      store.appendNoOp();
+      return result.result();
+    });
+    return new CoordinatorResult<>(switch (proof.result()) {
+      case CoordinatorResult.Accepted<CoordinatorResult.Result<A>> accepted -> accepted.value();
+      case CoordinatorResult.Rejected<CoordinatorResult.Result<A>> rejected ->
+          new CoordinatorResult.Rejected<A>(rejected.error(), rejected.message());
+    }, store.endOffset(), proof.appended());
+  }
+
+  /** Like {@link #execute}, for an operation whose result is confirmed even if it is a rejection. */
+  <A> CoordinatorResult<A> executeConfirmed(String id, Supplier<A> operation) {
+    return confirm(execute(id, operation));
+  }
+
+  /** Like {@link #execute}, for an operation whose rejection is harmless if this coordinator has been replaced. */
+  <A> CoordinatorResult<A> executeConfirmedIfAccepted(String id, Supplier<A> operation) {
+    CoordinatorResult<A> result = execute(id, operation);
+    return result.result() instanceof CoordinatorResult.Accepted ? confirm(result) : result;
+  }
+
   Producer newProducer(boolean forBroker) {
     return new Producer(producerIds.next(forBroker), (short) 0);
   }

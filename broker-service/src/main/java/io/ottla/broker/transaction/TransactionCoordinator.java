@@ -101,19 +101,18 @@ public final class TransactionCoordinator {
   }
 
   /**
-   * Makes the result of an operation on an open transaction depend on a new record. Its commit proves that no other
-   * coordinator has taken over, which a broker without a lease from the controllers cannot know otherwise.
+   * Makes the result of the last operation depend on a new record, unless the operation has appended one itself. The
+   * record's commit proves that no other coordinator had taken over. The broker's lease does not prove that, because
+   * the controller can move a leadership while the old leader's lease is valid. The operations that verify or end a
+   * transaction confirm their results themselves.
    */
-  public <A> CoordinatorResult<A> confirm(String id, A result, Now now) {
-    return context.execute(id, () -> {
-      store.put(require(id), now);
-      return result;
-    });
+  public <A> CoordinatorResult<A> confirm(CoordinatorResult<A> result) {
+    return context.confirm(result);
   }
 
   /** Aborts the ongoing transaction of an id as a timeout does, and returns false if there is none. */
   public CoordinatorResult<Boolean> abort(String id, Now now) {
-    return context.execute(id, () -> {
+    return context.executeConfirmed(id, () -> {
       Transaction value = require(id);
       if (value.state() == TransactionState.ONGOING) {
         context.abort(value, true, now);
@@ -124,15 +123,6 @@ public final class TransactionCoordinator {
 
   public CoordinatorResult<TransactionDescription> describe(String id) {
     return context.execute(id, () -> require(id).describe(true));
-  }
-
-  /**
-   * Like {@link #describe}, for a broker without a lease. A leader may need the description of a prepared transaction
-   * before it appends the marker, so that result depends on a new record, as in {@link #confirm}.
-   */
-  public CoordinatorResult<TransactionDescription> describeWithoutLease(String id, Now now) {
-    Transaction value = store.get(id);
-    return value != null && value.state().isPrepared() ? confirm(id, value.describe(true), now) : describe(id);
   }
 
   /** Returns the ids in no particular order, without the atomic writes that have ended. */

@@ -28,6 +28,9 @@ final class TransactionStore {
   /** @param offset the end offset of the record that stores the value, or its decision */
   private record Stored(Transaction value, long offset) {}
 
+  /** An id that no transaction can have, so that a tombstone for it changes nothing. */
+  private static final String NO_ID = "";
+
   private final StateLog log;
   private final TransactionMemory memory;
   private final int coordinators;
@@ -106,6 +109,13 @@ final class TransactionStore {
   void putLater(Transaction value, Now now) {
     apply(value, offsetOf(value.id()), now);
     deferred.add(value.id());
+  }
+
+  /** Appends a record that has no effect, together with the deferred records. */
+  void appendNoOp() {
+    List<StateRecord> records = deferredRecords(null);
+    records.add(TransactionRecordFormat.write(NO_ID, null));
+    append(records);
   }
 
   /** Removes expired ids, and appends the deferred records. */

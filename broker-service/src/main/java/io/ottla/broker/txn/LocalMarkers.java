@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * delayed copy of an earlier one, the transaction's current coordinator must first confirm the decision.
  *
  * @param hosted returns a partition of which this broker has a replica, or null
- * @param describe requests the state of a transactional id from its coordinator, without blocking
+ * @param describe requests the confirmed state of a transactional id from its coordinator, without blocking
  */
 public record LocalMarkers(Function<TopicIdPartition, @Nullable DirectPartition> hosted,
     Function<String, CompletableFuture<TransactionDescription>> describe) implements MarkerCalls {

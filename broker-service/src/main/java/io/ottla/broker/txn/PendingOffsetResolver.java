@@ -62,26 +62,48 @@ public final class PendingOffsetResolver implements AutoCloseable {
       return;
     }
     try {
-      // A pending offset does not store its transactional id, so any coordinator may have its transaction.
-      Map<Long, List<TransactionDescription>> open =
-          transactions.list(true).stream().collect(Collectors.groupingBy(one -> one.producer().id()));
-      candidates.forEach(staged -> resolve(staged, open.getOrDefault(staged.producerId(), List.of())));
+      // Confirmations cost records, so only the transactions that appear to have ended are checked with them.
+      List<Staged> suspects = ended(candidates, false);
+      if (!suspects.isEmpty()) {
+        ended(suspects, true).forEach(this::drop);
+      }
     } catch (OttlaException e) {
       LOG.debug("event=pending_offsets_not_checked reason=\"{}\"", e.getMessage());
     }
   }
 
+  /** @param confirmed whether the coordinators must prove that they are current */
+  private List<Staged> ended(List<Staged> candidates, boolean confirmed) {
+    // A pending offset does not store its transactional id, so any coordinator may have its transaction.
+    Map<Long, List<TransactionDescription>> open =
+        (confirmed ? transactions.listOpenConfirmed() : transactions.list(true)).stream()
+            .collect(Collectors.groupingBy(one -> one.producer().id()));
+    return candidates.stream().filter(staged -> open.getOrDefault(staged.producerId(), List.of()).stream()
+        .noneMatch(one -> mayInclude(one.id(), staged, confirmed))).toList();
+  }
+
   /** A later transaction of the producer that includes the group drops the offsets itself when it ends. */
-  private void resolve(Staged staged, List<TransactionDescription> ofProducer) {
+  private boolean mayInclude(String id, Staged staged, boolean confirmed) {
     try {
-      if (ofProducer.stream().noneMatch(one -> transactions.call(new TransactionCall.Describe(one.id())).participants()
-          .groups().contains(staged.group()))) {
-        groups.call(new GroupCall.EndTransaction(staged.group(), staged.producerId(), staged.serial(), false));
-        LOG.info("event=pending_offsets_resolved producerId={} serial={}", staged.producerId(), staged.serial());
-      }
+      return transactions.call(new TransactionCall.Describe(id, confirmed)).participants().groups()
+          .contains(staged.group());
     } catch (OttlaException e) {
-      LOG.debug("event=pending_offsets_not_checked producerId={} reason=\"{}\"", staged.producerId(), e.getMessage());
+      logNotChecked(staged, e);
+      return true;
     }
+  }
+
+  private void drop(Staged staged) {
+    try {
+      groups.call(new GroupCall.EndTransaction(staged.group(), staged.producerId(), staged.serial(), false));
+      LOG.info("event=pending_offsets_resolved producerId={} serial={}", staged.producerId(), staged.serial());
+    } catch (OttlaException e) {
+      logNotChecked(staged, e);
+    }
+  }
+
+  private static void logNotChecked(Staged staged, OttlaException e) {
+    LOG.debug("event=pending_offsets_not_checked producerId={} reason=\"{}\"", staged.producerId(), e.getMessage());
   }
 
   @Override

@@ -90,7 +90,9 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
     return (CoordinatorResult<A>) switch (call) {
       case TransactionCall.Init init ->
           core.clients().init(init.id(), init.user(), init.timeoutMs(), init.expected(), now);
-      case TransactionCall.Join join -> join(join, now);
+      case TransactionCall.Join join ->
+          join.add() ? core.clients().add(join.id(), join.producer(), join.participants(), now)
+              : core.clients().verify(join.id(), join.producer(), join.participants());
       case TransactionCall.End end -> core.clients().end(end.id(), end.producer(), end.commit(), end.newEpoch(), now);
       case TransactionCall.BeginWrite begin ->
           core.writes().begin(begin.id(), begin.user(), begin.write(), begin.timeoutMs(), begin.participants(), now);
@@ -101,22 +103,14 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
         yield core.writes().end(end.id(), end.producer(), end.result(), end.producerRejected(), now);
       }
       case TransactionCall.Abort abort -> core.abort(abort.id(), now);
-      case TransactionCall.Describe describe -> partition.leadership().isCertain() ? core.describe(describe.id())
-          : core.describeWithoutLease(describe.id(), now);
-      case TransactionCall.ListAll list -> core.list(list.onlyOpen()).map(TransactionCall.Listing::new);
+      case TransactionCall.Describe describe -> confirmIf(describe.confirmed(), core.describe(describe.id()));
+      case TransactionCall.ListAll list ->
+          confirmIf(list.confirmed(), core.list(list.onlyOpen())).map(TransactionCall.Listing::new);
     };
   }
 
-  /**
-   * A verification appends nothing, so it needs the broker's lease or a confirmation, as during a controller outage.
-   */
-  private CoordinatorResult<Long> join(TransactionCall.Join join, Now now) {
-    CoordinatorResult<Long> result =
-        join.add() ? core.clients().add(join.id(), join.producer(), join.participants(), now)
-            : core.clients().verify(join.id(), join.producer(), join.participants());
-    return result.result() instanceof CoordinatorResult.Accepted<Long>(Long serial) && !result.appended()
-        && !partition.leadership().isCertain()
-            ? core.confirm(join.id(), serial, now) : result;
+  private <A> CoordinatorResult<A> confirmIf(boolean confirmed, CoordinatorResult<A> result) {
+    return confirmed ? core.confirm(result) : result;
   }
 
   /** Runs an operation of the core, and starts the markers of its decisions. A bug closes the coordinator. */

@@ -46,6 +46,9 @@ class PendingOffsetResolverTest {
   private final FixedView view = new FixedView(1, 1, image());
   private long nowMs = 1_000;
   private boolean unavailable;
+  /** Whether requests reach a replaced coordinator, which knows no open transaction and cannot commit a record. */
+  private boolean replaced;
+  private int confirmations;
   private final FakeLeadership offsetsLog = new FakeLeadership(1, List.of());
   private final TransactionCoordinator core = new TransactionCoordinator(
       new TransactionCoordinator.Log(new LeaderStateLog(new FakeLeadership(1, List.of()), () -> 0), 0, 1, 1), List.of(),
@@ -57,7 +60,8 @@ class PendingOffsetResolverTest {
   private final GroupGateway groups = new ClusterGroupGateway(view, () -> service, _ -> service, new NoAdministration(),
       MonotonicClock.system(), () -> true);
   private final TransactionGateway transactions = new ClusterTransactionGateway(view, new Coordinator(),
-      _ -> new Coordinator(), new NoAdministration(), () -> nowMs += unavailable ? 60_000 : 0, Runnable::run);
+      _ -> new Coordinator(), new NoAdministration(), () -> nowMs += unavailable || replaced ? 60_000 : 0,
+      Runnable::run);
   private final PendingOffsetResolver resolver =
       new PendingOffsetResolver(service::overdueTransactions, view, transactions, groups);
   private final Producer producer = accepted(core.clients().init(ID, "", 60_000, null, now()));
@@ -83,11 +87,14 @@ class PendingOffsetResolverTest {
     @Override
     @SuppressWarnings("unchecked") // each case returns the type that its request declares
     public <A> CompletableFuture<A> call(TransactionCall<A> call, long timeoutMs) {
-      if (unavailable) {
+      boolean confirmed = call instanceof TransactionCall.ListAll(_, _, boolean confirmedList) ? confirmedList
+          : ((TransactionCall.Describe) call).confirmed();
+      confirmations += confirmed ? 1 : 0;
+      if (unavailable || (replaced && confirmed)) {
         return CompletableFuture.failedFuture(ErrorCode.NOT_COORDINATOR.exception("loading"));
       }
       return CompletableFuture.completedFuture((A) (call instanceof TransactionCall.ListAll list
-          ? new TransactionCall.Listing(accepted(core.list(list.onlyOpen())))
+          ? new TransactionCall.Listing(replaced ? List.of() : accepted(core.list(list.onlyOpen())))
           : accepted(core.describe(call.id()))));
     }
   }
@@ -146,6 +153,7 @@ class PendingOffsetResolverTest {
     assertThat(isPendingAfterResolving()).as("ongoing").isTrue();
     Decision decision = decide(true);
     assertThat(isPendingAfterResolving()).as("committing").isTrue();
+    assertThat(confirmations).isZero();
 
     groups.call(new GroupCall.EndTransaction(GROUP, producer.id(), decision.marker().serial(), true));
     assertThat(groups.call(new GroupCall.Committed(GROUP))).isEqualTo(offset(10));
@@ -154,6 +162,12 @@ class PendingOffsetResolverTest {
   @Test
   void nothingIsDroppedWhileATransactionCoordinatorIsUnavailable() {
     unavailable = true;
+    assertThat(isPendingAfterResolving()).isTrue();
+  }
+
+  @Test
+  void aReplacedTransactionCoordinatorCannotMakeAnOpenTransactionLookEnded() {
+    replaced = true;
     assertThat(isPendingAfterResolving()).isTrue();
   }
 

@@ -104,6 +104,11 @@ final class InMemoryCoordinator implements TransactionGateway {
   }
 
   @Override
+  public List<TransactionDescription> listOpenConfirmed() {
+    return list(true);
+  }
+
+  @Override
   public List<TransactionDescription> listLocal(boolean onlyOpen) {
     return list(onlyOpen);
   }

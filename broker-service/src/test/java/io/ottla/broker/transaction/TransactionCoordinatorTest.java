@@ -242,35 +242,56 @@ class TransactionCoordinatorTest {
     Producer producer = ongoing();
     long offset = log.size();
     ok(core.clients().init("other", "", TIMEOUT_MS, null, now()));
-    assertThat(core.clients().verify(ID, producer, FIRST).offset()).isEqualTo(offset);
+    assertThat(core.describe(ID).offset()).isEqualTo(offset);
     assertThat(end(producer, true, false).offset()).isEqualTo(log.size())
         .isEqualTo(core.takeDecisions().getFirst().offset());
   }
 
   @Test
-  void aConfirmationAppendsARecordWithoutExtendingTheTimeout() {
-    ongoing();
+  void aVerificationDependsOnANewRecordThatChangesNothing() {
+    Producer producer = ongoing();
     tick(TIMEOUT_MS - 1);
     long before = log.size();
-    assertThat(core.confirm(ID, 1L, now()))
+    assertThat(core.clients().verify(ID, producer, FIRST))
         .isEqualTo(new CoordinatorResult<>(new CoordinatorResult.Accepted<>(1L), before + 1, true));
+    assertThat(add(producer, FIRST).offset()).isEqualTo(before + 2);
+    failOver();
+    assertThat(ok(core.list(false))).extracting(TransactionDescription::id).containsExactly(ID);
     tick(1);
     assertThat(writeMarkers().commit()).isFalse();
   }
 
   @Test
-  void withoutALeaseANewRecordConfirmsADecisionWhoseMarkersThenCompleteIt() {
+  void aResultThatHasItsOwnRecordOrIsHarmlessWhenOutdatedIsNotConfirmed() {
     Producer producer = ongoing();
-    assertThat(core.describeWithoutLease(ID, now()).appended()).as("no marker waits for this result").isFalse();
-    ok(end(producer, true, false));
     long before = log.size();
-    CoordinatorResult<TransactionDescription> confirmed = core.describeWithoutLease(ID, now());
-    assertThat(ok(confirmed).state()).isEqualTo(TransactionState.PREPARE_COMMIT);
-    assertThat(confirmed.appended()).isTrue();
-    assertThat(confirmed.offset()).isEqualTo(before + 1);
+    rejected(INVALID_TXN_STATE, core.clients().verify(ID, producer, SECOND));
+    ok(core.describe(ID));
+    ok(core.list(true));
+    assertThat(log).hasSize((int) before);
 
-    assertThat(writeMarkers().commit()).isTrue();
-    assertThat(ok(core.describe(ID)).state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+    ok(add(producer, SECOND));
+    ok(end(producer, true, false));
+    assertThat(log).hasSize((int) before + 2);
+  }
+
+  @Test
+  void everyResponseToAnEndDependsOnANewRecord() {
+    Producer producer = ongoing();
+    ok(end(producer, true, false));
+    writeMarkers();
+
+    assertThat(List.of(end(producer, true, false), end(producer, false, false), core.abort(ID, now()),
+        core.writes().end(AtomicWrite.ID_PREFIX + "unknown", producer, null, false, now())))
+        .allMatch(CoordinatorResult::appended);
+  }
+
+  @Test
+  void aResultIsNotRevealedIfItsConfirmationIsRejected() {
+    Producer producer = ongoing();
+    appendFailure = ErrorCode.NOT_LEADER;
+    rejected(ErrorCode.NOT_LEADER, core.clients().verify(ID, producer, FIRST));
+    rejected(ErrorCode.NOT_LEADER, core.confirm(core.list(true)));
   }
 
   @Test

@@ -33,9 +33,9 @@ final class PartitionAbort {
     }
     // A coordinator lists a transaction until all its markers are written. If it does not list this one, and the
     // transaction is still open at the same offset afterwards, then it is hanging.
-    TransactionDescription known = transactions.list(true).stream()
+    TransactionDescription known = transactions.listOpenConfirmed().stream()
         .filter(one -> one.producer().id() == producer.id())
-        .map(one -> transactions.call(new TransactionCall.Describe(one.id())))
+        .map(one -> transactions.call(new TransactionCall.Describe(one.id(), true)))
         .filter(one -> one.state().isOpen() && one.participants().partitions().contains(id)).findFirst().orElse(null);
     if (known == null) {
       CompletableFuture<AppendOutcome> written =

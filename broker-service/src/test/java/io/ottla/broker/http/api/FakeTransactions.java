@@ -96,6 +96,11 @@ final class FakeTransactions implements TransactionGateway {
   }
 
   @Override
+  public List<TransactionDescription> listOpenConfirmed() {
+    return list(true);
+  }
+
+  @Override
   public List<TransactionDescription> listLocal(boolean onlyOpen) {
     return list(onlyOpen);
   }

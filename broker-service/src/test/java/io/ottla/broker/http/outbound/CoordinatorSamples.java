@@ -141,7 +141,10 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.transaction("end-write", new TransactionCall.EndWrite(ID, PRODUCER, "result", true), true);
     exchanges.transaction("abort", new TransactionCall.Abort(ID), true);
     exchanges.transaction("describe", new TransactionCall.Describe(ID), description);
-    exchanges.transaction("list", new TransactionCall.ListAll(List.of(1, 2), true),
+    exchanges.transaction("confirmed describe", new TransactionCall.Describe(ID, true), description);
+    exchanges.transaction("confirmed list", new TransactionCall.ListAll(List.of(1, 2), true, true),
+        new TransactionCall.Listing(List.of(description)));
+    exchanges.transaction("list", new TransactionCall.ListAll(List.of(1, 2), true, false),
         new TransactionCall.Listing(List.of(description)));
     exchanges.markers("with id", "billing", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, false),
         List.of(PARTITION), new MarkerCalls.Written(List.of()));

@@ -28,6 +28,10 @@ enum Anomaly {
   OFFSET_NOT_ATOMIC,
   /** A transaction is still open in a partition, a group or the coordinator long after the faults have ended. */
   HANGING_TRANSACTION,
+  /** A coordinator has verified a transaction whose markers were sent before the request arrived. */
+  STALE_VERIFICATION,
+  /** A commit is acknowledged, but no coordinator has decided the transaction. */
+  UNDECIDED_COMMIT,
   /** A client cannot commit although the faults have ended. */
   NO_PROGRESS,
   /** The production code has thrown an unexpected exception, raised an alarm or returned an impossible error. */

@@ -33,6 +33,8 @@ enum Bug {
   DECISION_ACKNOWLEDGED_BEFORE_COMMIT(Anomaly.LOST_WRITE),
   /** A new coordinator responds from the part of its log that it has replayed so far. */
   COORDINATOR_RESPONDS_WHILE_LOADING(Anomaly.REJECTED_COMMIT_APPLIED),
+  /** A replaced coordinator whose broker still has its lease responds without committing a record. */
+  COORDINATOR_TRUSTS_ITS_LEASE(Anomaly.STALE_VERIFICATION, Anomaly.UNDECIDED_COMMIT),
   /** A new coordinator does not send the markers of the prepared transactions that it loads. */
   PREPARED_TRANSACTIONS_NOT_RESUMED(Anomaly.HANGING_TRANSACTION),
   /** A partition identifies a transaction by its producer epoch, and ignores that epoch's later markers. */

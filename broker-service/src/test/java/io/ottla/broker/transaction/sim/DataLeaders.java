@@ -40,6 +40,7 @@ final class DataLeaders {
   private static final long TIMEOUT_MS = 100;
 
   private final World world;
+  private final History history;
   private final Supplier<SimTransactionCoordinators> coordinators;
   private final List<SimPartition> partitions = new ArrayList<>();
   private final Map<SimReplica, VerifiedAppends> verifiers = new HashMap<>();
@@ -53,6 +54,7 @@ final class DataLeaders {
   /** Creates the partitions. All but the first are compacted. */
   DataLeaders(World world, History history, Supplier<SimTransactionCoordinators> coordinators) {
     this.world = world;
+    this.history = history;
     this.coordinators = coordinators;
     LogConfig config = new LogConfig(world.plan.segmentBytes(), 200, new AppendLimits(250, 3_600_000));
     for (int number = 0; number < PARTITIONS; number++) {
@@ -138,7 +140,7 @@ final class DataLeaders {
 
   private void produce(SimBatch batch, SimReplica replica, @Nullable VerificationGuard guard,
       Consumer<Reply<Long>> respond) {
-    if (batch.transaction.superseded) {
+    if (batch.transaction.superseded && hasExpired(batch, replica)) {
       return;
     }
     long end = replica.log.logEndOffset();
@@ -148,6 +150,12 @@ final class DataLeaders {
     if (world.has(Bug.BATCH_ACKNOWLEDGED_BEFORE_COMMIT) && replica.log.logEndOffset() > end) {
       respond.accept(Reply.of(end));
     }
+  }
+
+  /** Returns whether the batch is committed, and its producer has since expired at the replica. */
+  private boolean hasExpired(SimBatch batch, SimReplica replica) {
+    return history.log(batch.partition).entries().stream().limit(replica.forgottenBelow(true))
+        .anyMatch(entry -> entry.value == batch.values.getFirst());
   }
 
   private ByteBuffer bytes(SimBatch batch, SimReplica replica) {

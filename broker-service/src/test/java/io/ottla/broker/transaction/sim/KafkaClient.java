@@ -1,7 +1,11 @@
 package io.ottla.broker.transaction.sim;
 
+import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.transaction.Participants;
 import io.ottla.broker.transaction.Producer;
+import io.ottla.broker.transaction.TransactionCoordinator;
+import io.ottla.broker.transaction.TransactionDescription;
+import io.ottla.broker.transaction.TransactionState;
 import io.ottla.broker.transaction.sim.Cluster.Step;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
@@ -151,7 +155,12 @@ final class KafkaClient {
         : done -> cluster.network.call(() -> transaction + " adds " + participants, cluster.attempts(),
             cluster.transactions
                 .endpoint(core -> core.clients().add(settings.id(), transaction.producer, participants, world.now())),
-            reply -> done.accept(reply.isOk()));
+            reply -> {
+              if (reply.isOk()) {
+                transaction.serial = reply.value();
+              }
+              done.accept(reply.isOk());
+            });
   }
 
   private Endpoint<Long> verification(SimTransaction transaction, Participants participants) {
@@ -170,18 +179,18 @@ final class KafkaClient {
 
   private void end(SimTransaction transaction, boolean commit, boolean complete) {
     boolean newEpoch = settings.bumpsEpoch() && !world.has(Bug.NO_EPOCH_BUMP);
-    Endpoint<Producer> request = cluster.transactions
-        .endpoint(core -> core.clients().end(settings.id(), transaction.producer, commit, newEpoch, world.now()));
-    Endpoint<Producer> unlessSuperseded = respond -> {
-      if (!transaction.superseded) {
-        request.serve(respond);
-      }
-    };
+    Endpoint<Producer> request = cluster.transactions.confirming(settings.id(), core -> transaction.superseded
+        && isOngoing(core)
+            ? new CoordinatorResult<>(new CoordinatorResult.Rejected<>(ErrorCode.NOT_COORDINATOR, "dropped"), 0, false)
+            : core.clients().end(settings.id(), transaction.producer, commit, newEpoch, world.now()));
     cluster.network.call(() -> transaction + (commit ? " commits" : " aborts"), cluster.attempts(),
-        commit ? transaction.committing(unlessSuperseded) : unlessSuperseded, reply -> {
+        commit ? transaction.committing(request) : request, reply -> {
           transaction.commitInvalid = commit && reply.error() == ErrorCode.INVALID_TXN_STATE;
           transaction.acknowledged = commit && reply.isOk();
-          committed |= transaction.acknowledged;
+          if (transaction.acknowledged) {
+            committed = true;
+            cluster.transactions.checkDecided(transaction);
+          }
           position = transaction.acknowledged && transaction.input != null ? transaction.input.to() : -1;
           // Without a new epoch, the sequence numbers of an incomplete transaction are unknown.
           if (reply.isOk() && (complete || newEpoch)) {
@@ -191,6 +200,11 @@ final class KafkaClient {
             recover();
           }
         });
+  }
+
+  private boolean isOngoing(TransactionCoordinator core) {
+    Reply<TransactionDescription> current = Coordinators.replyOf(core.describe(settings.id()));
+    return current.isOk() && current.value().state() == TransactionState.ONGOING;
   }
 
   private void recover() {

@@ -135,7 +135,7 @@ final class SimGroupCoordinators extends Coordinators<GroupCoordinator> {
         Reply<EndWatch> since = world.has(Bug.GROUP_IGNORES_END_DURING_VERIFICATION) ? watch(instance) : watch;
         if (!serial.isOk() || !since.isOk()) {
           respond.accept((serial.isOk() ? since : serial).asRejection());
-        } else if (!transaction.superseded) {
+        } else if (!(transaction.superseded && serial.value() > transaction.serial)) {
           VerifiedTransaction verified =
               new VerifiedTransaction(transaction.producer.id(), serial.value(), since.value());
           execute(instance, core -> stage(core, transaction, verified), respond);

@@ -165,6 +165,14 @@ final class SimPartition {
     }
   }
 
+  /** Moves the leadership, as a reassignment does. The old leader keeps its lease, but gets no metadata for a while. */
+  void replaceLeader() {
+    if (state.isr().size() == BROKERS.size()) {
+      leader().deafUntilMs = world.nowMs() + world.about(Network.MAX_DELAY_MS);
+      removeFromIsr(leader());
+    }
+  }
+
   void replaceDisk() {
     if (state.isr().size() == BROKERS.size()) {
       SimReplica old = world.anyOf(replicas);

@@ -26,10 +26,12 @@ final class SimTransaction {
   boolean commitInvalid;
   boolean acknowledged;
   /**
-   * Whether a client of the old protocol has started its next transaction in the same epoch. That protocol cannot tell
-   * the two apart, so the simulation drops the delayed batches, offsets and ends of this one.
+   * Whether a client of the old protocol has started its next transaction in the same epoch. The simulation drops a
+   * delayed request of this one only if that protocol gives a broker no means to tell the two apart.
    */
   boolean superseded;
+  /** The serial number that the coordinator has returned to a client of the old protocol. */
+  long serial;
 
   /** The offsets {@code [from, to)} of an input partition. */
   record Input(int partition, long from, long to) {}

@@ -15,6 +15,7 @@ import io.ottla.broker.transaction.TransactionMemory;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
   private final Network network;
   private final DataLeaders leaders;
   private final SimGroupCoordinators groups;
+  /** The highest serial that any coordinator has decided, and the highest whose markers it has sent, by producer id. */
+  private final Map<Long, Long> decided = new HashMap<>();
+  private final Map<Long, Long> ended = new HashMap<>();
   private long producerIds;
   /** The epoch of the only broker that runs atomic writes at the moment. */
   private long server = 1;
@@ -64,11 +68,37 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
 
   @Override
   TransactionCoordinator load(Leadership leadership, StateLog log) {
-    TransactionCoordinator core = load(leadership, log, replay(leadership));
+    TransactionCoordinator core = load(leadership,
+        world.has(Bug.COORDINATOR_TRUSTS_ITS_LEASE) ? withoutConfirmations(leadership, log) : log, replay(leadership));
     if (world.has(Bug.PREPARED_TRANSACTIONS_NOT_RESUMED)) {
       core.takeDecisions();
     }
     return core;
+  }
+
+  /** Returns a log that omits the record of a confirmation while the broker has its lease. */
+  private static StateLog withoutConfirmations(Leadership leadership, StateLog log) {
+    return new StateLog() {
+      private long endOffset = leadership.start();
+
+      @Override
+      public long append(List<StateRecord> records) {
+        if (!isConfirmation(records) || !leadership.isCertain()) {
+          endOffset = log.append(records);
+        }
+        return endOffset;
+      }
+
+      @Override
+      public long highWatermark() {
+        return log.highWatermark();
+      }
+    };
+  }
+
+  /** No id expires during a run, so only a confirmation has a tombstone. */
+  private static boolean isConfirmation(List<StateRecord> records) {
+    return records.getFirst().value() == null;
   }
 
   private TransactionCoordinator load(Leadership leadership, StateLog log, List<StateRecord> records) {
@@ -103,12 +133,24 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
     });
   }
 
-  /** Returns a coordinator that lacks the last records of its log, and cannot append yet. */
+  /** Like {@link #endpoint}. If the injected bug omits the confirmation, the result depends only on the id's record. */
+  <A> Endpoint<A> confirming(String id, Function<TransactionCoordinator, CoordinatorResult<A>> operation) {
+    return endpoint(core -> {
+      CoordinatorResult<A> result = operation.apply(core);
+      return world.has(Bug.COORDINATOR_TRUSTS_ITS_LEASE) && !result.appended()
+          ? new CoordinatorResult<>(result.result(), core.describe(id).offset(), false) : result;
+    });
+  }
+
+  /** Returns a coordinator that lacks the last records of its log, confirms nothing, and cannot append yet. */
   private TransactionCoordinator partlyLoaded(Leadership leadership) {
     List<StateRecord> records = replay(leadership);
     return load(leadership, new StateLog() {
       @Override
       public long append(List<StateRecord> more) {
+        if (isConfirmation(more)) {
+          return leadership.start();
+        }
         throw ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.exception("The coordinator is loading.");
       }
 
@@ -121,15 +163,32 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
 
   /** Returns the request of a leader or a group coordinator that verifies, or adds, its part in a transaction. */
   Endpoint<Long> verification(String id, Producer producer, Participants participants, boolean add) {
-    return respond -> network.call(() -> (add ? "add " : "verify ") + producer + " " + participants, 3,
-        endpoint(core -> add ? core.clients().add(id, producer, participants, world.now())
-            : core.clients().verify(id, producer, participants)),
+    Endpoint<Long> request = confirming(id, core -> add ? core.clients().add(id, producer, participants, world.now())
+        : core.clients().verify(id, producer, participants));
+    Endpoint<Long> checked = respond -> {
+      long endedSerial = ended.getOrDefault(producer.id(), 0L);
+      request.serve(reply -> {
+        if (reply.isOk() && reply.value() <= endedSerial) {
+          world.report(Anomaly.STALE_VERIFICATION, producer + " is verified with the ended serial " + reply.value());
+        }
+        respond.accept(reply);
+      });
+    };
+    return respond -> network.call(() -> (add ? "add " : "verify ") + producer + " " + participants, 3, checked,
         respond);
+  }
+
+  /** Checks an acknowledged commit immediately, because the producer's next commit could hide that it had no effect. */
+  void checkDecided(SimTransaction transaction) {
+    if (transaction.serial > decided.getOrDefault(transaction.producer.id(), 0L)) {
+      world.report(Anomaly.UNDECIDED_COMMIT, transaction + " is acknowledged, but is still ongoing");
+    }
   }
 
   /** Returns the request of a leader that confirms a marker. */
   Endpoint<TransactionDescription> description(String id) {
-    return respond -> network.call(() -> "describe " + id, 3, endpoint(core -> core.describe(id)), respond);
+    return respond -> network.call(() -> "describe " + id, 3,
+        confirming(id, core -> core.confirm(core.describe(id))), respond);
   }
 
   private void tick(Instance<TransactionCoordinator> instance) {
@@ -139,6 +198,7 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
 
   private void sendMarkers(Instance<TransactionCoordinator> instance) {
     for (Decision decision : instance.core().takeDecisions()) {
+      decided.merge(decision.marker().producerId(), decision.marker().serial(), Math::max);
       if (world.fault(5)) {
         world.after(world.random.nextInt(8), partition::failOver);
       }
@@ -153,6 +213,7 @@ final class SimTransactionCoordinators extends Coordinators<TransactionCoordinat
   }
 
   private void sendMarkers(Instance<TransactionCoordinator> instance, Decision decision) {
+    ended.merge(decision.marker().producerId(), decision.marker().serial(), Math::max);
     Participants participants = decision.participants();
     AtomicInteger left = new AtomicInteger(participants.partitions().size() + participants.groups().size());
     Runnable written = () -> {

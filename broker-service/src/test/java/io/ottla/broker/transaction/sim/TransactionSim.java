@@ -74,6 +74,9 @@ final class TransactionSim {
     duringFaults(world.plan.faultMs(), this::injectFault);
     duringFaults(25, this::maintain);
     duringFaults(world.plan.faultMs(), this::dropProducers);
+    if (world.chance(30)) { // in these runs, one partition forgets most markers before the producer's next batch
+      duringFaults(3, () -> cluster.leaders.partitions().get(1).replicas().forEach(SimReplica::expireProducers));
+    }
   }
 
   private void duringFaults(int meanMs, Runnable action) {
@@ -90,7 +93,7 @@ final class TransactionSim {
     world.<Runnable>anyOf(List.of(partition::failOver, partition::failOver, partition::stall, partition::stall,
         partition::restart, partition::restart, partition::restart, partition::isolateLeader, partition::replaceDisk,
         cluster.transactions::replaceServer, this::abortAsOperator, this::loseMarkers, this::loseMarkers,
-        this::repeatMarkers)).run();
+        this::repeatMarkers, partition::replaceLeader, cluster.transactions.partition::replaceLeader)).run();
   }
 
   private void abortAsOperator() {

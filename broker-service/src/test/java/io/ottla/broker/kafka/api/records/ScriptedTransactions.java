@@ -51,7 +51,7 @@ final class ScriptedTransactions implements TransactionGateway {
     return (A) switch (call) {
       case TransactionCall.Join _ -> 1L;
       case TransactionCall.Abort _ -> true;
-      case TransactionCall.Describe(String id) -> known.stream().filter(one -> one.id().equals(id)).findFirst()
+      case TransactionCall.Describe(String id, _) -> known.stream().filter(one -> one.id().equals(id)).findFirst()
           .orElseThrow(() -> ErrorCode.TRANSACTIONAL_ID_NOT_FOUND.exception("unknown"));
       default -> new Producer(7, (short) 9);
     };
@@ -67,6 +67,11 @@ final class ScriptedTransactions implements TransactionGateway {
     failIfScripted();
     onListed.run();
     return known.stream().filter(one -> !onlyOpen || one.state().isOpen()).toList();
+  }
+
+  @Override
+  public List<TransactionDescription> listOpenConfirmed() {
+    return list(true);
   }
 
   @Override
