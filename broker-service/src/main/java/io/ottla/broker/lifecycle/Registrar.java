@@ -4,6 +4,7 @@ import io.ottla.common.config.Durability;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
@@ -109,7 +110,9 @@ public final class Registrar {
       RestartClass restartClass, SortedMap<String, FeatureRange> features) {
     return new RegisterBrokerRequest(clusterId, session.brokerId(), incarnation,
         directories.stream().map(StartedDirectory::id).toList(), endpoints(), config.broker().rack(),
-        previousEpoch(directories), restartClass, config.broker().durability().settingValue(), features);
+        previousEpoch(directories), restartClass, config.broker().durability().settingValue(), features,
+        directories.stream().flatMap(directory -> directory.manifest().replicas().stream())
+            .map(TopicIdPartition::topicId).distinct().sorted().toList());
   }
 
   void accepted(List<StartedDirectory> directories, @Nullable String clusterId, RestartClass restartClass,

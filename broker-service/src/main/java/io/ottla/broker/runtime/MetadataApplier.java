@@ -11,7 +11,9 @@ import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicaInvariantException;
 import io.ottla.broker.replica.Transition;
 import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +84,7 @@ public final class MetadataApplier implements MetadataListener {
 
   @Override
   public synchronized void onDelta(MetadataDelta delta) {
+    requireSameCluster(delta);
     image = delta.image();
     long registration = session.brokerEpoch();
     if (registration == BrokerSession.NO_EPOCH || delta.image().index() < registration) {
@@ -91,6 +95,23 @@ public final class MetadataApplier implements MetadataListener {
       reconcile(delta.image());
     } else if (!delta.isEmpty()) {
       applyDelta(delta);
+    }
+  }
+
+  /**
+   * Stops the broker before it deletes topics because of a snapshot that lacks its registration. Controllers that have
+   * bootstrapped again under the same cluster id can send such a snapshot before they reject a heartbeat.
+   */
+  private void requireSameCluster(MetadataDelta delta) {
+    if (delta.deletedTopics().isEmpty()) {
+      return;
+    }
+    Optional<UUID> own = delta.before().broker(session.brokerId())
+        .filter(broker -> broker.brokerEpoch() == session.brokerEpoch()).map(BrokerRegistration::incarnationId);
+    if (own.isPresent()
+        && !own.equals(delta.image().broker(session.brokerId()).map(BrokerRegistration::incarnationId))) {
+      throw ErrorCode.STALE_BROKER_EPOCH.exception("The metadata at index " + delta.image().index()
+          + " no longer has this broker's registration, so its topic deletions are not applied. Restart the broker.");
     }
   }
 

@@ -95,6 +95,13 @@ final class BrokerControl {
               + " empty directories. Restore their metadata directories or, if the broker's data is no longer needed,"
               + " start it with empty log.dirs.");
     }
+    if (holdsOnlyUnknownData(image, command)) {
+      return rejection(image, ErrorCode.INVALID_CLUSTER_ID,
+          "Broker " + command.brokerId() + " has replicas, but the controllers of cluster " + settings.clusterId()
+              + " know none of its topics and none of its log directories. They have probably bootstrapped a new"
+              + " cluster from empty directories. Restore their metadata directories or, if the broker's data is no"
+              + " longer needed, start it with empty log.dirs.");
+    }
     if (command.brokerId() < 0 || command.directoryIds().isEmpty() || command.endpoints().isEmpty()
         || new HashSet<>(command.directoryIds()).size() != command.directoryIds().size()) {
       return rejection(image, ErrorCode.INVALID_REQUEST,
@@ -121,6 +128,17 @@ final class BrokerControl {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns whether nothing links the broker's replicas to this cluster. Topic ids and directory ids are random, so a
+   * cluster that was bootstrapped again shares none with its predecessor. A broker that returns after it was
+   * decommissioned, or with an earlier disk, has unknown directories but known topics.
+   */
+  private static boolean holdsOnlyUnknownData(MetadataImage image, RegisterBrokerCommand command) {
+    return !command.topicIds().isEmpty() && command.topicIds().stream().allMatch(id -> image.topic(id).isEmpty())
+        && image.brokers().values().stream().flatMap(broker -> broker.directoryIds().stream())
+            .noneMatch(command.directoryIds()::contains);
   }
 
   private static Optional<Decision<Registered>> rejection(MetadataImage image, ErrorCode code, String message) {

@@ -19,10 +19,19 @@ import org.jspecify.annotations.Nullable;
  * @param previousBrokerEpoch the last broker epoch in which the directories were used, or -1 for none
  * @param restartClass whether the broker's logs may have lost acknowledged records in the restart
  * @param durability the broker's durability mode (flush policy), which must equal the cluster's
+ * @param topicIds the topics of which the directories hold replicas
  */
 public record RegisterBrokerCommand(@Nullable String clusterId, int brokerId, UUID incarnationId,
     List<UUID> directoryIds, List<Endpoint> endpoints, @Nullable String rack, SortedMap<String, FeatureRange> features,
-    long previousBrokerEpoch, RestartClass restartClass, String durability) {
+    long previousBrokerEpoch, RestartClass restartClass, String durability, List<UUID> topicIds) {
+  /** Creates the request of a broker without replicas. */
+  public RegisterBrokerCommand(@Nullable String clusterId, int brokerId, UUID incarnationId, List<UUID> directoryIds,
+      List<Endpoint> endpoints, @Nullable String rack, SortedMap<String, FeatureRange> features,
+      long previousBrokerEpoch, RestartClass restartClass, String durability) {
+    this(clusterId, brokerId, incarnationId, directoryIds, endpoints, rack, features, previousBrokerEpoch, restartClass,
+        durability, List.of());
+  }
+
   /** The response to a registration. The new broker epoch is the index of the registration's log entry. */
   public record Registered(long brokerEpoch) {}
 }

@@ -560,4 +560,30 @@ class BrokerControlTest {
     assertThat(emptied.control.register(returning, emptied.nowMs).result()).isInstanceOfSatisfying(
         Decision.Rejected.class, rejected -> assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_CLUSTER_ID));
   }
+
+  @Test
+  void aBrokerWithReplicasNeedsAKnownTopicOrAKnownDirectoryEvenAfterAnEmptyBrokerHasJoined() {
+    TestCluster joined = TestCluster.withBrokers(1);
+    UUID known = joined.topic("t", List.of(List.of(1)));
+    UUID unknown = new UUID(3, 3);
+    UUID otherDisk = new UUID(4, 4);
+    joined.nowMs += 3_600_000;
+
+    for (int broker : List.of(1, 2)) {
+      assertThat(joined.control.register(holding(joined, broker, otherDisk, unknown), joined.nowMs).error())
+          .as("broker %d", broker).contains(ErrorCode.INVALID_CLUSTER_ID);
+    }
+    assertThat(joined.run(joined.control.register(holding(joined, 2, otherDisk, unknown, known), joined.nowMs)).error())
+        .as("a decommissioned broker returns").isEmpty();
+    joined.nowMs += 3_600_000;
+    assertThat(joined.control.register(holding(joined, 2, otherDisk, unknown), joined.nowMs).error())
+        .as("the broker's topics were deleted in its absence").isEmpty();
+  }
+
+  private static RegisterBrokerCommand holding(TestCluster cluster, int broker, UUID directory, UUID... topics) {
+    RegisterBrokerCommand empty = cluster.registration(broker, 1, RestartClass.CLEAN, directory);
+    return new RegisterBrokerCommand(empty.clusterId(), broker, empty.incarnationId(), empty.directoryIds(),
+        empty.endpoints(), empty.rack(), empty.features(), 1, empty.restartClass(), empty.durability(),
+        List.of(topics));
+  }
 }

@@ -17,8 +17,17 @@ import org.jspecify.annotations.Nullable;
  * @param restartClass whether the broker's logs may have lost acknowledged records in the restart
  * @param durability the broker's durability mode (flush policy), which must equal the cluster's
  * @param features the supported levels by feature name; null if the broker's version predates feature levels
+ * @param topicIds the topics of which the directories hold replicas; null from release 0.2, which ignores this field
  */
 public record RegisterBrokerRequest(@Nullable String clusterId, int brokerId, UUID incarnationId,
     List<UUID> directoryIds,
     List<EndpointWire> endpoints, @Nullable String rack, long previousBrokerEpoch, RestartClass restartClass,
-    String durability, @Nullable Map<String, FeatureRange> features) {}
+    String durability, @Nullable Map<String, FeatureRange> features, @Nullable List<UUID> topicIds) {
+  /** Creates the request of a broker without replicas. */
+  public RegisterBrokerRequest(@Nullable String clusterId, int brokerId, UUID incarnationId, List<UUID> directoryIds,
+      List<EndpointWire> endpoints, @Nullable String rack, long previousBrokerEpoch, RestartClass restartClass,
+      String durability, @Nullable Map<String, FeatureRange> features) {
+    this(clusterId, brokerId, incarnationId, directoryIds, endpoints, rack, previousBrokerEpoch, restartClass,
+        durability, features, List.of());
+  }
+}

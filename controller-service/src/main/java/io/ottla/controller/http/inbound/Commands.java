@@ -39,7 +39,8 @@ final class Commands {
     return new RegisterBrokerCommand(request.clusterId(), id(request.brokerId()),
         present(request.incarnationId(), "incarnationId"), present(request.directoryIds(), "directoryIds"), endpoints,
         request.rack(), features, request.previousBrokerEpoch(),
-        present(request.restartClass(), "restartClass"), present(request.durability(), "durability"));
+        present(request.restartClass(), "restartClass"), present(request.durability(), "durability"),
+        request.topicIds() == null ? List.of() : present(request.topicIds(), "topicIds"));
   }
 
   static HeartbeatCommand heartbeat(HeartbeatRequest request) {
