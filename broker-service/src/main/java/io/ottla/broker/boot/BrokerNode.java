@@ -36,6 +36,7 @@ import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
@@ -53,6 +54,7 @@ import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.AppendLimits;
@@ -189,7 +191,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS), config.idempotency().minWindowMs(),
         clock::millis, () -> now().earliestMs());
     LogBudget budget = new LogBudget(heap.account(HeapShare.SEGMENTS), clock::millis).withGuards(guards)
-        .withProducers(producerBudget());
+        .withProducers(producerBudget()).withSearches(LargeBatchMemory.of(memory, MemoryUse.READ));
     LogConfig logConfig = new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(),
         AppendLimits.DEFAULT).within(budget);
     LogDirectories directories = new LogDirectories(clusterId, config.nodeId(), random, logConfig,

@@ -25,6 +25,7 @@ import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.metrics.SchemaMetrics;
 import io.ottla.broker.metrics.TrafficRecorder;
+import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
@@ -36,6 +37,7 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
@@ -144,14 +146,16 @@ public class BrokerWiring {
   @Bean
   ClusterRecordGateway recordGateway(BrokerNode node, BrokerView view, StreamLoop peers,
       MonotonicClock clock,
-      NodeConfig config, PartitionMetrics metrics, SchemaValidator schemas, ProducerIdManager producerIds) {
+      NodeConfig config, PartitionMetrics metrics, SchemaValidator schemas, ProducerIdManager producerIds,
+      MemoryBudget memory) {
     return new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
             node.aclEnforcer().toForward(callers)),
         clock,
         GatewayLimits.standard(config.broker().messageMaxBytes())
             .withProducerExpiry(config.broker().producerExpirationMs()),
-        producerIds, metrics::queued, peers.eventLoop(), schemas);
+        producerIds, metrics::queued, peers.eventLoop(), schemas,
+        LargeBatchMemory.of(memory, MemoryUse.READ));
   }
 
   @Bean

@@ -24,6 +24,7 @@ import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.SchemaCheck;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.Isolation;
+import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -40,9 +41,9 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.MalformedBatchException;
-import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
@@ -80,13 +81,15 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final ProducerIdSource producerIds;
   private final LongConsumer queued;
   private final SchemaValidator schemas;
+  private final RecordMemory lookups;
   private final Map<TopicIdPartition, PartitionBatcher> batchers;
 
   /** Creates a gateway with its own cache of compiled schemas. */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers, MonotonicClock clock, GatewayLimits limits,
       ProducerIdSource producerIds, LongConsumer queued, EventLoop loop) {
-    this(view, local, peers, clock, limits, producerIds, queued, loop, SchemaValidator.withoutMetrics());
+    this(view, local, peers, clock, limits, producerIds, queued, loop, SchemaValidator.withoutMetrics(),
+        RecordMemory.UNLIMITED);
   }
 
   /**
@@ -96,11 +99,13 @@ public final class ClusterRecordGateway implements RecordGateway {
    * @param producerIds the source of the producer ids that make batch retries idempotent
    * @param queued receives each batch's queue time in nanoseconds
    * @param loop the event loop that sends small batches
+   * @param lookups the memory for the large batches that lookups by timestamp read
    */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers,
       MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, EventLoop loop,
-      SchemaValidator schemas) {
+      SchemaValidator schemas, RecordMemory lookups) {
+    this.lookups = lookups;
     this.schemas = schemas;
     this.sender = new BatchSender(loop);
     this.view = view;
@@ -115,6 +120,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   private ClusterRecordGateway(ClusterRecordGateway shared, List<Caller> callers) {
+    this.lookups = shared.lookups;
     this.sender = shared.sender;
     this.view = shared.view;
     this.router = shared.router.forCallers(callers);
@@ -332,11 +338,11 @@ public final class ClusterRecordGateway implements RecordGateway {
     OffsetSpec from = new OffsetSpec.AtTime(timestamp);
     while (true) {
       ReadOutcome.Ok found = firstBatch(topic, partition, from);
-      List<Record> records = new ArrayList<>(1);
-      visit(found, one -> !records.add(one.record()));
-      if (!records.isEmpty()) {
-        return new OffsetLookup(PartitionOffsets.of(found), records.getFirst().offset(),
-            records.getFirst().timestamp());
+      List<OffsetLookup> first = new ArrayList<>(1);
+      visit(found, lookups,
+          one -> !first.add(new OffsetLookup(PartitionOffsets.of(found), one.offset(), one.timestamp())));
+      if (!first.isEmpty()) {
+        return first.getFirst();
       }
       if (!found.batches().hasRemaining() || clock.millis() > skipUntilMs) {
         return new OffsetLookup(PartitionOffsets.of(found), found.nextOffset(), null);
@@ -384,7 +390,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       HeldMemory memory) {
     RecordPage page = new RecordPage(command.maxBytes(), command.maxRecords(), memory);
     long[] firstOmitted = {-1};
-    visit(found, record -> {
+    visit(found, LargeBatchMemory.of(memory), record -> {
       boolean taken = page.add(record);
       firstOmitted[0] = taken ? -1 : record.offset();
       return taken;
@@ -394,20 +400,20 @@ public final class ClusterRecordGateway implements RecordGateway {
         PartitionOffsets.of(found), topicId);
   }
 
-  public static void visit(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
+  public static void visit(ReadOutcome.Ok found, RecordMemory memory, Predicate<RecordCursor> visitor) {
     if (RecordBatches.anyCompressed(found.batches())) {
       DECOMPRESSION.run(() -> {
-        decode(found, visitor);
+        decode(found, memory, visitor);
         return true;
       });
     } else {
-      decode(found, visitor);
+      decode(found, memory, visitor);
     }
   }
 
-  private static void decode(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
+  private static void decode(ReadOutcome.Ok found, RecordMemory memory, Predicate<RecordCursor> visitor) {
     try {
-      RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), visitor);
+      RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), memory, visitor);
     } catch (MalformedBatchException e) {
       throw corruptedInTransit(found);
     }

@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.producer.ProducerBudget;
+import io.ottla.common.record.RecordMemory;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -23,6 +24,7 @@ public final class LogBudget {
   private final HeapAccount segments;
   private final ProducerBudget producers;
   private final GuardBudget guards;
+  private final RecordMemory searches;
   private final @Nullable LongSupplier clockMs;
   private final AtomicInteger logs = new AtomicInteger();
 
@@ -32,25 +34,35 @@ public final class LogBudget {
    * @param clockMs the broker's monotonic clock
    */
   public LogBudget(HeapAccount segments, @Nullable LongSupplier clockMs) {
-    this(segments, ProducerBudget.unlimited(), GuardBudget.unlimited(), clockMs);
+    this(segments, ProducerBudget.unlimited(), GuardBudget.unlimited(), RecordMemory.UNLIMITED, clockMs);
   }
 
-  private LogBudget(HeapAccount segments, ProducerBudget producers, GuardBudget guards,
+  private LogBudget(HeapAccount segments, ProducerBudget producers, GuardBudget guards, RecordMemory searches,
       @Nullable LongSupplier clockMs) {
     this.segments = segments;
     this.producers = producers;
     this.guards = guards;
+    this.searches = searches;
     this.clockMs = clockMs;
   }
 
   /** Returns a budget with the same limits, and with this budget for idempotency keys and producer sessions. */
   public LogBudget withGuards(GuardBudget newGuards) {
-    return new LogBudget(segments, producers, newGuards, clockMs);
+    return new LogBudget(segments, producers, newGuards, searches, clockMs);
   }
 
   /** Returns a budget with the same limits, and with this budget for producer state. */
   public LogBudget withProducers(ProducerBudget newProducers) {
-    return new LogBudget(segments, newProducers, guards, clockMs);
+    return new LogBudget(segments, newProducers, guards, searches, clockMs);
+  }
+
+  /** Returns a budget with the same limits, and with this memory for the large batches that timestamp searches read. */
+  public LogBudget withSearches(RecordMemory newSearches) {
+    return new LogBudget(segments, producers, guards, newSearches, clockMs);
+  }
+
+  RecordMemory searches() {
+    return searches;
   }
 
   public GuardBudget guards() {

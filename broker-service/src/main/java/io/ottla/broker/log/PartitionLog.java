@@ -447,13 +447,13 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
    */
   public Optional<OffsetAtTimestamp> offsetForTimestamp(long timestamp, long upTo) {
     return segments.reading("cannot look up timestamp " + timestamp,
-        snapshot -> TimestampSearch.find(snapshot, timestamp, upTo));
+        snapshot -> TimestampSearch.find(snapshot, timestamp, upTo, config().budget().searches()));
   }
 
   /** Returns the first of the records below {@code upTo} that have the largest timestamp, or empty if there is none. */
   public Optional<OffsetAtTimestamp> offsetOfMaxTimestamp(long upTo) {
     return segments.reading("cannot look up the largest timestamp",
-        snapshot -> TimestampSearch.findLargest(snapshot, upTo));
+        snapshot -> TimestampSearch.findLargest(snapshot, upTo, config().budget().searches()));
   }
 
   /**

@@ -7,11 +7,17 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.cleaner.CleaningStatus;
+import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.config.CleanerSettings;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.time.TimeInterval;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class LogCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
   private static final String WORK = "cleaning";
+  private static final long MEMORY_RETRY_MS = 100;
 
   private final Supplier<? extends Collection<LocalReplica>> replicas;
   private final Shared shared;
@@ -57,13 +64,15 @@ public final class LogCleaner implements AutoCloseable {
   public static final class Shared {
     private final CleanerSettings settings;
     private final HeapAccount memory;
+    private final RecordMemory records;
     private final long maxBytes;
     private final CleanerThrottle throttle;
     private final IntSupplier metadataLevel;
 
-    public Shared(CleanerSettings settings, HeapAccount memory, IntSupplier metadataLevel) {
+    public Shared(CleanerSettings settings, HeapAccount memory, MemoryBudget requests, IntSupplier metadataLevel) {
       this.settings = settings;
       this.memory = memory;
+      this.records = LargeBatchMemory.of(requests, MemoryUse.REPLICATION);
       this.maxBytes = Objects.requireNonNullElse(settings.dedupeBufferBytes(), memory.maximum());
       this.throttle = new CleanerThrottle(Objects.requireNonNullElse(settings.maxBytesPerSecond(), Double.MAX_VALUE));
       this.metadataLevel = metadataLevel;
@@ -144,7 +153,7 @@ public final class LogCleaner implements AutoCloseable {
         return true;
       });
       CleaningLimits limits = new CleaningLimits(shared.memory, shared.maxBytes, random.nextLong(),
-          shared.replicasDetectRemovals(), this::throttle);
+          shared.replicasDetectRemovals(), this::throttle, this::reserve);
       Cleaning.begin(log, replica.highWatermark(), now, limits).ifPresent(cleaning -> {
         try (cleaning) {
           clean(replica, cleaning);
@@ -177,6 +186,20 @@ public final class LogCleaner implements AutoCloseable {
     partialPasses.add(cleaning.isPartial() ? 1 : 0);
     LOG.info("event=log_cleaned partition={} topic={} upTo={} bytesFreed={}", replica.id(), replica.topic(),
         cleaning.endOffset(), freed);
+  }
+
+  /** Waits for the memory of a large batch, but not for longer than the back-off, because other logs may be due. */
+  private Runnable reserve(long bytes) {
+    for (long waitedMs = MEMORY_RETRY_MS;; waitedMs += MEMORY_RETRY_MS) {
+      try {
+        return shared.records.reserve(bytes);
+      } catch (OttlaException e) {
+        if (waitedMs > shared.settings.backoffMs() || !thread.pause(MEMORY_RETRY_MS)) {
+          throw ErrorCode.BUSY.exception("A compressed batch needs " + bytes + " bytes of the memory for requests, "
+              + "which are not free. The cleaner retries; if this persists, raise the heap.");
+        }
+      }
+    }
   }
 
   /** Sleeps as long as needed to stay within the I/O rate limit. Returns false if the cleaner has been closed. */

@@ -5,6 +5,7 @@ import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.record.TimestampRules;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -53,9 +54,11 @@ public record AssignedTimestamp(long ms, boolean toAll) {
       // No record of the original had a timestamp, so all of them received the same one.
       return new AssignedTimestamp(BatchFormat.maxTimestamp(header, 0), false);
     }
-    int missing = first(sent).read(AssignedTimestamp::firstWithoutTime);
+    // A leader adds timestamps only to records that take at most a twentieth of its heap.
+    int missing = first(sent).read(RecordMemory.UNLIMITED, AssignedTimestamp::firstWithoutTime);
     return missing < 0 ? null
-        : first(stored.get()).<@Nullable AssignedTimestamp, RuntimeException>read(cursor -> timeAt(cursor, missing));
+        : first(stored.get()).<@Nullable AssignedTimestamp, RuntimeException>read(RecordMemory.UNLIMITED,
+            cursor -> timeAt(cursor, missing));
   }
 
   private static @Nullable AssignedTimestamp timeAt(RecordCursor cursor, int offsetDelta) {

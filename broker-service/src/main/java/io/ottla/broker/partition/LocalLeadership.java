@@ -11,6 +11,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.RecordMemory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ final class LocalLeadership implements Leadership {
         if (found.isEmpty()) {
           throw leadershipEnded();
         }
-        RecordBatches.visit(batches, offset, start, record -> {
+        RecordBatches.visit(batches, offset, start, RecordMemory.UNLIMITED, record -> {
           reader.accept(record.record());
           return true;
         });

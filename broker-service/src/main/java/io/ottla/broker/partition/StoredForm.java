@@ -4,6 +4,7 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.Compression;
@@ -13,10 +14,7 @@ import java.nio.ByteBuffer;
 
 /** Validates a batch that a client has built and converts it to the topic's format, within the request's memory. */
 final class StoredForm {
-  /**
-   * Limits the sum of the compressed and the uncompressed size. The cleaner and reads over HTTP need about twice that
-   * sum, which must fit into a heap like this one.
-   */
+  /** Limits the sum of the compressed and the uncompressed size during the conversion. */
   private static final double MAX_SHARE_OF_HOLDING = 0.6;
   /** Adding timestamps needs the decompressed records, a copy of each value, and a buffer that grows by doubling. */
   private static final int COPIES_TO_ADD_TIMESTAMPS = 6;
@@ -36,16 +34,34 @@ final class StoredForm {
       stored = convert(sent, config, Expansion.upTo(Expansion.MAX_BYTES), nowMs);
     } else {
       long before = memory.bytes();
+      Expansion charged = expansion(sent, config, memory);
+      int[] largeBytes = {0};
       try {
-        stored = convert(sent, config, expansion(sent, config, memory), nowMs);
+        stored = convert(sent, config, new Expansion(charged.maxBytes(), bytes -> {
+          charged.reserve().accept(bytes);
+          largeBytes[0] = bytes;
+        }), nowMs);
       } finally {
         memory.tryHold(before);
+      }
+      if (largeBytes[0] > 0 && BatchFormat.compression(stored) != Compression.NONE) {
+        requireCompactable(largeBytes[0], stored.remaining(), memory);
       }
     }
     if (stored != sent) {
       memory.add(stored.remaining());
     }
     return stored;
+  }
+
+  /** Applies to every topic, because its cleanup policy can change. Reading a batch needs less than compacting it. */
+  private static void requireCompactable(int uncompressedBytes, int storedBytes, HeldMemory memory) {
+    long needed = BatchCleaning.rewriteBytes(uncompressedBytes, storedBytes);
+    if (needed > LargeBatchMemory.limit(memory)) {
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The batch expands from " + storedBytes + " to "
+          + uncompressedBytes + " bytes, so processing it takes " + needed + " bytes of memory, but the limit is "
+          + LargeBatchMemory.limit(memory) + "; send smaller batches or raise the broker's heap size");
+    }
   }
 
   private static ByteBuffer convert(ByteBuffer sent, LogConfig config, Expansion expansion, long nowMs) {

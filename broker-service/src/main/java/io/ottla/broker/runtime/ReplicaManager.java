@@ -161,7 +161,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.producerCleanup =
         dirs.stream().map(dir -> new ProducerCleanup(producerBudget, this::hosted, () -> hostedIn(dir))).toList();
     LogCleaner.Shared cleaning =
-        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), () -> metadata.image().level());
+        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), () -> metadata.image().level());
     this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), cleaning)).toList();
   }
 

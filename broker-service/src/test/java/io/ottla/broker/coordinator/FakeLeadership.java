@@ -5,6 +5,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.RecordMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ final class FakeLeadership implements Leadership {
     if (over) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "over");
     }
-    RecordBatches.visit(batch, 0, Long.MAX_VALUE,
+    RecordBatches.visit(batch, 0, Long.MAX_VALUE, RecordMemory.UNLIMITED,
         one -> log.add(new Record(log.size(), one.timestamp(), one.key(), one.value(), one.headers())));
     return log.size();
   }

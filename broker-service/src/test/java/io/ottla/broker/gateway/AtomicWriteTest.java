@@ -31,6 +31,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.time.Duration;
@@ -90,8 +91,8 @@ class AtomicWriteTest {
     forwardedFor.add(callers);
     return peer;
   }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), OptionalLong::empty, _ -> {}, EventLoop.NONE,
-      new SchemaValidator((topic, records) -> rejectedBySchema.merge(topic, records, Integer::sum)))
-      .atomicWrites(transactions);
+      new SchemaValidator((topic, records) -> rejectedBySchema.merge(topic, records, Integer::sum)),
+      RecordMemory.UNLIMITED).atomicWrites(transactions);
 
   private final GroupGateway groups = new GroupGateway() {
     @Override

@@ -12,6 +12,7 @@ import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.time.TimeInterval;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ class CompactionScaleTest {
 
   private Cleaning begin(HeapAccount memory, long seed) {
     return Cleaning.begin(log, log.logEndOffset(), TimeInterval.exactly(Batches.NOW),
-        new CleaningLimits(memory, Long.MAX_VALUE, seed, true, _ -> true)).orElseThrow();
+        new CleaningLimits(memory, Long.MAX_VALUE, seed, true, _ -> true, RecordMemory.UNLIMITED)).orElseThrow();
   }
 
   private static void complete(Cleaning cleaning) {

@@ -13,6 +13,7 @@ import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.text.ChecksummedText;
 import io.ottla.common.time.TimeInterval;
@@ -92,7 +93,8 @@ class MarkerCompactionTest {
   private void pass(long highWatermark, long nowMs) {
     Cleaning.rollIfOverdue(log, highWatermark, nowMs);
     Cleaning cleaning = Cleaning.begin(log, highWatermark, TimeInterval.exactly(nowMs),
-        new CleaningLimits(HeapAccount.unlimited(), memoryBytes, 0x5DEECE66D1234567L, removesMarkers, _ -> true))
+        new CleaningLimits(HeapAccount.unlimited(), memoryBytes, 0x5DEECE66D1234567L, removesMarkers, _ -> true,
+            RecordMemory.UNLIMITED))
         .orElseThrow();
     while (cleaning.hasNext()) {
       assertThat(cleaning.swap(cleaning.next().orElseThrow())).isTrue();

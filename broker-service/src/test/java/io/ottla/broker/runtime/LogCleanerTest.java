@@ -7,6 +7,7 @@ import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.log.Compaction;
+import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.TransactionalLogs;
@@ -14,9 +15,12 @@ import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.maintenance.LogCleaner;
 import io.ottla.common.config.CleanerSettings;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
 import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.replica.FetchRequest;
@@ -41,6 +45,7 @@ class LogCleanerTest {
   private final MetadataLog metadata = MetadataLog.withBrokers(2);
   private final UUID topic = metadata.create("t", 1, 1, 2);
   private final HeapAccount memory = HeapAccount.fixed(1 << 20);
+  private final MemoryBudget budget = new MemoryBudget(128 << 20);
   private TestHost leader;
   private PartitionLog log;
   private long aheadMs;
@@ -72,7 +77,7 @@ class LogCleanerTest {
       }
     };
     return new LogCleaner(leader.manager::hosted, clock, new LogCleaner.Shared(
-        new CleanerSettings(null, null, 5_000, Long.MAX_VALUE), memory, () -> MetadataLevel.RELEASE_0_3));
+        new CleanerSettings(null, null, 1, Long.MAX_VALUE), memory, budget, () -> MetadataLevel.RELEASE_0_3));
   }
 
   private CompletableFuture<List<FetchResponse.Partition>> fetch(long offset, @Nullable Long knownHorizon, int waitMs) {
@@ -116,5 +121,26 @@ class LogCleanerTest {
         .extracting(CleanerStats::passes, CleanerStats::awaitingReplicas, CleanerStats::uncompactedBytes)
         .containsExactly(2L, 0, 0L);
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aLargeCompressedBatchIsCompactedOnlyWhenTheMemoryForItsRewriteIsFree() throws Exception {
+    LogConfig config = log.config();
+    log.updateConfig(LogConfigs.with(new LogConfig(config.segmentBytes(), config.indexIntervalBytes(),
+        new AppendLimits(18 << 20, AppendLimits.DEFAULT.times(), true)), new Compaction(0.5, 1_000, 0)));
+    log.appendAsLeader(Batches.keyed(Compression.ZSTD, Batches.NOW, "c=1", "c=" + "x".repeat(17 << 20)), 0,
+        Batches.NOW);
+    log.segments().roll();
+    fetch(5, 0L, 0).get();
+    LogCleaner cleaner = cleaner();
+    try (HeldMemory clients = budget.open(MemoryUse.PRODUCE)) {
+      clients.hold(budget.largestHolding() - (20 << 20)); // leaves enough to read the batch, but not to rewrite it
+      cleaner.cleanDueLogs();
+      assertThat(cleaner.stats().passes()).isZero();
+      assertThat(log.hasFailed()).isFalse();
+    }
+    cleaner.cleanDueLogs();
+    assertThat(TransactionalLogs.readCommitted(log, 0, 5, 1 << 20).keySet()).containsExactly(1L, 2L, 4L);
+    assertThat(budget.used(MemoryUse.REPLICATION)).isZero();
   }
 }

@@ -28,6 +28,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.time.MonotonicClock;
 import java.io.IOException;
@@ -162,7 +163,8 @@ public final class SingleBroker implements AutoCloseable {
     PartitionService leader = new Faulty();
     return new ClusterRecordGateway(view, () -> leader, (_, _) -> leader, MonotonicClock.system(),
         new GatewayLimits(2, 100_000, 5_000), () -> OptionalLong.of(producerIds.getAndIncrement()), _ -> {},
-        EventLoop.NONE, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)));
+        EventLoop.NONE, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)),
+        RecordMemory.UNLIMITED);
   }
 
   public List<String> values(int partition) {

@@ -152,13 +152,15 @@ public final class BatchBuilder {
    * Returns the batch like {@link #build()}, but hands over the builder's own buffer to avoid a copy, and resets the
    * builder.
    *
-   * @param compression the codec for the records; they stay uncompressed if compression would make the batch larger
+   * @param compression the codec for the records; they stay uncompressed if compression would make the batch larger,
+   *     or if the batch is larger than {@link Expansion#USUAL_BYTES}
    */
   public ByteBuffer finish(Compression compression) {
     ByteBuffer plain = batch(buffer);
     buffer = NOTHING;
     reset();
-    return compression == Compression.NONE ? plain : BatchCompression.recompress(plain, compression);
+    return compression == Compression.NONE || plain.remaining() > Expansion.USUAL_BYTES ? plain
+        : BatchCompression.recompress(plain, compression);
   }
 
   /** Like {@link #build()}, but compresses the records unless that would make the batch larger. */

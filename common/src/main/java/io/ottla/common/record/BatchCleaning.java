@@ -113,8 +113,23 @@ public final class BatchCleaning {
    * @param guard the marker to store in the first retained record, or null for none
    */
   public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs, @Nullable WriteGuard guard) {
-    return batch.read(cursor -> BatchCompression.recompress(uncompressed(batch, cursor, kept, deleteHorizonMs, guard),
-        batch.compression()));
+    return retained(batch, kept, deleteHorizonMs, guard, RecordMemory.UNLIMITED);
+  }
+
+  /** Like {@link #retained(RecordBatch, BitSet, long, WriteGuard)}, and reserves the memory for large records. */
+  public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs, @Nullable WriteGuard guard,
+      RecordMemory memory) {
+    int stored = batch.sizeInBytes();
+    return batch.read(bytes -> memory.reserve(rewriteBytes(bytes - stored, stored)), cursor -> BatchCompression
+        .recompress(uncompressed(batch, cursor, kept, deleteHorizonMs, guard), batch.compression()));
+  }
+
+  /**
+   * Returns the estimated peak memory for rewriting a compressed batch: the records and their copy, the stored batch,
+   * and an output buffer that grows by doubling.
+   */
+  public static long rewriteBytes(long uncompressedBytes, long storedBytes) {
+    return 2 * uncompressedBytes + 4 * storedBytes;
   }
 
   private static ByteBuffer uncompressed(RecordBatch batch, RecordCursor cursor, BitSet kept, long deleteHorizonMs,

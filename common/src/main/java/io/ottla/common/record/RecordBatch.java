@@ -125,18 +125,26 @@ public final class RecordBatch implements Iterable<Record> {
   }
 
   /**
-   * Passes a cursor to the reader, for callers that have reserved no memory for the decompressed records. In the whole
-   * process, only one such batch at a time expands beyond {@link Expansion#USUAL_BYTES}.
+   * Passes a cursor to the reader. If the records expand beyond {@link Expansion#USUAL_BYTES}, the sum of their
+   * compressed and uncompressed size is reserved first. In the whole process, only one such batch is read at a time.
    *
    * @throws MalformedBatchException if the batch is compressed and cannot be decompressed
    */
-  public <T extends @Nullable Object, E extends Exception> T read(Reader<T, E> reader) throws E {
+  public <T extends @Nullable Object, E extends Exception> T read(RecordMemory memory, Reader<T, E> reader) throws E {
     RecordCursor usual;
     try {
       usual = cursor(Expansion.USUAL);
     } catch (RecordsTooLargeException e) {
-      synchronized (LARGE_RECORDS) {
-        return reader.read(cursor());
+      ByteBuffer stored = buffer.slice(at + BatchFormat.RECORDS, sizeInBytes() - BatchFormat.RECORDS);
+      // The reservation may wait, so it is made outside the lock.
+      Runnable release =
+          memory.reserve((long) RecordCodec.size(compression(), stored, Expansion.MAX_BYTES) + sizeInBytes());
+      try {
+        synchronized (LARGE_RECORDS) {
+          return reader.read(cursor());
+        }
+      } finally {
+        release.run();
       }
     }
     return reader.read(usual);

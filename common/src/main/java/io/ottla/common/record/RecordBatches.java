@@ -76,14 +76,15 @@ public final class RecordBatches {
    */
   public static List<Record> records(ByteBuffer buffer, long fromOffset, long toOffset) {
     List<Record> records = new ArrayList<>();
-    visit(buffer, fromOffset, toOffset, cursor -> records.add(cursor.record()));
+    visit(buffer, fromOffset, toOffset, RecordMemory.UNLIMITED, cursor -> records.add(cursor.record()));
     return records;
   }
 
   /** Passes the records with offsets in {@code [fromOffset, toOffset)} to the visitor, until it returns false. */
-  public static void visit(ByteBuffer buffer, long fromOffset, long toOffset, Predicate<RecordCursor> visitor) {
+  public static void visit(ByteBuffer buffer, long fromOffset, long toOffset, RecordMemory memory,
+      Predicate<RecordCursor> visitor) {
     for (RecordBatch batch : verified(buffer)) {
-      if (!batch.isControl() && !batch.read(cursor -> visit(cursor, fromOffset, toOffset, visitor))) {
+      if (!batch.isControl() && !batch.read(memory, cursor -> visit(cursor, fromOffset, toOffset, visitor))) {
         return;
       }
     }

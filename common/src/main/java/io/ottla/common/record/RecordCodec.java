@@ -63,9 +63,7 @@ final class RecordCodec {
         throw e;
       }
     }
-    int limit = expansion.maxBytes();
-    int size = decode(type, compressed,
-        source -> type == Compression.SNAPPY ? SnappyFrames.size(source, limit) : size(open(type, source), limit));
+    int size = size(type, compressed, expansion.maxBytes());
     expansion.reserve().accept(size);
     return decode(type, compressed, source -> type == Compression.SNAPPY ? SnappyFrames.decompress(source, size, size)
         : readAll(open(type, source), size, size));
@@ -106,6 +104,12 @@ final class RecordCodec {
       case UNKNOWN -> throw new MalformedBatchException("the batch has an unknown compression code");
       case NONE, SNAPPY -> throw new IllegalArgumentException(type + " is not read as a stream");
     };
+  }
+
+  /** Returns the uncompressed size without allocating it. Fails like {@link #decompress}. */
+  static int size(Compression type, ByteBuffer compressed, int limit) {
+    return decode(type, compressed,
+        source -> type == Compression.SNAPPY ? SnappyFrames.size(source, limit) : size(open(type, source), limit));
   }
 
   private static int size(InputStream in, int limit) throws IOException {

@@ -30,7 +30,7 @@ class PackedRecordsTest {
       batch.add(one.timestamp(), one.key(), one.value(), one.headers());
     }
     PackedRecords.Builder builder = new PackedRecords.Builder();
-    RecordBatches.visit(batch.build(), 0, records.size(), cursor -> {
+    RecordBatches.visit(batch.build(), 0, records.size(), RecordMemory.UNLIMITED, cursor -> {
       builder.add(cursor, cursor.headers());
       return true;
     });

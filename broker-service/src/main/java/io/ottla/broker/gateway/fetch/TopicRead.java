@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.Futures;
 import io.ottla.broker.gateway.LeaderRouter;
 import io.ottla.broker.gateway.LeaderWaits;
+import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -269,7 +270,7 @@ public final class TopicRead {
   private void take(PartitionRead read, ReadOutcome.Ok found) {
     int before = page.count();
     long[] firstOmitted = {-1};
-    ClusterRecordGateway.visit(found, record -> {
+    ClusterRecordGateway.visit(found, LargeBatchMemory.of(memory), record -> {
       boolean taken = page.add(record);
       firstOmitted[0] = taken ? -1 : record.offset();
       return taken;

@@ -7,6 +7,7 @@ import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordCursor;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.time.TimeInterval;
 import java.io.IOException;
@@ -28,6 +29,7 @@ final class RecordFilter {
   private final AbortedBatches aborted;
   private final ProducerHistory producers;
   private final RetainedTransactions transactions;
+  private final RecordMemory memory;
   private final boolean removesMarkers;
   private final long logStartOffset;
   private final long removalHorizon;
@@ -44,6 +46,7 @@ final class RecordFilter {
     this.aborted = new AbortedBatches(log);
     this.producers = new ProducerHistory(log, highWatermark);
     this.transactions = new RetainedTransactions(limits.hashSeed());
+    this.memory = limits.records();
     this.removesMarkers = limits.removesMarkers();
     this.logStartOffset = scope.view().logStartOffset();
     this.removalHorizon = log.removalHorizon();
@@ -64,7 +67,7 @@ final class RecordFilter {
   void cover(RecordBatch batch) throws IOException {
     producers.add(batch);
     if (!batch.isControl() && !aborted.contains(batch)) {
-      batch.read(cursor -> {
+      batch.read(memory, cursor -> {
         while (cursor.next()) {
           byte[] key = cursor.key();
           if (key != null && cursor.offset() >= endOffset) {
@@ -128,12 +131,12 @@ final class RecordFilter {
     }
     long horizon = tombstones ? awaitExpiry(batch) : batch.deleteHorizonMs().orElse(-1);
     boolean unchanged = kept.cardinality() == batch.count() && horizon == batch.deleteHorizonMs().orElse(-1);
-    return unchanged && !guardObsolete ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon, guard);
+    return unchanged && !guardObsolete ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon, guard, memory);
   }
 
   /** Sets a bit in {@code kept} for each record to retain, and returns whether any retained record is a tombstone. */
   private boolean select(RecordBatch batch, BitSet kept) throws IOException {
-    return batch.read(cursor -> select(cursor, isExpired(batch), kept));
+    return batch.read(memory, cursor -> select(cursor, isExpired(batch), kept));
   }
 
   private boolean select(RecordCursor cursor, boolean tombstonesExpired, BitSet kept) throws IOException {

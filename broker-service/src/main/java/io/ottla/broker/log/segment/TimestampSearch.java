@@ -5,6 +5,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.RecordMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -20,12 +21,13 @@ public final class TimestampSearch {
   }
 
   /** Implements {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} on an invalid batch. */
-  public static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo) throws IOException {
+  public static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo, RecordMemory memory)
+      throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());
     Segment[] segments = view.segments();
     for (int i = 0; i < segments.length && segments[i].baseOffset() < limit; i++) {
       if (segments[i].largestTimestamp() >= timestamp) {
-        OffsetAtTimestamp found = findIn(segments[i], view.sizeOf(i), timestamp, view.logStartOffset(), limit);
+        OffsetAtTimestamp found = findIn(segments[i], view.sizeOf(i), timestamp, view.logStartOffset(), limit, memory);
         if (found != null) {
           return Optional.of(found);
         }
@@ -38,7 +40,8 @@ public final class TimestampSearch {
    * Returns the first of the records below {@code upTo} that have the largest timestamp. A segment's largest timestamp
    * can belong to a deleted or uncommitted record, so it is only the upper bound of a binary search over timestamps.
    */
-  public static Optional<OffsetAtTimestamp> findLargest(LogView view, long upTo) throws IOException {
+  public static Optional<OffsetAtTimestamp> findLargest(LogView view, long upTo, RecordMemory memory)
+      throws IOException {
     long high = Segment.NO_TIMESTAMP;
     for (Segment segment : view.segments()) {
       high = Math.max(high, segment.largestTimestamp());
@@ -46,7 +49,7 @@ public final class TimestampSearch {
     Optional<OffsetAtTimestamp> largest = Optional.empty();
     long low = Segment.NO_TIMESTAMP;
     for (long probe = high; low < high; probe = high - ((high - low - 1) >>> 1)) {
-      Optional<OffsetAtTimestamp> found = find(view, probe, upTo);
+      Optional<OffsetAtTimestamp> found = find(view, probe, upTo, memory);
       if (found.isPresent()) {
         largest = found;
         low = found.get().timestamp();
@@ -58,12 +61,12 @@ public final class TimestampSearch {
   }
 
   private static @Nullable OffsetAtTimestamp findIn(Segment segment, int size, long timestamp,
-      long from, long limit) throws IOException {
+      long from, long limit, RecordMemory memory) throws IOException {
     BatchWalk walk = segment.walkToTimestamp(timestamp, size);
     boolean more = walk.size() > 0;
     while (more && walk.baseOffset() < limit) {
       if (walk.hasData() && walk.maxTimestamp() >= timestamp && walk.lastOffset() >= from) {
-        OffsetAtTimestamp found = findIn(read(segment, walk), timestamp, from, limit);
+        OffsetAtTimestamp found = findIn(read(segment, walk), timestamp, from, limit, memory);
         if (found != null) {
           return found;
         }
@@ -77,8 +80,8 @@ public final class TimestampSearch {
   }
 
   private static @Nullable OffsetAtTimestamp findIn(RecordBatch batch, long timestamp,
-      long from, long limit) {
-    return batch.<@Nullable OffsetAtTimestamp, RuntimeException>read(cursor -> {
+      long from, long limit, RecordMemory memory) {
+    return batch.<@Nullable OffsetAtTimestamp, RuntimeException>read(memory, cursor -> {
       while (cursor.next() && cursor.offset() < limit) {
         if (cursor.timestamp() >= timestamp && cursor.offset() >= from) {
           return new OffsetAtTimestamp(cursor.offset(), cursor.timestamp(), batch.partitionLeaderEpoch());

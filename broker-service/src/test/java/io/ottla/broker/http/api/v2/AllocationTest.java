@@ -37,6 +37,7 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.RecordMemory;
 import io.ottla.common.time.MonotonicClock;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -171,7 +172,7 @@ class AllocationTest {
       expect(209, "take out", () -> RecordBatches.records(stored, 0, RECORDS));
       expect(230, "pack", () -> {
         PackedRecords.Builder page = new PackedRecords.Builder();
-        RecordBatches.visit(stored, 0, RECORDS, cursor -> {
+        RecordBatches.visit(stored, 0, RECORDS, RecordMemory.UNLIMITED, cursor -> {
           page.add(cursor, cursor.headers());
           return true;
         });

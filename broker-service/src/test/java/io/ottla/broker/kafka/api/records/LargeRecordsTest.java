@@ -3,7 +3,10 @@ package io.ottla.broker.kafka.api.records;
 import static io.ottla.broker.kafka.api.records.TestClient.error;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.gateway.fetch.RecordPage;
+import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -12,8 +15,10 @@ import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Expansion;
+import io.ottla.common.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -106,7 +111,7 @@ class LargeRecordsTest {
 
   @Test
   void theCompressedSizeCountsTowardsTheLimitOfTheHeap() {
-    client.memory = new MemoryBudget(48 << 20).open(MemoryUse.PRODUCE);
+    client.memory = new MemoryBudget(68 << 20).open(MemoryUse.PRODUCE);
     byte[] value = new byte[17 << 20];
     ByteBuffer compressible = batch(value);
     byte[] noise = new byte[8 << 20];
@@ -141,5 +146,28 @@ class LargeRecordsTest {
     assertThat(produce(large)).isEqualTo(Errors.NONE);
     client.memory = new MemoryBudget(32 << 20).open(MemoryUse.PRODUCE);
     assertThat(client.produce("t", large).errorMessage()).endsWith("raise the broker's heap size");
+  }
+
+  @Test
+  void aReadReservesTheDecompressedRecordsAndSucceedsWithASmallerBudgetThanTheLeaderHad() {
+    ByteBuffer large = batch(Compression.ZSTD, "b", LARGE);
+    MemoryBudget small = new MemoryBudget(42 << 20);
+    try (HeldMemory read = small.open(MemoryUse.READ); HeldMemory other = small.open(MemoryUse.PRODUCE)) {
+      RecordPage page = new RecordPage(1, 1, read);
+      other.hold(small.largestHolding() - (1 << 20));
+      assertThatThrownBy(() -> RecordBatches.visit(large, 0, 1, LargeBatchMemory.of(read), _ -> true))
+          .hasMessage(HeldMemory.busy().getMessage());
+      other.hold(0);
+      RecordBatches.visit(large, 0, 1, LargeBatchMemory.of(read), page::add);
+      assertThat(page.records().size()).isOne();
+      assertThat(read.bytes()).as("only the page stays reserved").isLessThan(LIMIT);
+    }
+  }
+
+  @Test
+  void aBrokerDoesNotCompressALargeBatchThatItBuilds() {
+    BatchBuilder builder = new BatchBuilder(100);
+    builder.add(TestBroker.NOW, null, LARGE.getBytes(UTF_8), List.of());
+    assertThat(BatchFormat.compression(builder.finish(Compression.ZSTD))).isEqualTo(Compression.NONE);
   }
 }
