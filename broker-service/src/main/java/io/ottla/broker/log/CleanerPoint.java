@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 public final class CleanerPoint {
   private static final String FILE = "cleaner-checkpoint";
   private static final String KIND = "cleaner";
-  /** Version 0.2 writes and reads only the first line. */
+  /** The lines that every later version writes. Version 0.2 writes and reads only the first line. */
   private static final int LINES = 6;
 
   private final CheckpointDirectory directory;
@@ -42,8 +42,9 @@ public final class CleanerPoint {
     List<String> lines = ChecksummedText.decode(KIND, directory.readCheckpoint(FILE));
     if (lines != null) {
       long[] values = lines.stream().mapToLong(Long::parseLong).toArray();
-      point.state = values.length < LINES ? new State(values[0], 0, 0, PendingRemovals.NONE)
-          : new State(values[0], values[1], values[2], new PendingRemovals(values[3], values[4], values[5], null, -1));
+      point.state = values.length < LINES ? new State(values[0], 0, 0, PendingRemovals.NONE.withOldMarkers())
+          : new State(values[0], values[1], values[2],
+              new PendingRemovals(values[3], values[4], values[5], null, -1, values.length > LINES && values[6] == 1));
       point.changeLater(point.state.upTo(logEndOffset));
     }
     return point;
@@ -123,7 +124,8 @@ public final class CleanerPoint {
       PendingRemovals pending = next.pending();
       directory.writeCheckpoint(FILE,
           ChecksummedText.encode(KIND, LongStream.of(next.offset(), next.resolvedOffset(), next.removalHorizon(),
-              pending.expiryMs(), pending.expiryOffset(), pending.producerId()).mapToObj(Long::toString).toList()));
+              pending.expiryMs(), pending.expiryOffset(), pending.producerId(), pending.oldMarkers() ? 1 : 0)
+              .mapToObj(Long::toString).toList()));
       state = next;
       unsaved = false;
     }

@@ -12,20 +12,27 @@ import org.jspecify.annotations.Nullable;
  * @param producerId the last producer for which a header or marker was retained, or -1
  * @param guard the last request marker that was retained without its records, or null
  * @param guardOffset the base offset of that request marker's batch
+ * @param oldMarkers whether the log may have transaction markers that were retained only because the version or the
+ *     metadata level did not permit their removal
  */
 public record PendingRemovals(long expiryMs, long expiryOffset, long producerId, @Nullable WriteGuard guard,
-    long guardOffset) {
-  public static final PendingRemovals NONE = new PendingRemovals(-1, -1, -1, null, -1);
+    long guardOffset, boolean oldMarkers) {
+  public static final PendingRemovals NONE = new PendingRemovals(-1, -1, -1, null, -1, false);
 
   public PendingRemovals withExpiry(long deleteHorizonMs, long offset) {
-    return new PendingRemovals(Math.max(expiryMs, deleteHorizonMs), offset, producerId, guard, guardOffset);
+    return new PendingRemovals(Math.max(expiryMs, deleteHorizonMs), offset, producerId, guard, guardOffset,
+        oldMarkers);
   }
 
   public PendingRemovals withProducer(long id) {
-    return new PendingRemovals(expiryMs, expiryOffset, id, guard, guardOffset);
+    return new PendingRemovals(expiryMs, expiryOffset, id, guard, guardOffset, oldMarkers);
   }
 
   public PendingRemovals withGuard(WriteGuard last, long offset) {
-    return new PendingRemovals(expiryMs, expiryOffset, producerId, last, offset);
+    return new PendingRemovals(expiryMs, expiryOffset, producerId, last, offset, oldMarkers);
+  }
+
+  public PendingRemovals withOldMarkers() {
+    return new PendingRemovals(expiryMs, expiryOffset, producerId, guard, guardOffset, true);
   }
 }

@@ -139,7 +139,9 @@ public final class LogCleaner implements AutoCloseable {
     long absenceMs = shared.replicasDetectRemovals() ? shared.settings.absentReplicaTimeoutMs() : Long.MAX_VALUE;
     replica.maintain(WORK, () -> replica.advanceRemovalHorizon(absenceMs));
     replica.maintain(WORK, () -> checks.put(replica, new Check(replica,
-        CleaningStatus.of(replica.log(), replica.highWatermark(), clock.now().earliestMs()), clock.millis())));
+        CleaningStatus.of(replica.log(), replica.highWatermark(), clock.now().earliestMs(),
+            shared.replicasDetectRemovals()),
+        clock.millis())));
   }
 
   /** Runs one compaction pass. Copies records outside the replica's lock, and takes the lock to swap in segments. */

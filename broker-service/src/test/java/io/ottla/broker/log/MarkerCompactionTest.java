@@ -83,7 +83,7 @@ class MarkerCompactionTest {
   }
 
   private CleaningStatus status(long nowMs) {
-    return CleaningStatus.of(log, log.logEndOffset(), nowMs);
+    return CleaningStatus.of(log, log.logEndOffset(), nowMs, removesMarkers);
   }
 
   private void pass(long nowMs) {
@@ -200,7 +200,7 @@ class MarkerCompactionTest {
     pass(NOW);
     assertThat(log.advanceRemovalHorizon(2)).isTrue();
     assertThat(ChecksummedText.decode("cleaner", directory().readCheckpoint("cleaner-checkpoint")))
-        .containsExactly("2", "2", "2", "-1", "-1", "-1");
+        .containsExactly("2", "2", "2", "-1", "-1", "-1", "0");
   }
 
   @Test
@@ -356,5 +356,28 @@ class MarkerCompactionTest {
     plain(NOW, "b=1");
     assertThat(cleaning.swap(group)).isFalse();
     assertThat(committed()).containsExactly("a=1", "a=2", "b=1");
+  }
+
+  @Test
+  void markersThatAnEarlierVersionOrLevelRetainedAreRemovedWithoutAWrite() throws IOException {
+    for (boolean version02 : List.of(true, false)) {
+      create();
+      removesMarkers = false;
+      transaction("a=1", true);
+      transaction("a=2", true);
+      log.segments().roll();
+      drain(NOW);
+      if (version02) {
+        directory().writeCheckpoint("cleaner-checkpoint", ChecksummedText.encode("cleaner", List.of("4")));
+      }
+      restart();
+      assertThat(drain(NOW)).isZero();
+
+      removesMarkers = true;
+      assertThat(drain(NOW)).isOne();
+      assertThat(drain(NOW + RETENTION_MS)).isOne();
+      assertThat(TransactionalLogs.markers(log)).containsExactly(3L);
+      assertThat(committed()).containsExactly("a=2");
+    }
   }
 }

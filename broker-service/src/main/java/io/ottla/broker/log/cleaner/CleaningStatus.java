@@ -29,8 +29,17 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
   /** A batch that has not been compacted, and the index of its segment. */
   private record DirtyBatch(int segment, long offset, long timestamp) {}
 
-  /** Computes the status of a log. May read batch headers, concurrently with changes to the log. */
+  /** Computes the status of a log, without regard to {@link PendingRemovals#oldMarkers}. */
   public static CleaningStatus of(PartitionLog log, long highWatermark, long nowMs) {
+    return of(log, highWatermark, nowMs, false);
+  }
+
+  /**
+   * Computes the status of a log. May read batch headers, concurrently with changes to the log.
+   *
+   * @param removesMarkers whether all replicas support the removal of transaction markers
+   */
+  public static CleaningStatus of(PartitionLog log, long highWatermark, long nowMs, boolean removesMarkers) {
     Compaction compaction = log.config().compaction();
     if (compaction == null) {
       return NONE;
@@ -38,11 +47,11 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
     return log.segments().reading("cannot check whether compaction is due",
         view -> view.segments().length == 0 ? NONE // the log is being reset
             : of(log, compaction, CleaningScope.of(view, compaction, log.cleaned().offset(),
-                log.lastStableOffset(highWatermark), nowMs), nowMs));
+                log.lastStableOffset(highWatermark), nowMs), nowMs, removesMarkers));
   }
 
-  private static CleaningStatus of(PartitionLog log, Compaction compaction, CleaningScope scope, long nowMs)
-      throws IOException {
+  private static CleaningStatus of(PartitionLog log, Compaction compaction, CleaningScope scope, long nowMs,
+      boolean removesMarkers) throws IOException {
     long overdueMs = 0;
     boolean rollDue = false;
     DirtyBatch first = compaction.hasMaxLag() ? firstDirty(scope, scope.firstDirtyOffset()) : null;
@@ -61,7 +70,8 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
     boolean awaitsReplicas = expired && pending.expiryOffset() >= log.removalHorizon();
     double ratio = scope.dirtyRatio();
     boolean due = (ratio > 0 && ratio >= compaction.minDirtyRatio())
-        || (scope.endIndex() > 0 && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending)));
+        || (scope.endIndex() > 0 && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending)
+            || (removesMarkers && pending.oldMarkers())));
     return new CleaningStatus(overdueMs > 0 || rollDue ? 1 : due ? ratio : -1, scope.dirtyBytes(), overdueMs, rollDue,
         awaitsReplicas);
   }

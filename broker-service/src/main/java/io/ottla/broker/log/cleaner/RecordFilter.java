@@ -98,7 +98,11 @@ final class RecordFilter {
 
   /** As in KIP-534, a marker gets its delete horizon when the last record of its transaction is gone. */
   private @Nullable ByteBuffer filterMarker(RecordBatch marker) {
-    if (transactions.end(marker.producerId()) || !removesMarkers) {
+    if (transactions.end(marker.producerId())) {
+      return marker.bytes();
+    }
+    if (!removesMarkers) {
+      pending = pending.withOldMarkers();
       return marker.bytes();
     }
     if (!isExpired(marker)) {
