@@ -37,13 +37,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The log cleaner, which compacts logs in the background, starting with the highest dirty ratio. Every replica compacts
- * its own log. Each log directory has its own cleaner with one platform thread, so a hung disk stops only that cleaner.
- * The cleaners share the broker's key memory and I/O rate.
+ * its own log. Each log directory has its own cleaners with one platform thread each, so a hung disk stops only those
+ * cleaners. The cleaners share the broker's key memory and I/O rate.
  */
 public final class LogCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
   private static final String WORK = "cleaning";
   private static final long MEMORY_RETRY_MS = 100;
+  /**
+   * The key memory that a directory needs for each of its threads, which a heap of 256 MiB provides. A thread also
+   * decompresses batches outside the heap plan, so the heap must grow with the number of threads.
+   */
+  private static final long KEY_BYTES_PER_THREAD = 16 << 20;
 
   private final Supplier<? extends Collection<LocalReplica>> replicas;
   private final Shared shared;
@@ -82,6 +87,21 @@ public final class LogCleaner implements AutoCloseable {
       }
     }
 
+    /** Returns the number of cleaners for each log directory, and logs a warning if it is below the setting. */
+    public int threads() {
+      if (!settings.enabled()) {
+        LOG.warn("event=log_cleaner_disabled remedy=\"remove log.cleaner.enable=false, or compacted topics, including "
+            + "the internal ones, grow without limit\"");
+        return 0;
+      }
+      int threads = Math.clamp(memory.maximum() / KEY_BYTES_PER_THREAD, 1, settings.threads());
+      if (threads < settings.threads()) {
+        LOG.warn("event=cleaner_threads_capped configured={} effective={} remedy=\"raise the heap, or lower "
+            + "log.cleaner.threads\"", settings.threads(), threads);
+      }
+      return threads;
+    }
+
     /** Returns whether every replica resets its log if it has missed the removal of a tombstone or marker. */
     private boolean replicasDetectRemovals() {
       return metadataLevel.getAsInt() >= MetadataLevel.RELEASE_0_3;
@@ -93,6 +113,19 @@ public final class LogCleaner implements AutoCloseable {
     this.clock = clock;
     this.shared = shared;
     this.checkedAtMs = clock.millis();
+  }
+
+  /** Creates the cleaners of one log directory. Each replica belongs to one of them, by its partition id. */
+  public static List<LogCleaner> of(Supplier<? extends Collection<LocalReplica>> replicas, int threads,
+      BrokerClock clock, Shared shared) {
+    List<LogCleaner> cleaners = new ArrayList<>();
+    for (int i = 0; i < threads; i++) {
+      int own = i;
+      cleaners.add(new LogCleaner(
+          () -> replicas.get().stream().filter(one -> Math.floorMod(one.id().hashCode(), threads) == own).toList(),
+          clock, shared));
+    }
+    return cleaners;
   }
 
   public void start() {

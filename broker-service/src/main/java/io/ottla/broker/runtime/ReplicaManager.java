@@ -162,7 +162,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         dirs.stream().map(dir -> new ProducerCleanup(producerBudget, this::hosted, () -> hostedIn(dir))).toList();
     LogCleaner.Shared cleaning =
         new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), () -> metadata.image().level());
-    this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), cleaning)).toList();
+    int cleanersPerDir = cleaning.threads();
+    this.cleaners = dirs.stream()
+        .flatMap(dir -> LogCleaner.of(() -> hostedIn(dir), cleanersPerDir, parts.clock(), cleaning).stream()).toList();
   }
 
   private Workers threads(Parts parts, boolean sync) {

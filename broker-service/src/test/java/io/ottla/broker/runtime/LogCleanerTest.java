@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.heap.HeapAccount;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.log.Compaction;
@@ -69,15 +72,22 @@ class LogCleanerTest {
     leader.close();
   }
 
-  private LogCleaner cleaner() {
-    BrokerClock clock = new BrokerClock(() -> aheadMs, () -> Batches.NOW + aheadMs, List.of()) {
+  private BrokerClock clock() {
+    return new BrokerClock(() -> aheadMs, () -> Batches.NOW + aheadMs, List.of()) {
       @Override
       public TimeInterval now() {
         return TimeInterval.exactly(Batches.NOW + aheadMs);
       }
     };
-    return new LogCleaner(leader.manager::hosted, clock, new LogCleaner.Shared(
-        new CleanerSettings(null, null, 1, Long.MAX_VALUE), memory, budget, () -> MetadataLevel.RELEASE_0_3));
+  }
+
+  private LogCleaner.Shared shared(boolean enabled, int threads, HeapAccount keys) {
+    return new LogCleaner.Shared(new CleanerSettings(enabled, threads, null, null, 1, Long.MAX_VALUE), keys, budget,
+        () -> MetadataLevel.RELEASE_0_3);
+  }
+
+  private LogCleaner cleaner() {
+    return new LogCleaner(leader.manager::hosted, clock(), shared(true, 1, memory));
   }
 
   private CompletableFuture<List<FetchResponse.Partition>> fetch(long offset, @Nullable Long knownHorizon, int waitMs) {
@@ -142,5 +152,20 @@ class LogCleanerTest {
     cleaner.cleanDueLogs();
     assertThat(TransactionalLogs.readCommitted(log, 0, 5, 1 << 20).keySet()).containsExactly(1L, 2L, 4L);
     assertThat(budget.used(MemoryUse.REPLICATION)).isZero();
+  }
+
+  @Test
+  void theSettingsAndTheHeapDecideTheNumberOfCleanersAndEachLogHasOne() {
+    HeapAccount ofOneGib = new HeapLedger(new HeapPlan(1 << 30)).account(HeapShare.COMPACTION);
+    assertThat(shared(false, 3, ofOneGib).threads()).isZero();
+    assertThat(shared(true, 3, ofOneGib).threads()).isEqualTo(3);
+    assertThat(shared(true, 9, ofOneGib).threads()).isEqualTo(4);
+    assertThat(shared(true, 9, memory).threads()).isOne();
+
+    List<LogCleaner> cleaners = LogCleaner.of(leader.manager::hosted, 3, clock(), shared(true, 3, memory));
+    cleaners.forEach(LogCleaner::cleanDueLogs);
+    aheadMs = 10_000;
+    cleaners.reversed().forEach(LogCleaner::cleanDueLogs);
+    assertThat(cleaners).map(cleaner -> cleaner.stats().passes()).containsExactlyInAnyOrder(0L, 0L, 2L);
   }
 }

@@ -10,6 +10,14 @@ import org.springframework.boot.context.properties.bind.Name;
 // @formatter:off: as in NodeConfig
 /** The settings of the log cleaner. */
 public record CleanerSettings(
+    @Name("log.cleaner.enable") @DefaultValue("true")
+    @Doc("Whether this broker compacts its logs. If false, compacted topics, including the internal ones, grow "
+        + "without limit.")
+    boolean enabled,
+    @Name("log.cleaner.threads") @DefaultValue("1") @Positive(message = "must be between 1 and 2147483647")
+    @Doc("The number of compaction threads for each log directory. The broker uses at most one for every 256 MiB of "
+        + "heap, and logs a warning if that is fewer.")
+    int threads,
     @Name("log.cleaner.dedupe.buffer.size") @Min(value = 1_048_576, message = "must be at least {value}")
     @Doc("The memory in bytes for the key maps of all compaction passes together. A key takes about 27 bytes. "
         + "Defaults to 1/16 of the heap, which is also the upper limit.")

@@ -32,7 +32,7 @@ final class SettingAdvice {
       new Rule("num\\..*threads.*|num\\.replica\\.fetchers|socket\\..*buffer\\.bytes|queued\\.max\\..*",
           "Ottla sizes its threads and buffers automatically" + REMOVE),
       new Rule("(transaction|share\\.coordinator)\\..*|group\\.initial\\.rebalance\\.delay\\.ms"
-          + "|log\\.retention\\.check\\.interval\\.ms|log\\.cleaner\\.(enable|threads)",
+          + "|log\\.retention\\.check\\.interval\\.ms",
           "Ottla has no counterpart of this Kafka setting" + REMOVE));
 
   private record Rule(Pattern names, String advice) {
