@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.Sequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +112,7 @@ class ProducerPowerCutTest {
     ProducerEntry known = log.producer(producer);
     boolean bump = random.nextInt(15) == 0;
     int producerEpoch = known == null ? random.nextInt(3) : known.epoch() + (bump ? 1 : 0);
-    int sequence = known == null ? random.nextInt(50) : bump ? 0 : known.last().lastSequence() + 1;
+    int sequence = known == null ? random.nextInt(50) : bump ? 0 : Sequence.plus(known.lastSequence(), 1);
     String[] values = new String[1 + random.nextInt(3)];
     java.util.Arrays.setAll(values, i -> "v" + random.nextInt(1_000));
     ByteBuffer batch = Batches.produced(Batches.NOW + random.nextInt(1_000), producer, producerEpoch, sequence, values);
@@ -120,11 +122,13 @@ class ProducerPowerCutTest {
 
   private void truncate(PartitionLog log) {
     long to = log.logStartOffset() + random.nextInt((int) (log.logEndOffset() - log.logStartOffset()) + 1);
+    long base = to == log.logEndOffset() ? to : BatchFormat.baseOffset(log.read(to, 1, Long.MAX_VALUE).readFully(), 0);
+    openReset = base < log.logStartOffset() ? base : -1; // the log start offset is inside the truncated batch
     long end = log.truncateTo(to);
     written.removeIf(batch -> batch.firstOffset() >= end);
-    if (log.logStartOffset() == end) {
-      // The log may have begun inside the batch that went: then it begins anew.
-      written.removeIf(batch -> known(log).isEmpty());
+    if (openReset >= 0) {
+      written.clear();
+      openReset = -1;
     }
     if (log.latestEpoch() != epoch) {
       epoch++;
@@ -147,7 +151,7 @@ class ProducerPowerCutTest {
     openReset = -1;
     written.removeIf(batch -> batch.lastOffset() >= log.logEndOffset());
     Map<Long, ProducerEntry> known = known(log);
-    known.forEach((producer, entry) -> entry.batches().forEach(batch -> assertThat(written)
+    known.forEach((producer, entry) -> withoutFence(log, entry).forEach(batch -> assertThat(written)
         .as("%s: %s of producer %d was never written", log, batch, producer)
         .contains(new Written(producer, entry.epoch(), batch.firstSequence(),
             batch.lastSequence() - batch.firstSequence() + 1, batch.firstOffset()))));
@@ -156,8 +160,24 @@ class ProducerPowerCutTest {
       List<Written> own = written.stream().filter(batch -> batch.producer() == id).toList();
       if (!own.isEmpty() && own.getLast().firstOffset() >= log.logStartOffset()) {
         verifyLast(log, own, known.get(producer));
+      } else if (!own.isEmpty()) {
+        verifyDeleted(log, own.getLast(), known.get(producer));
       }
     }
+  }
+
+  /** Only a log with deleted batches can have a fence, which precedes the producer's batches. */
+  private static List<ProducerBatch> withoutFence(PartitionLog log, ProducerEntry entry) {
+    boolean fenced = log.logStartOffset() > 0 && entry.batches().getFirst().isFence();
+    return entry.batches().subList(fenced ? 1 : 0, entry.batches().size());
+  }
+
+  /** The log recognizes or rejects a retry of the producer's last batch, although that batch is deleted. */
+  private static void verifyDeleted(PartitionLog log, Written last, @Nullable ProducerEntry entry) {
+    assertThat(entry).as("%s forgot %s", log, last).isNotNull();
+    assertThat(entry.epoch() > last.epoch() || (entry.epoch() == last.epoch()
+        && !Sequence.isAfter(last.sequence() + last.records() - 1, entry.lastSequence())))
+        .as("%s would accept %s again with %s", log, last, entry).isTrue();
   }
 
   /** All of the last epoch's remembered batches that are still in the log. */

@@ -9,12 +9,14 @@ import io.ottla.broker.log.guard.SessionPage;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.log.producer.ProducerCursor;
+import io.ottla.broker.log.producer.ProducerSnapshots;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
 import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
@@ -30,6 +32,8 @@ import java.util.Random;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower that resets its log to its leader's log start offset learns the producers of the deleted batches. */
 class ProducerTransferTest {
@@ -39,7 +43,7 @@ class ProducerTransferTest {
   private static final int PRODUCERS = 35;
 
   private final ProducerFixture source = new ProducerFixture(CONFIG, 10_000);
-  private final PartitionLog leader = source.log();
+  private PartitionLog leader = source.log();
   private MemoryDisk disk = new MemoryDisk();
   private PartitionLog log = open();
   private FollowerReplica follower = follow();
@@ -383,6 +387,146 @@ class ProducerTransferTest {
     catchUp();
 
     assertThat(offsetOfRetry(1, 0)).isZero();
+  }
+
+  private void restartLeader() {
+    source.restart(() -> {});
+    leader = source.log();
+  }
+
+  private void assertRejects(PartitionLog replica, ByteBuffer batch, ErrorCode code) {
+    assertThatThrownBy(() -> source.send(replica, batch)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  /** Copies the leader's log with its uncommitted batches, truncates them, restarts, and starts to lead. */
+  private void copyAndLeadFrom(long committed) {
+    uncommitted = leader.logEndOffset() - committed;
+    catchUp();
+    log.appendAsFollower(leader.read(committed, 1 << 20, Long.MAX_VALUE).readFully(), 1);
+    log.truncateTo(committed);
+    losePower(1);
+    log.startEpoch(2);
+  }
+
+  /** Producer 1 has an uncommitted new epoch, and producer 2 has five uncommitted batches, from offset 3 on. */
+  private void replaceDeletedBatches() {
+    source.send(1, 0);
+    source.send(2, 0);
+    source.send(2, 1);
+    deleteBefore(3);
+    source.send(leader, Batches.produced(Batches.NOW, 1, 1, 0, "next epoch"));
+    for (int sequence = 2; sequence < 7; sequence++) {
+      source.send(2, sequence);
+    }
+  }
+
+  private void assertAcceptsOnlyTheTruncatedBatches(PartitionLog replica) {
+    long end = replica.logEndOffset();
+    assertRejects(replica, source.batch(1, 0), ErrorCode.INVALID_PRODUCER_EPOCH);
+    for (int sequence : new int[] {0, 1, 3}) {
+      assertRejects(replica, source.batch(2, sequence), ErrorCode.OUT_OF_ORDER_SEQUENCE);
+    }
+    assertThat(source.send(replica, Batches.produced(Batches.NOW, 1, 1, 0, "next epoch"))).isEqualTo(end);
+    assertThat(source.send(replica, source.batch(2, 2))).isEqualTo(end + 1);
+  }
+
+  @Test
+  void aCopyFromARestartedLeaderRejectsTheBatchesThatUncommittedOnesHaveReplaced() {
+    replaceDeletedBatches();
+    leader.evictProducers(Long.MAX_VALUE);
+    restartLeader();
+
+    copyAndLeadFrom(3);
+
+    assertAcceptsOnlyTheTruncatedBatches(log);
+  }
+
+  @Test
+  void aCopyAfterAnOverflowOfTheUndoLogRejectsThemAlsoOnTheNextReplica() {
+    replaceDeletedBatches();
+    for (int sequence = 0; sequence < 1_024; sequence++) {
+      source.send(3, sequence);
+    }
+    copyAndLeadFrom(3);
+
+    leader = log;
+    uncommitted = 0;
+    disk = new MemoryDisk();
+    log = open();
+    follower = follow();
+    copyAndLeadFrom(3);
+
+    assertAcceptsOnlyTheTruncatedBatches(log);
+  }
+
+  @Test
+  void aCopyIgnoresTheMarkerThatAnUncommittedOneHasReplaced() {
+    TransactionMarker old = new TransactionMarker(7, (short) 0, 0, 1, true);
+    leader.appendValidated(TransactionalLogs.batch(7, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appendMarker(old, 1, Batches.NOW);
+    deleteBefore(2);
+    leader.appendValidated(TransactionalLogs.batch(7, 0, 1, "a=2"), 1, Batches.NOW, true, 2);
+    TransactionMarker truncated = new TransactionMarker(7, (short) 0, 0, 2, false);
+    leader.appendMarker(truncated, 1, Batches.NOW);
+    restartLeader();
+
+    copyAndLeadFrom(3);
+
+    assertThat(log.appendMarker(old, 2, Batches.NOW).nextOffset()).as("nothing is appended").isEqualTo(3);
+    assertThat(log.lastStableOffset(3)).isEqualTo(2);
+    log.appendMarker(truncated, 2, Batches.NOW);
+    assertThat(log.abortedTransactions(2, 4)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTruncationBelowAllSnapshotsKeepsTheProducersOfDeletedSegmentsDespiteAPowerFailure(boolean evicted) {
+    boolean finished = false;
+    for (int steps = 0; !finished; steps++) {
+      ProducerFixture broker = new ProducerFixture(CONFIG, 10_000);
+      long committed = deleteSegmentsBelowAllSnapshots(broker, evicted);
+      broker.disk.planPowerCut(steps);
+      try {
+        broker.log().truncateTo(committed);
+        assertThat(broker.send(4, 0)).isEqualTo(3);
+        finished = true;
+      } catch (MemoryDisk.PowerCut e) {
+        // The state after the restart is checked below.
+      }
+      disk = broker.disk;
+      losePower(steps);
+      log.truncateTo(committed);
+      log.startEpoch(2);
+
+      assertThat(offsetOfRetry(4, 0)).as("after %d steps", steps).isEqualTo(3);
+      assertAcceptsOnlyTheTruncatedBatches(log);
+    }
+  }
+
+  /** Like {@link #replaceDeletedBatches}, with a producer 4 that stays idle. Returns the end of the committed ones. */
+  private static long deleteSegmentsBelowAllSnapshots(ProducerFixture broker, boolean evicted) {
+    broker.send(1, 0);
+    broker.send(2, 0);
+    broker.send(2, 1);
+    broker.send(4, 0);
+    while (broker.log().segments().view().segments().length == 1) {
+      broker.log().appendAsLeader(Batches.of("x".repeat(5_000)), 1, Batches.NOW);
+    }
+    long committed = broker.log().logEndOffset();
+    broker.send(broker.log(), Batches.produced(Batches.NOW, 1, 1, 0, "next epoch"));
+    for (int sequence = 2; sequence < 7; sequence++) {
+      broker.send(2, sequence);
+    }
+    for (int snapshots = 0; snapshots < ProducerSnapshots.KEPT; snapshots++) {
+      broker.log().appendAsLeader(Batches.of("x"), 1, Batches.NOW);
+      if (evicted) {
+        broker.log().evictProducers(Long.MAX_VALUE);
+      }
+      broker.restart(() -> {}); // each snapshot replaces an older one
+    }
+    broker.log().raiseLogStart(committed, committed);
+    return committed;
   }
 
   @Test

@@ -98,7 +98,7 @@ final class EvictedProducers {
   /** Adds the entries to a page, the newest ones last. Must be serialized with the changes. */
   void addTo(ProducerPage.Builder page) throws IOException {
     for (EvictedRun run : runs) {
-      if (run.lastOffset() >= page.cursor().sinceOffset()) {
+      if (page.cursor().sinceOffset() == 0 || run.lastOffset() >= page.cursor().sinceOffset()) {
         run.scan(directory, page.cursor().afterId(), page::lastId,
             (id, entry) -> page.add(id, hasExpired(entry) ? ProducerPage.Builder.ABSENT : entry));
       }
@@ -132,20 +132,25 @@ final class EvictedProducers {
     return runs.stream().anyMatch(run -> run.lastOffset() >= offset);
   }
 
-  /** Removes the batches and markers from {@code offset} on, durably on return. */
-  void truncate(long offset) throws IOException {
+  /**
+   * Removes the batches and markers from {@code offset} on, durably on return.
+   *
+   * @param fence whether they may have replaced deleted ones; see {@link ProducerEntry#forLog}
+   */
+  void truncate(long offset, boolean fence) throws IOException {
     for (EvictedRun run : runs) {
       if (run.lastOffset() >= offset) {
-        truncate(run, offset);
+        truncate(run, offset, fence);
         directory.flush();
       }
     }
   }
 
-  private void truncate(EvictedRun run, long offset) throws IOException {
+  private void truncate(EvictedRun run, long offset, boolean fence) throws IOException {
     SortedMap<Long, long[]> kept = new TreeMap<>();
     run.readAll(directory).forEach((id, entry) -> {
-      ProducerEntry rest = PackedEntry.unpack(entry).below(offset);
+      ProducerEntry whole = PackedEntry.unpack(entry);
+      ProducerEntry rest = fence ? whole.forLog(offset, offset) : whole.below(offset);
       if (rest != null) {
         kept.put(id, PackedEntry.pack(rest));
       }

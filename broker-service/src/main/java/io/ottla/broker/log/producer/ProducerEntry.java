@@ -5,6 +5,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Sequence;
 import io.ottla.common.record.TransactionMarker;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +83,8 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
       return null;
     }
     for (ProducerBatch batch : batches) {
-      if (batch.firstSequence() == header.firstSequence() && batch.lastSequence() == header.lastSequence()) {
+      if (!batch.isFence() && batch.firstSequence() == header.firstSequence()
+          && batch.lastSequence() == header.lastSequence()) {
         return batch;
       }
     }
@@ -105,7 +107,8 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
     if (header.firstSequence() == expected) {
       return;
     }
-    if (!first && !Sequence.isAfter(header.lastSequence(), last().lastSequence())) {
+    // A fence does not prove that the log has the earlier sequences, so it must not report them as written.
+    if (!first && !last().isFence() && !Sequence.isAfter(header.lastSequence(), last().lastSequence())) {
       throw new OttlaException(ErrorCode.DUPLICATE_SEQUENCE, "producer " + producerId + " has already written "
           + "sequences "
           + header.firstSequence() + " to " + header.lastSequence() + ", and their offsets are no longer known; its "
@@ -164,13 +167,38 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
   }
 
   /** Like {@link #below}, but keeps a transaction that started below the offset and is still open. */
-  @Nullable
-  ProducerEntry forLogFrom(long offset) {
+  private @Nullable ProducerEntry forLogFrom(long offset) {
     ProducerEntry rest = below(offset);
     if (!hasOpenTransaction() || openOffset >= offset) {
       return rest;
     }
     return rest == null ? new ProducerEntry(epoch, List.of(), openOffset, null, lastTimestamp)
         : new ProducerEntry(epoch, rest.batches, openOffset, rest.marker, lastTimestamp);
+  }
+
+  /**
+   * Like {@link #forLogFrom}, for an entry whose newest batches or marker a truncation can remove. They may have
+   * replaced older ones, which are then unknown. A fence without an offset takes the place of those, so that the log
+   * rejects the earlier epochs, sequences and markers, and still accepts a retry of the removed ones. The producer
+   * no longer needs the fenced ones: it has at most {@link #REMEMBERED} batches in flight, and a transaction starts
+   * only after the previous marker is committed.
+   */
+  private ProducerEntry fencedBelow(long offset) {
+    ProducerEntry rest = Objects.requireNonNullElse(forLogFrom(offset), empty(epoch));
+    List<ProducerBatch> earlier = rest.batches;
+    if (earlier.isEmpty() && !batches.isEmpty()) {
+      int sequence = Sequence.plus(batches.getFirst().firstSequence(), -1);
+      earlier = List.of(new ProducerBatch(sequence, sequence, ProducerBatch.NO_OFFSET, ProducerBatch.NO_OFFSET));
+    }
+    LastMarker last = marker == null || rest.marker != null ? rest.marker
+        : new LastMarker(Math.max(0, marker.serial() - 1), marker.coordinatorEpoch(), ProducerBatch.NO_OFFSET,
+            marker.raisedEpoch());
+    return new ProducerEntry(epoch, earlier, rest.openOffset, last, lastTimestamp);
+  }
+
+  /** Returns the entry for a log that starts at {@code startOffset} and keeps its batches below {@code keptOffset}. */
+  @Nullable
+  ProducerEntry forLog(long startOffset, long keptOffset) {
+    return lastOffset() < keptOffset ? forLogFrom(startOffset) : fencedBelow(startOffset);
   }
 }

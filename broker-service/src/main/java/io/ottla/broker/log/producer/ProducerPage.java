@@ -93,11 +93,12 @@ record ProducerPage(SortedMap<Long, long[]> entries, long lastId) {
           || PackedEntry.unpack(entry).lastOffset() >= cursor.sinceOffset());
     }
 
-    ProducerPage build() {
+    ProducerPage build(long committedOffset) {
       SortedMap<Long, long[]> entries = new TreeMap<>();
       for (Map.Entry<Long, long[]> one : lowest.entrySet()) {
         ProducerEntry entry =
-            one.getValue().length == 0 ? null : PackedEntry.unpack(one.getValue()).forLogFrom(cursor.startOffset());
+            one.getValue().length == 0 ? null
+                : PackedEntry.unpack(one.getValue()).forLog(cursor.startOffset(), committedOffset);
         if (entry != null) {
           entries.put(one.getKey(), PackedEntry.pack(entry));
         }

@@ -2,15 +2,18 @@ package io.ottla.broker.log.producer;
 
 import io.ottla.broker.log.LeaderEpochCache;
 import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerSnapshots.Snapshot;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.Segment;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,7 @@ final class ProducerRebuild {
   private final ProducerBudget budget;
   private final ProducerTable table;
   private @Nullable String problem;
+  private Snapshot derived = Snapshot.NONE;
 
   /** @param table an empty table that no other thread reads, so that readers never see an intermediate state */
   ProducerRebuild(PartitionDirectory directory, LogView view, LeaderEpochCache epochs, ProducerBudget budget,
@@ -41,8 +45,41 @@ final class ProducerRebuild {
     this.table = table;
   }
 
+  /**
+   * Deletes the snapshots beyond the log end offset. If only those snapshots describe the deleted segments, first
+   * derives a snapshot for the start of the first segment from the oldest of them.
+   */
+  void deleteSnapshotsBeyondEnd(List<String> names) throws IOException {
+    long first = view.segments()[0].baseOffset();
+    long end = view.logEndOffset();
+    long[] offsets = SegmentNames.baseOffsets(names, SegmentNames.PRODUCERS_SUFFIX);
+    if (first > 0 && offsets.length > 0 && offsets[offsets.length - 1] > end
+        && nearest(_ -> true).offset() < first) {
+      for (int i = 0; i < offsets.length && derived.offset() == 0; i++) {
+        Snapshot later = offsets[i] > end ? read(offsets[i]) : null;
+        if (later != null && !later.droppedProducers()) {
+          derived = new Snapshot(first, -1, later.states().forLog(first), -1, later.highestEvictedId(), false);
+          storeDerived();
+        }
+      }
+    }
+    ProducerSnapshots.deleteBeyond(directory, names, end);
+  }
+
+  private void storeDerived() throws IOException {
+    try {
+      ProducerSnapshots.add(directory, derived, budget.nowMs());
+    } catch (StorageFullException e) { // the rebuild still uses it, and the next snapshot makes the result durable
+      LOG.debug("partition={} has no disk space for its producer snapshot: {}", directory.metadata().id(),
+          e.getMessage());
+    }
+  }
+
   /** Returns the newest valid snapshot that is usable, or {@link Snapshot#NONE}. */
   Snapshot nearest(Predicate<Snapshot> usable) throws IOException {
+    if (derived.offset() > 0) {
+      return derived;
+    }
     long[] offsets = ProducerSnapshots.offsets(directory);
     for (int i = offsets.length - 1; i >= 0; i--) {
       Snapshot snapshot = offsets[i] <= view.logEndOffset() ? read(offsets[i]) : null;

@@ -82,6 +82,12 @@ public final class ProducerSnapshots {
     }
   }
 
+  /** Writes a snapshot durably, and keeps all others. */
+  static void add(PartitionDirectory directory, Snapshot snapshot, long nowMs) throws IOException {
+    ProducerFiles.replace(directory, SegmentNames.producers(snapshot.offset()), file -> writeTo(file, snapshot, nowMs));
+    directory.flush();
+  }
+
   static void writeTo(SegmentFile file, Snapshot snapshot, long nowMs) throws IOException {
     boolean transactional = snapshot.hasTransactions();
     SnapshotText.Writer out = new SnapshotText.Writer(file);

@@ -59,6 +59,16 @@ public final class ProducerStates {
     return new ProducerStates(closed, OpenTransactions.NONE);
   }
 
+  /** Returns the state before a log's batches, which may all be truncated; see {@link ProducerEntry#forLog}. */
+  ProducerStates forLog(long startOffset) {
+    ProducerStates earlier = EMPTY;
+    for (Map.Entry<Long, long[]> one : withoutOpenTransactions().producers.entrySet()) {
+      ProducerEntry entry = PackedEntry.unpack(one.getValue()).forLog(startOffset, startOffset);
+      earlier = entry == null ? earlier : earlier.with(one.getKey(), PackedEntry.pack(entry));
+    }
+    return earlier;
+  }
+
   /** Returns the number of producers in memory. */
   public int size() {
     return producers.size();

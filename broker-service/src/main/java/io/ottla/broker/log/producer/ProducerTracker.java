@@ -102,11 +102,11 @@ public final class ProducerTracker {
   private void recover(LogView view, long removalHorizon) throws IOException {
     long end = view.logEndOffset();
     List<String> names = directory.list();
-    ProducerSnapshots.deleteBeyond(directory, names, end);
+    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
+    rebuild.deleteSnapshotsBeyondEnd(names);
     IncomingProducers.delete(directory, names);
     aborts.load(names);
     boolean intact = evicted.load(names, view, budget.nowMs());
-    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
     Snapshot start = rebuild.nearest(snapshot -> snapshot.lastAbort() < view.segments()[0].baseOffset()
         || snapshot.lastAbort() <= aborts.lastOffset());
     aborts.truncate(start.offset());
@@ -125,7 +125,7 @@ public final class ProducerTracker {
     sinceSnapshot = rebuild.run(start, removalHorizon, aborts);
     undo.restartAt(end);
     if (incomplete) {
-      repairEvicted(end);
+      repairEvicted(view);
     } else if (sinceSnapshot >= SNAPSHOT_BYTES) {
       snapshot(end, false);
     }
@@ -135,7 +135,8 @@ public final class ProducerTracker {
    * Removes the evicted entries that are corrupt or beyond the log's end. The state that replaces them becomes durable
    * first, so that a crash repeats the repair.
    */
-  private void repairEvicted(long logEndOffset) throws IOException {
+  private void repairEvicted(LogView view) throws IOException {
+    long logEndOffset = view.logEndOffset();
     boolean saved = snapshot(logEndOffset, true);
     directory.flush();
     if (saved) {
@@ -143,7 +144,7 @@ public final class ProducerTracker {
       directory.flush();
       evicted.deleteInvalid();
     }
-    evicted.truncate(logEndOffset);
+    evicted.truncate(logEndOffset, view.logStartOffset() > 0);
   }
 
   /**
@@ -256,24 +257,25 @@ public final class ProducerTracker {
   /** Rebuilds the state after the log was truncated to {@code view}. The files may still extend beyond the view. */
   public void truncated(LogView view, long removalHorizon) throws IOException {
     long end = view.logEndOffset();
-    ProducerSnapshots.deleteBeyond(directory, directory.list(), end);
+    ProducerTable scratch = new ProducerTable(budget, evicted);
+    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch);
+    rebuild.deleteSnapshotsBeyondEnd(directory.list());
     ProducerStates rolledBack = undo.rollBack(states(), end);
-    table.replace(rolledBack == null ? rebuilt(view, removalHorizon) : rolledBack);
+    table.replace(rolledBack == null ? rebuilt(rebuild, scratch, view, removalHorizon) : rolledBack);
     snapshotOutdated = true;
     aborts.truncate(end);
     if (evicted.reaches(end)) {
-      repairEvicted(end);
+      repairEvicted(view);
     } else if (view.logStartOffset() > 0) {
       beforeDeletion(end); // the truncation may have removed the snapshot that covers deleted batches
     }
   }
 
-  private ProducerStates rebuilt(LogView view, long removalHorizon) throws IOException {
+  private ProducerStates rebuilt(ProducerRebuild rebuild, ProducerTable scratch, LogView view, long removalHorizon)
+      throws IOException {
     undo.restartAt(view.logEndOffset());
-    ProducerTable scratch = new ProducerTable(budget, evicted);
     budget.addEntries(-states().size()); // the rebuild must not evict entries to make room for those that it replaces
     try {
-      ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch);
       Snapshot start = rebuild.nearest(_ -> true);
       if (evicted.reaches(view.logEndOffset())) {
         rebuild.findMissing(start, SEARCH_BYTES);
@@ -293,14 +295,16 @@ public final class ProducerTracker {
 
   /**
    * Returns a page of the state for a follower. It leaves out the effects of uncommitted batches, which the follower
-   * might never copy, as far as the {@link UndoLog} has them. Must be serialized with the changes to the log.
+   * might never copy. If the {@link UndoLog} lacks the entry that such a batch has replaced, the page has a fence
+   * instead. Must be serialized with the changes to the log.
    */
   public ByteBuffer page(ProducerCursor cursor, long highWatermark, int maxBytes) throws IOException {
     ProducerPage.Builder page = new ProducerPage.Builder(cursor, maxBytes);
     evicted.addTo(page);
     states().packed().forEach(page::add);
-    undo.rollBack(page, Math.max(highWatermark, cursor.startOffset()));
-    return page.build().encode(budget.nowMs());
+    long committed = Math.max(highWatermark, cursor.startOffset());
+    undo.rollBack(page, committed);
+    return page.build(committed).encode(budget.nowMs());
   }
 
   /** Stores a leader's page for a later reset, and returns the cursor after it. The first page starts over. */
