@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.guard.GuardEntry;
+import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.guard.GuardMatch;
 import io.ottla.broker.log.guard.SessionPage;
 import io.ottla.broker.log.producer.ProducerBatch;
@@ -176,7 +177,7 @@ class ProducerTransferTest {
   void aNewReplicaAdmitsNoSessionThatItsLeaderMayHaveEvicted() {
     ProducerCursor cursor = ProducerCursor.first(10);
     cursor = log.stageProducers(cursor, leader.producerPage(cursor, 0, PAGE_BYTES));
-    log.stageProducers(cursor, new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW).encode());
+    log.stageProducers(cursor, new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW, 0).encode());
     log.resetWithStagedProducers(10);
     losePower(1);
 
@@ -527,6 +528,63 @@ class ProducerTransferTest {
     }
     broker.log().raiseLogStart(committed, committed);
     return committed;
+  }
+
+  @Test
+  void aSessionThatTheLeaderEvictsBetweenTwoPagesIsNotInstalledWithAnOldSequence() {
+    GuardEntry outdated = new GuardEntry(request(1, 0, 0), 0, 2);
+    GuardEntry active = new GuardEntry(new WriteGuard.Session(new UUID(0, 2), Batches.NOW + 1, 0, 0), 4, 2);
+    ProducerCursor cursor = ProducerCursor.first(10);
+    cursor = log.stageProducers(cursor, leader.producerPage(cursor, 0, PAGE_BYTES));
+    cursor = log.stageProducers(cursor, new SessionPage(List.of(outdated), 2, 0, 0).encode());
+    // The request with sequence 1, at offset 2, is in no page.
+    log.stageProducers(cursor, new SessionPage(List.of(active), Long.MAX_VALUE, Batches.NOW, 0).encode());
+    log.resetWithStagedProducers(10);
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+      assertThat(log.guards().match(request(1, 0, 1), 2)).isInstanceOf(GuardMatch.Gap.class);
+      assertThatThrownBy(() -> log.guards().admit(request(1, 0, 0))).hasMessageContaining("evicted producer sessions");
+      assertReplays(List.of(active));
+      losePower(1);
+    }
+  }
+
+  @Test
+  void uncommittedRequestsNeverReplaceTheCommittedOnesOfASession() {
+    GuardEntry deleted = write(request(1, 0, 0));
+    leader.onCommitted(2);
+    deleteBefore(2);
+
+    assertThatThrownBy(() -> {
+      for (int sequence = 1; sequence < 1_100; sequence++) {
+        leader.guards().admit(request(1, 0, sequence));
+        write(request(1, 0, sequence));
+      }
+    }).hasMessageContaining("uncommitted requests");
+    copyAndLeadFrom(2);
+
+    assertReplays(List.of(deleted));
+    leader.onCommitted(leader.logEndOffset());
+    leader.guards().admit(request(1, 0, leader.logEndOffset() / 2));
+  }
+
+  @Test
+  void aNewReplicaStatesNoWindowThatIncludesTheKeysOfDeletedRecords() {
+    GuardLimits limits = new GuardLimits(60_000, 100, false);
+    leader.guards().configure(limits);
+    BatchBuilder batch = new BatchBuilder(0);
+    batch.guard(new WriteGuard.Key(new UUID(0, 1), Batches.NOW, 0, 0, 0, 1, false));
+    batch.add(Batches.NOW, null, new byte[1], List.of());
+    batch.add(Batches.NOW, null, new byte[1], List.of());
+    leader.appendAsLeader(batch.build(), 1, Batches.NOW);
+    leader.appendAsLeader(Batches.of("deleted", "retained"), 1, Batches.NOW);
+    deleteBefore(3); // inside a batch, so the follower resets its log a second time
+
+    catchUp();
+    losePower(1);
+
+    log.guards().configure(limits);
+    assertThat(log.guards().windowMs(Batches.NOW + 500)).isEqualTo(500);
   }
 
   @Test

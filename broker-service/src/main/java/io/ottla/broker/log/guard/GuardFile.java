@@ -120,7 +120,11 @@ public final class GuardFile {
         if (chunk.get() == MARK) {
           mark = new Mark(chunk.getLong(), chunk.getInt());
           markEnd = slots * SLOT_BYTES;
-          state.restoreBounds(readBounds(chunk));
+          GuardState.Bounds bounds = readBounds(chunk);
+          state.restoreBounds(bounds);
+          if (mark.epochBefore() == -1) { // the mark of an empty log, which ends the copied sessions
+            state.dropSessionsUpTo(bounds.evictedSessionMs());
+          }
         } else {
           restoreEntry(chunk, state);
         }

@@ -93,7 +93,8 @@ public final class GuardState {
   /**
    * Checks that a leader may append a batch that {@link #match} has found to be new.
    *
-   * @throws OttlaException OVERLOADED if the batch starts a key or a session that the state cannot take
+   * @throws OttlaException OVERLOADED if the batch starts a key or a session that the state cannot take, or its
+   *     session has too many uncommitted requests
    */
   public void admit(WriteGuard guard) {
     budget.enforce();
@@ -113,7 +114,10 @@ public final class GuardState {
                   + "at least " + budget.minWindowMs() + " ms. Retry the request, or increase the brokers' heap.";
     }
     if (tables != null && tables.sessions().contains(guard.digest())) {
-      return null;
+      return tables.sessions().isFull(guard.digest(), highWatermark)
+          ? "The producer session has too many uncommitted requests in this partition. Retry the request after the "
+              + "in-sync replicas have caught up."
+          : null;
     }
     if (evictedSessionMs > 0 && guard.timeMs() - evictedSessionMs < SessionTable.IDLE_MS) {
       return "The leader has evicted producer sessions for lack of memory, so it cannot tell a new Producer-Id from a "
@@ -206,6 +210,17 @@ public final class GuardState {
     evictedSessionMs = Math.max(evictedSessionMs, last.guard().timeMs());
     budget.evicted(1);
     return true;
+  }
+
+  /**
+   * Removes the copied sessions that the leader may have evicted between two pages. The pages lack the last requests
+   * of such a session, so its next sequence would admit a retry.
+   */
+  synchronized void dropSessionsUpTo(long leaderEvictedMs) {
+    if (tables != null && leaderEvictedMs > 0) {
+      tables.sessions().removeUpTo(leaderEvictedMs);
+      account();
+    }
   }
 
   /** Returns whether a session was evicted that may have had a request at or after the offset. */

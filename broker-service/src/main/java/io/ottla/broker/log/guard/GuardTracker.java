@@ -42,6 +42,7 @@ public final class GuardTracker {
   /** The sessions that a follower has copied from its leader for the next reset. */
   private GuardFile staged;
   private long stagedEvictionMs;
+  private long stagedForgottenKeyMs;
   private boolean hasFile;
   /** Whether the file describes batches that the log has lost. */
   private boolean stale;
@@ -172,28 +173,31 @@ public final class GuardTracker {
     markedOffset = 0;
   }
 
-  /** Returns whether the log knows sessions, or knows that sessions were evicted. */
+  /** Returns whether the log knows sessions, or knows that sessions or keys were removed. */
   public boolean hasSessions() {
-    return hasFile && (state.stats().sessions() > 0 || state.bounds().evictedSessionMs() > 0);
+    GuardState.Bounds bounds = state.bounds();
+    return hasFile && (state.stats().sessions() > 0 || bounds.evictedSessionMs() > 0 || bounds.forgottenKeyMs() > 0);
   }
 
   /** Starts a transfer of the leader's sessions. The staged file of an earlier transfer must have been deleted. */
   public void startTransfer() {
     staged = new GuardFile(directory);
     stagedEvictionMs = 0;
+    stagedForgottenKeyMs = 0;
   }
 
   /** Stores a leader's page, which has no effect until {@link #install}. */
   public void stage(SessionPage page) throws IOException {
     stagedEvictionMs = Math.max(stagedEvictionMs, page.evictedSessionMs());
+    stagedForgottenKeyMs = Math.max(stagedForgottenKeyMs, page.forgottenKeyMs());
     if (!page.requests().isEmpty()) {
       staged.stage(page.requests());
     }
   }
 
-  /** Returns whether the staged pages have any session or eviction. */
+  /** Returns whether the staged pages have any session, or report a removed session or key. */
   public boolean hasStaged() {
-    return staged.slots() > 0 || stagedEvictionMs > 0;
+    return staged.slots() > 0 || stagedEvictionMs > 0 || stagedForgottenKeyMs > 0;
   }
 
   /**
@@ -204,7 +208,8 @@ public final class GuardTracker {
     if (hasFile || hasStaged()) {
       GuardState.Bounds own = state.bounds();
       staged.completeStaged(new GuardFile.Mark(newStartOffset, -1),
-          new GuardState.Bounds(own.limits(), own.expiredAtMs(), newStartOffset, own.forgottenKeyMs(),
+          new GuardState.Bounds(own.limits(), own.expiredAtMs(), newStartOffset,
+              Math.max(own.forgottenKeyMs(), stagedForgottenKeyMs),
               stagedEvictionMs));
     }
   }

@@ -12,17 +12,18 @@ import java.util.zip.CRC32C;
 
 /**
  * One page of the producer sessions that a leader sends to a follower before the follower resets its log. The encoding
- * has the end offset and the eviction time, then the base offset, count and marker of each request, and a CRC32C.
+ * has the end offset and the two times, then the base offset, count and marker of each request, and a CRC32C.
  *
  * @param requests in the order of their offsets
  * @param endOffset the page covers the requests that end at or before this offset; {@link Long#MAX_VALUE} in the last
  *     page
  * @param evictedSessionMs the latest time of a request whose session the leader has evicted, or 0
+ * @param forgottenKeyMs the latest receipt time of an idempotency key that the leader has removed, or 0
  */
-public record SessionPage(List<GuardEntry> requests, long endOffset, long evictedSessionMs) {
+public record SessionPage(List<GuardEntry> requests, long endOffset, long evictedSessionMs, long forgottenKeyMs) {
   private static final int MAX_REQUESTS = 8 * 1024;
   private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES + GuardFormat.BYTES;
-  private static final int EMPTY_BYTES = 2 * Long.BYTES + Integer.BYTES;
+  private static final int EMPTY_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
   /**
    * Selects the first requests that end after {@code sinceOffset} and at or before {@code startOffset}. The follower
@@ -39,14 +40,15 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
         }
       }
     });
-    // The time is read last, because the appends of other logs can evict a session at any time.
+    // The times are read last, because the appends of other logs can evict a session at any time.
+    GuardState.Bounds bounds = state.bounds();
     return new SessionPage(List.copyOf(first.values()), first.size() < capacity ? Long.MAX_VALUE : first.lastKey(),
-        state.bounds().evictedSessionMs());
+        bounds.evictedSessionMs(), bounds.forgottenKeyMs());
   }
 
   public ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(EMPTY_BYTES + requests.size() * REQUEST_BYTES);
-    bytes.putLong(endOffset).putLong(evictedSessionMs);
+    bytes.putLong(endOffset).putLong(evictedSessionMs).putLong(forgottenKeyMs);
     for (GuardEntry request : requests) {
       GuardFormat.write(request.guard(), bytes.putLong(request.baseOffset()).putInt(request.count()));
     }
@@ -61,7 +63,7 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
       throw corrupt();
     }
     List<GuardEntry> requests = new ArrayList<>();
-    for (int at = 2 * Long.BYTES; at < length; at += REQUEST_BYTES) {
+    for (int at = 3 * Long.BYTES; at < length; at += REQUEST_BYTES) {
       ByteBuffer request = page.slice(page.position() + at, REQUEST_BYTES);
       long baseOffset = request.getLong();
       int count = request.getInt();
@@ -70,7 +72,8 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
       }
       requests.add(new GuardEntry(session, baseOffset, count));
     }
-    return new SessionPage(requests, page.getLong(page.position()), page.getLong(page.position() + Long.BYTES));
+    return new SessionPage(requests, page.getLong(page.position()), page.getLong(page.position() + Long.BYTES),
+        page.getLong(page.position() + 2 * Long.BYTES));
   }
 
   private static OttlaException corrupt() {

@@ -43,6 +43,12 @@ final class SessionTable {
     return sessions.containsKey(digest);
   }
 
+  /** Returns whether another request of a known session would remove one that a truncation could need. */
+  boolean isFull(UUID digest, long highWatermark) {
+    List<GuardEntry> history = sessions.get(digest);
+    return history != null && history.size() >= MAX_HISTORY && history.get(REPLAYED).endOffset() > highWatermark;
+  }
+
   GuardMatch match(WriteGuard.Session request) {
     List<GuardEntry> history = sessions.get(request.digest());
     if (history == null || request.timeMs() - history.getLast().guard().timeMs() >= IDLE_MS) {
@@ -127,6 +133,12 @@ final class SessionTable {
     while (!sessions.isEmpty() && sessions.firstEntry().getValue().getLast().guard().timeMs() < nowMs - IDLE_MS) {
       evict(Young.NONE);
     }
+  }
+
+  /** Removes the sessions whose last request was at or before the time. */
+  void removeUpTo(long timeMs) {
+    sessions.values().removeIf(history -> history.getLast().guard().timeMs() <= timeMs);
+    requests = sessions.values().stream().mapToInt(List::size).sum();
   }
 
   /** Removes the requests at or after the offset. */
