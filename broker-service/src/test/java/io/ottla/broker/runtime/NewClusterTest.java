@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,5 +33,19 @@ class NewClusterTest {
     } finally {
       host.close();
     }
+  }
+
+  @Test
+  void aRestartedBrokerReportsEachTopicOfItsReplicasOnce(@TempDir Path root) throws Exception {
+    MetadataLog metadata = MetadataLog.withBrokers(1);
+    UUID topic = metadata.create("t", 2, 1);
+    TestHost first = new TestHost(root, 1);
+    first.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, metadata.image()));
+    first.close();
+    TestHost second = new TestHost(root, 1);
+    second.close();
+
+    assertThat(first.registeredTopics).isEmpty();
+    assertThat(second.registeredTopics).containsExactly(topic);
   }
 }

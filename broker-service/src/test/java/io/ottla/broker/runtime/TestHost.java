@@ -46,6 +46,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,7 @@ final class TestHost implements AutoCloseable {
   private static final LogConfig LOGS = new LogConfig(1 << 20, 4096, AppendLimits.DEFAULT);
 
   final LogStore store;
+  final List<UUID> registeredTopics = new ArrayList<>();
   final List<LogDir> dirs = new ArrayList<>();
   /** Advances the clock that measures stalls of the first log directory. */
   final AtomicLong firstDirectoryAheadMs = new AtomicLong();
@@ -135,7 +137,7 @@ final class TestHost implements AutoCloseable {
         dirs.stream().map(LogDir::manifest).toList());
     session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, System::currentTimeMillis,
         new MetadataCatalog());
-    ControllerCalls controllers = new AbsentControllers(brokerEpoch);
+    ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
@@ -167,9 +169,10 @@ final class TestHost implements AutoCloseable {
     dirs.forEach(dir -> dir.store().close());
   }
 
-  private record AbsentControllers(long brokerEpoch) implements ControllerCalls {
+  private record AbsentControllers(long brokerEpoch, List<UUID> registeredTopics) implements ControllerCalls {
     @Override
     public RegisterBrokerResponse register(RegisterBrokerRequest request) {
+      registeredTopics.addAll(Objects.requireNonNull(request.topicIds()));
       return new RegisterBrokerResponse(MetadataLog.CLUSTER, brokerEpoch);
     }
 
