@@ -3,6 +3,7 @@ package io.ottla.broker.kafka;
 import io.ottla.broker.gateway.direct.ProducerConnection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** The state that a {@link KafkaConnection} shares with its produce requests. Thread-safe. */
 final class ConnectionState implements ProducerConnection {
@@ -10,10 +11,40 @@ final class ConnectionState implements ProducerConnection {
   private static final Set<String> RETRY_UNCHANGED = Set.of("apache-kafka-java", "kafka-python");
 
   private final AtomicLong idleChecks = new AtomicLong();
+  private final RetryMemory memory;
+  private final Consumer<String> onOrderAtRisk;
+  private long retainedBytes;
+  private boolean closed;
   private volatile boolean retriesUnchanged;
   private volatile boolean clientGone;
   private volatile boolean stopping;
   private volatile boolean closesAfterResponses;
+
+  ConnectionState(RetryMemory memory, Consumer<String> onOrderAtRisk) {
+    this.memory = memory;
+    this.onOrderAtRisk = onOrderAtRisk;
+  }
+
+  @Override
+  public synchronized boolean tryRetain(long bytes) {
+    if (closed) {
+      return true;
+    }
+    boolean fits = memory.tryChange(retainedBytes, bytes);
+    retainedBytes = fits ? bytes : retainedBytes;
+    return fits;
+  }
+
+  /** Releases the retained memory. */
+  synchronized void close() {
+    var _ = tryRetain(0);
+    closed = true;
+  }
+
+  @Override
+  public void warnOrderAtRisk(String detail) {
+    onOrderAtRisk.accept(detail);
+  }
 
   /** Records that a periodic check has found no request in progress. A paused process makes no checks. */
   void onIdleCheck() {

@@ -24,7 +24,7 @@ final class KafkaClient {
   private final KafkaListener listener;
   private final String host;
   private final Handle handle = new Handle();
-  private final ConnectionState connectionState = new ConnectionState();
+  private final ConnectionState connectionState;
   private final SaslSession sasl;
   private final Map<Class<?>, Object> state = new ConcurrentHashMap<>(2);
   private @Nullable X509Certificate certificate;
@@ -45,6 +45,8 @@ final class KafkaClient {
     this.services = services;
     this.listener = listener;
     this.host = host;
+    this.connectionState = new ConnectionState(services.retryMemory(),
+        detail -> services.log().orderAtRisk(listener.address().name(), host, detail));
     this.sasl = new SaslSession(listener.mechanisms(), host, handle, services.wallClock());
   }
 
@@ -131,6 +133,7 @@ final class KafkaClient {
 
   void close() {
     handle.open = false;
+    connectionState.close();
     if (uncountLibrary != null) {
       uncountLibrary.run();
     }

@@ -77,7 +77,8 @@ public final class KafkaServer {
         new FrameMemory(resources.memory(), config.http().maxBodyBytes()), new LargeRequests(LargeRequests.MAX_WAIT_MS),
         security.authenticator(), security.admission().forConnections(maxConnections),
         new KafkaMetrics(resources.meters(), names, maxConnections), new ClientSoftware(resources.meters()),
-        new ConnectionLog(resources.clock()), resources.clock(), System::currentTimeMillis, config.kafka().maxIdleMs());
+        new ConnectionLog(resources.clock()), resources.clock(), System::currentTimeMillis, config.kafka().maxIdleMs(),
+        new RetryMemory(resources.memory()));
     for (KafkaListener listener : listeners) {
       AtomicInteger open = services.metrics().connections(listener.address().name());
       long bytes = ClientCapacity.bytesPerKafkaConnection(listener.tls() != null);

@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka;
 
+import io.ottla.broker.gateway.direct.ProducerConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
  * only while the queue is not empty. Thread-safe.
  */
 final class ResponseQueue {
-  static final int MAX_REQUESTS = 64;
+  static final int MAX_REQUESTS = ProducerConnection.MAX_REQUESTS;
   /** The reader stops at this size, so that one connection cannot take the whole memory budget. */
   private static final long MAX_BYTES = 8 * 1024 * 1024;
 

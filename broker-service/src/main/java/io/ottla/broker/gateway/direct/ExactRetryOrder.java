@@ -17,12 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExactRetryOrder implements RetryOrder {
   /** The most requests in flight for which the order is kept. */
-  static final int MAX_BATCHES = 16;
+  static final int MAX_BATCHES = ProducerConnection.MAX_REQUESTS;
   /** While the client retries one batch this often, it also retries all others that it has not abandoned. */
   static final int ABANDONED_AFTER_ROUNDS = 8;
 
   /** In the order of their first arrival. */
   private final List<Rejected> rejected = new ArrayList<>(1);
+  private final Runnable onEviction;
   private long arrivals;
   private boolean anySettled;
   /** Since when all batches have been rejected only for their order. */
@@ -42,9 +43,18 @@ final class ExactRetryOrder implements RetryOrder {
     }
   }
 
+  /** @param onEviction runs when a batch is forgotten although the client may still retry it */
+  ExactRetryOrder(Runnable onEviction) {
+    this.onEviction = onEviction;
+  }
+
   @Override
   public boolean allows(ByteBuffer batch) {
-    return !rejected.isEmpty() && rejected.getFirst().fingerprint.equals(BatchFingerprint.of(batch)) && !skipsRound();
+    return isOldest(BatchFingerprint.of(batch)) && !skipsRound();
+  }
+
+  boolean isOldest(BatchFingerprint fingerprint) {
+    return !rejected.isEmpty() && rejected.getFirst().fingerprint.equals(fingerprint);
   }
 
   /**
@@ -54,6 +64,16 @@ final class ExactRetryOrder implements RetryOrder {
    */
   private boolean skipsRound() {
     return anySettled && rejected.getFirst().rounds == 0 && blockedSinceMs != NEVER;
+  }
+
+  @Override
+  public boolean reversesBatches() {
+    return true;
+  }
+
+  @Override
+  public int size() {
+    return rejected.size();
   }
 
   @Override
@@ -94,10 +114,14 @@ final class ExactRetryOrder implements RetryOrder {
     return rejected.isEmpty();
   }
 
-  /** Only a client that abandons its rejected batches can send more new batches than it has requests in flight. */
+  /**
+   * Only a client that abandons its rejected batches can send more new batches than it has requests in flight. A client
+   * that still retries its oldest batch may have more than the usual number in flight.
+   */
   @Override
   public boolean isStuck(long nowMs) {
-    return blockedNewBatches > USUAL_IN_FLIGHT && isOverdue(nowMs);
+    boolean retriesOldest = !rejected.isEmpty() && rejected.getFirst().rounds > 0;
+    return blockedNewBatches > (retriesOldest ? MAX_BATCHES : USUAL_IN_FLIGHT) && isOverdue(nowMs);
   }
 
   /**
@@ -107,6 +131,7 @@ final class ExactRetryOrder implements RetryOrder {
   private Rejected add(BatchFingerprint fingerprint) {
     if (rejected.size() == MAX_BATCHES) {
       rejected.remove(Collections.min(rejected, Comparator.comparingLong(one -> one.lastArrival)));
+      onEviction.run();
     }
     rejected.add(new Rejected(fingerprint));
     return rejected.getLast();

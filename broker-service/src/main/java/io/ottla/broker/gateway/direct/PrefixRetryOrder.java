@@ -42,6 +42,16 @@ final class PrefixRetryOrder implements RetryOrder {
   }
 
   @Override
+  public boolean reversesBatches() {
+    return false;
+  }
+
+  @Override
+  public int size() {
+    return rejected.size();
+  }
+
+  @Override
   public boolean isDrained(long idleMs) {
     return idleMs - idleMsAtRejection >= DRAINED_AFTER_IDLE_MS;
   }

@@ -74,7 +74,7 @@ final class ProduceOrder {
      * batch in every round of the Java client's retries.
      */
     OttlaException overtaking() {
-      return new OvertakingException(connection.retriesUnchanged() ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.BUSY);
+      return new OvertakingException(rejected.reversesBatches(batch) ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.BUSY);
     }
 
     /** Returns whether to attempt the append again, after the request has been held for {@code heldMs}. */
@@ -84,7 +84,7 @@ final class ProduceOrder {
       }
       if (position != Position.CLEAR) {
         // A partition whose outage has outlasted one hold does not delay the connection again.
-        return error instanceof OvertakingException && connection.retriesUnchanged()
+        return error instanceof OvertakingException && rejected.reversesBatches(batch)
             && heldMs < Math.min(OVERTAKING_HOLD_MS, options.clientTimeoutMs() / 2);
       }
       boolean brief = error.code() == ErrorCode.NOT_ENOUGH_REPLICAS || error.code() == ErrorCode.BUSY;

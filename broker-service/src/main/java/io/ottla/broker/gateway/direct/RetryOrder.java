@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * one connection. The client will retry these batches, so a later batch that was already in flight must not overtake
  * them. Retries are recognized by their contents. Not thread-safe.
  */
-sealed interface RetryOrder permits ExactRetryOrder, PrefixRetryOrder {
+sealed interface RetryOrder permits AdaptiveRetryOrder, ExactRetryOrder, PrefixRetryOrder {
   /** The default of the Java client's {@code max.in.flight.requests.per.connection}. */
   int USUAL_IN_FLIGHT = 5;
   /** How long a recognizable retry may take. By default, clients back off for at most a second. */
@@ -18,6 +18,12 @@ sealed interface RetryOrder permits ExactRetryOrder, PrefixRetryOrder {
 
   /** Returns whether the batch starts with the client's oldest unwritten record, and skips none. */
   boolean allows(ByteBuffer batch);
+
+  /** Returns whether the client seems to put each rejected batch at the head of its queue. */
+  boolean reversesBatches();
+
+  /** Returns the number of remembered batches. */
+  int size();
 
   /** Returns whether the client has had nothing in flight since the last rejection. */
   boolean isDrained(long idleMs);

@@ -36,11 +36,13 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real Java producer without idempotence, after an outage that lasts longer than the broker holds its batches. */
+@Tag("extended")
 @Timeout(60)
 class JavaProducerOrderTest {
   private final TestBroker broker = new TestBroker();
@@ -77,7 +79,7 @@ class JavaProducerOrderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 10})
+  @ValueSource(ints = {5, 10, 30})
   void theRetriesAreWrittenInOrderOnTheSameConnection(int inFlight) throws Exception {
     broker.create("t", 1);
     broker.sharesFlushes = false;

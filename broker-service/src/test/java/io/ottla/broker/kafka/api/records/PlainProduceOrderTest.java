@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -292,7 +293,8 @@ class PlainProduceOrderTest {
   }
 
   @Test
-  void theOrderAlsoHoldsForMorePartitionsThanAConnectionTracks() {
+  void aConnectionWithoutMemoryForItsRejectedBatchesIsClosedWithAWarning() {
+    client.maxRetainedBytes = 10_000;
     broker.timer = (task, _) -> task.run();
     int partitions = 300;
     client.produce(TestClient.request("new", Stream.generate(() -> batch("a")).limit(partitions)
@@ -302,6 +304,85 @@ class PlainProduceOrderTest {
         Stream.generate(() -> batch("b")).limit(partitions).toArray(ByteBuffer[]::new)));
     assertThat(later).map(TestClient::error).containsOnly(NOT_LEADER_OR_FOLLOWER);
     assertThat(client.closing).isTrue();
+    assertThat(client.orderWarnings).isPositive();
+  }
+
+  @Test
+  void theNumberOfPartitionsIsLimitedOnlyByMemory() {
+    broker.timer = (task, _) -> task.run();
+    client.retriesUnchanged = true;
+    assertThat(sendToAll("a")).containsOnly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    broker.create("new", 300);
+    assertThat(sendToAll("b")).containsOnly(NOT_ENOUGH_REPLICAS);
+    assertThat(client.retainedBytes).isPositive();
+    assertThat(sendToAll("a")).containsOnly(NONE);
+    assertThat(sendToAll("b")).containsOnly(NONE);
+    assertThat(client.closing).isFalse();
+    assertThat(client.retainedBytes).isZero();
+    assertThat(client.orderWarnings).isZero();
+  }
+
+  private List<Errors> sendToAll(String value) {
+    ByteBuffer[] batches = Stream.generate(() -> batch(value)).limit(300).toArray(ByteBuffer[]::new);
+    return client.produce(TestClient.request("new", batches)).stream().map(TestClient::error).toList();
+  }
+
+  private static String[] letters(int count) {
+    return IntStream.range(0, count).mapToObj(i -> Character.toString('0' + i)).toArray(String[]::new);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 17", "true, 64", "false, 6", "false, 64"})
+  void reversedRetriesKeepTheirOrderWithOrWithoutALibraryName(boolean named, int inFlight) {
+    client.retriesUnchanged = named;
+    String[] values = letters(inFlight);
+    rejectDuringOutage(values);
+    List<String> queue = List.of(values).reversed();
+    for (int round = 0; round < 10 && !queue.isEmpty(); round++) {
+      broker.ticks.addAndGet(4_000);
+      queue = queue.stream().filter(value -> send(value).getFirst() != NONE).toList().reversed();
+    }
+    assertThat(broker.values("t")).containsExactly(values);
+    assertThat(client.closing).isFalse();
+    assertThat(client.orderWarnings).isZero();
+    assertThat(client.retainedBytes).isZero();
+  }
+
+  @Test
+  void anUnnamedClientThatRepeatsALaterBatchGetsTimeToSendTheOldest() {
+    rejectDuringOutage("a", "b", "b");
+    var overtaking = begin(-1, batch("b"));
+    assertThat(overtaking).isNotDone();
+    var oldest = begin(-1, batch("a"));
+    assertThat(Stream.of(overtaking, oldest).map(this::await)).containsExactly(NOT_ENOUGH_REPLICAS, NONE);
+  }
+
+  @Test
+  void anUnrecognizableRebuiltBatchIsNotTakenForAReversal() {
+    // X stands for a compressed batch with the records a and b. Forgetting a and b would let c overtake it.
+    rejectDuringOutage("a", "b", "c", "X", "X");
+    for (int round = 0; round < 20 && !client.closing; round++) {
+      broker.ticks.addAndGet(1_000);
+      assertThat(send("X", "c")).doesNotContain(NONE);
+    }
+    assertThat(client.closing).isTrue();
+  }
+
+  @Test
+  void aClientThatRetriesItsOldestBatchMaySendManyNewBatches() {
+    client.retriesUnchanged = true;
+    rejectDuringOutage("a", "b", "c");
+    assertThat(send("a", "c", "b")).containsExactly(NONE, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS);
+    broker.ticks.addAndGet(3_000);
+    assertThat(send(letters(10))).containsOnly(NOT_ENOUGH_REPLICAS);
+    assertThat(client.closing).isFalse();
+  }
+
+  @Test
+  void moreRejectedBatchesThanTheListenerHasInProgressCauseAWarning() {
+    client.retriesUnchanged = true;
+    rejectDuringOutage(letters(65));
+    assertThat(client.orderWarnings).isOne();
   }
 
   @ParameterizedTest

@@ -41,6 +41,9 @@ final class TestClient implements KafkaSession, ProducerConnection {
   long idleMs;
   boolean stopping;
   boolean retriesUnchanged;
+  long retainedBytes;
+  long maxRetainedBytes = Long.MAX_VALUE;
+  int orderWarnings;
   /** Whether the broker has decided to close the connection. */
   boolean closing;
 
@@ -142,6 +145,17 @@ final class TestClient implements KafkaSession, ProducerConnection {
   @Override
   public boolean retriesUnchanged() {
     return retriesUnchanged;
+  }
+
+  @Override
+  public boolean tryRetain(long bytes) {
+    retainedBytes = bytes <= maxRetainedBytes ? bytes : retainedBytes;
+    return bytes <= maxRetainedBytes;
+  }
+
+  @Override
+  public void warnOrderAtRisk(String detail) {
+    orderWarnings++;
   }
 
   @Override

@@ -1,0 +1,24 @@
+package io.ottla.broker.kafka;
+
+import static io.ottla.broker.kafka.RetryMemory.GUARANTEED_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.memory.MemoryBudget;
+import org.junit.jupiter.api.Test;
+
+class RetryMemoryTest {
+  @Test
+  void connectionsShareTheLimitUntilTheyClose() {
+    MemoryBudget budget = new MemoryBudget(16_000);
+    RetryMemory memory = new RetryMemory(budget);
+    ConnectionState first = new ConnectionState(memory, _ -> {});
+    ConnectionState second = new ConnectionState(memory, _ -> {});
+    assertThat(first.tryRetain(GUARANTEED_BYTES + 1_000)).isTrue();
+    assertThat(budget.connectionBytes()).isEqualTo(1_000);
+    assertThat(second.tryRetain(GUARANTEED_BYTES)).isTrue();
+    assertThat(second.tryRetain(GUARANTEED_BYTES + 1)).isFalse();
+    first.close();
+    assertThat(second.tryRetain(GUARANTEED_BYTES + 1)).isTrue();
+    assertThat(budget.connectionBytes()).isOne();
+  }
+}
