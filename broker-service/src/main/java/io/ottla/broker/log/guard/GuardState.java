@@ -202,12 +202,12 @@ public final class GuardState {
   }
 
   private boolean evictSession(Tables all, Young young) {
-    GuardEntry last = all.sessions().evict(young);
-    if (last == null) {
+    SessionTable.Evicted session = all.sessions().evict(young);
+    if (session == null) {
       return false;
     }
-    evictedSessionOffset = Math.max(evictedSessionOffset, last.baseOffset());
-    evictedSessionMs = Math.max(evictedSessionMs, last.guard().timeMs());
+    evictedSessionOffset = Math.max(evictedSessionOffset, session.lastOffset());
+    evictedSessionMs = Math.max(evictedSessionMs, session.latestMs());
     budget.evicted(1);
     return true;
   }

@@ -21,11 +21,25 @@ final class SessionTable {
   static final int REPLAYED = 5;
   /** The most requests of one session, even if they are uncommitted. */
   private static final int MAX_HISTORY = 1_024;
-  private static final int SESSION_BYTES = 160;
+  private static final int SESSION_BYTES = 168;
   private static final int REQUEST_BYTES = 112;
 
-  private final LinkedHashMap<UUID, ArrayList<GuardEntry>> sessions = new LinkedHashMap<>();
+  private final LinkedHashMap<UUID, History> sessions = new LinkedHashMap<>();
   private int requests;
+
+  /** The requests of one session, oldest first. */
+  private static final class History extends ArrayList<GuardEntry> {
+    private static final long serialVersionUID = 1;
+    /** The latest time of any request. Each broker stamps its own, so the last request may have an earlier one. */
+    private long latestMs;
+
+    History() {
+      super(1);
+    }
+  }
+
+  /** @param latestMs the latest time of any request of the session */
+  record Evicted(long lastOffset, long latestMs) {}
 
   int sessions() {
     return sessions.size();
@@ -79,12 +93,13 @@ final class SessionTable {
 
   void add(GuardEntry entry, long highWatermark) {
     UUID digest = entry.guard().digest();
-    ArrayList<GuardEntry> history = sessions.get(digest);
+    History history = sessions.get(digest);
     if (history == null) {
-      history = new ArrayList<>(1);
+      history = new History();
     }
     sessions.putLast(digest, history);
     history.add(entry);
+    history.latestMs = Math.max(history.latestMs, entry.guard().timeMs());
     requests++;
     prune(history, REPLAYED, highWatermark);
   }
@@ -103,7 +118,7 @@ final class SessionTable {
    *     enough to recognize every retry.
    */
   void prune(long highWatermark, Young active) {
-    for (ArrayList<GuardEntry> history : sessions.values()) {
+    for (History history : sessions.values()) {
       prune(history, isYoung(history, active) ? REPLAYED : 1, highWatermark);
       history.trimToSize();
     }
@@ -118,15 +133,15 @@ final class SessionTable {
     return history != null && history.stream().anyMatch(entry -> entry.baseOffset() == baseOffset);
   }
 
-  /** Removes the session that has been idle longest, unless it is young. Returns its last request, or null. */
+  /** Removes the session that has been idle longest, unless it is young. Returns null if it removes none. */
   @Nullable
-  GuardEntry evict(Young young) {
+  Evicted evict(Young young) {
     if (sessions.isEmpty() || isYoung(sessions.firstEntry().getValue(), young)) {
       return null;
     }
-    List<GuardEntry> history = sessions.pollFirstEntry().getValue();
+    History history = sessions.pollFirstEntry().getValue();
     requests -= history.size();
-    return history.getLast();
+    return new Evicted(history.getLast().baseOffset(), history.latestMs);
   }
 
   void expire(long nowMs) {
@@ -143,7 +158,7 @@ final class SessionTable {
 
   /** Removes the requests at or after the offset. */
   void truncate(long offset) {
-    List<ArrayList<GuardEntry>> left = new ArrayList<>(sessions.values());
+    List<History> left = new ArrayList<>(sessions.values());
     left.forEach(history -> history.removeIf(entry -> entry.baseOffset() >= offset));
     left.removeIf(List::isEmpty);
     left.sort(Comparator.comparingLong(history -> history.getLast().baseOffset()));
