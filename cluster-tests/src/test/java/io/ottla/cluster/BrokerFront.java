@@ -1,17 +1,17 @@
 package io.ottla.cluster;
 
+import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.admin.AppliedEverywhere;
 import io.ottla.broker.boot.BrokerNode;
 import io.ottla.broker.boot.NodeGateways;
-import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.gateway.AppliedEverywhere;
-import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.gateway.GatewayLimits;
-import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.direct.DirectGateway;
-import io.ottla.broker.gateway.produce.ProducerIdManager;
+import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.http.outbound.PeerPartitionService;
+import io.ottla.broker.records.ClusterRecordGateway;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.records.produce.ProducerIdManager;
+import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.memory.MemoryBudget;

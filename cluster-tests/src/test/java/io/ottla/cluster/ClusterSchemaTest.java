@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.gateway.produce.Acks;
-import io.ottla.broker.gateway.produce.ProduceCommand;
-import io.ottla.broker.gateway.produce.ProducerRecord;
-import io.ottla.broker.gateway.produce.RecordResult;
-import io.ottla.broker.gateway.produce.Validation;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
+import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.Validation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;

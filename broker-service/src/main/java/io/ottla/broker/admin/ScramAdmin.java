@@ -1,6 +1,5 @@
 package io.ottla.broker.admin;
 
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;

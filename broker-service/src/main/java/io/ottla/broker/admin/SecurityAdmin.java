@@ -1,7 +1,6 @@
 package io.ottla.broker.admin;
 
 import io.ottla.broker.admin.SecurityView.UserSummary;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;

@@ -1,7 +1,6 @@
 package io.ottla.broker.admin;
 
 import io.ottla.broker.lifecycle.LogDirReport;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.gateway.AtomicWriteGateway;
-import io.ottla.broker.http.api.transactions.AtomicWriteController;
+import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.http.api.transaction.AtomicWriteController;
 import io.ottla.broker.security.Access;
-import io.ottla.broker.security.AuthorizedAtomicWrites;
-import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.transaction.AtomicWriteGateway;
+import io.ottla.broker.transaction.AuthorizedAtomicWrites;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;

@@ -1,8 +1,8 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.group.KafkaGroupSettings;
-import io.ottla.broker.kafka.api.groups.GroupApis;
-import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.group.core.KafkaGroupSettings;
+import io.ottla.broker.kafka.api.group.GroupApis;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.context.annotation.Bean;

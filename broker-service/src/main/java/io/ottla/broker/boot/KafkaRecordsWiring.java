@@ -1,11 +1,11 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.records.FetchApi;
 import io.ottla.broker.kafka.api.records.LogApis;
 import io.ottla.broker.kafka.api.records.ProduceApis;
-import io.ottla.broker.kafka.api.transactions.TransactionApis;
+import io.ottla.broker.kafka.api.transaction.TransactionApis;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.security.ClientGateways;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.context.annotation.Bean;

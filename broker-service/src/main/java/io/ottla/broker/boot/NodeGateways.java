@@ -1,16 +1,16 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.gateway.AppliedEverywhere;
-import io.ottla.broker.gateway.ClusterGroupGateway;
-import io.ottla.broker.gateway.ClusterRecordGateway;
-import io.ottla.broker.gateway.ControllerAdminGateway;
+import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.admin.AppliedEverywhere;
+import io.ottla.broker.admin.ControllerAdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.TransactionGateway;
-import io.ottla.broker.gateway.direct.DirectGateway;
+import io.ottla.broker.group.ClusterGroupGateway;
+import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.http.outbound.PeerGroupCalls;
+import io.ottla.broker.records.ClusterRecordGateway;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.security.Caller;

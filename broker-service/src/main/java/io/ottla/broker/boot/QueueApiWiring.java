@@ -1,16 +1,16 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.admin.QueueAdmin;
-import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.QueueGatewayFactory;
-import io.ottla.broker.http.api.queues.MessagesController;
-import io.ottla.broker.http.api.queues.QueuesController;
-import io.ottla.broker.http.api.queues.SubscriptionsController;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.http.api.queue.MessagesController;
+import io.ottla.broker.http.api.queue.QueuesController;
+import io.ottla.broker.http.api.queue.SubscriptionsController;
+import io.ottla.broker.queue.QueueAdmin;
+import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.queue.webhook.DestinationRules;
+import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.webhook.DestinationRules;
-import io.ottla.broker.webhook.Destinations;
 import io.ottla.common.config.HostAndPort;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;

@@ -1,8 +1,8 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.state.StateLog;
-import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;

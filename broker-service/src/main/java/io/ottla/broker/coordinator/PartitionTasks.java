@@ -13,11 +13,11 @@ import java.util.function.IntConsumer;
  * A bulkhead for maintenance tasks on the partitions of the offsets topic, which can block on a hung disk. Each
  * partition has at most one task in flight, and the caller waits only briefly for the tasks. Thread-safe.
  */
-final class PartitionTasks {
+public final class PartitionTasks {
   private final Executor executor;
   private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
 
-  PartitionTasks(Executor executor) {
+  public PartitionTasks(Executor executor) {
     this.executor = executor;
   }
 
@@ -25,7 +25,7 @@ final class PartitionTasks {
    * Runs the task for each given partition that has no task in flight. A task that is still running when the caller
    * stops waiting continues in the background.
    */
-  void run(Collection<Integer> partitions, IntConsumer task) {
+  public void run(Collection<Integer> partitions, IntConsumer task) {
     CountDownLatch remaining = new CountDownLatch(partitions.size());
     for (int partition : partitions) {
       if (!inFlight.add(partition)) {

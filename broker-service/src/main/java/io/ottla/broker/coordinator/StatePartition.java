@@ -1,9 +1,9 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.group.GroupCoordinator;
+import io.ottla.broker.coordinator.core.Opaque;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.state.Opaque;
-import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

@@ -1,9 +1,9 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.group.GroupCoordinator;
+import io.ottla.broker.coordinator.core.RecordReader;
+import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.state.RecordReader;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.InternalTopic;

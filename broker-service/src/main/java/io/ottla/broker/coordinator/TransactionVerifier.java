@@ -1,8 +1,9 @@
 package io.ottla.broker.coordinator;
 
 import io.ottla.broker.partition.TransactionCheck;
-import io.ottla.broker.transaction.Participants;
-import io.ottla.broker.transaction.Producer;
+import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.core.Participants;
+import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,6 @@
 /**
- * The consumer group coordinators on this broker: one {@link io.ottla.broker.coordinator.CoordinatorShard} for each
- * partition of the offsets topic that the broker leads. They connect the pure state machine in {@code broker.group} to
- * the logs, the metadata and the clock.
+ * The runtime of all coordinators. It loads a feature's state machine from a partition of an internal topic, runs its
+ * requests under a lock, responds after the commit, and routes requests to the right broker. It knows no feature.
  */
 @NullMarked
 package io.ottla.broker.coordinator;

@@ -1,6 +1,10 @@
 package io.ottla.broker.gateway;
 
-import io.ottla.broker.gateway.direct.DirectGateway;
+import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.security.Caller;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,4 @@
-/**
- * The produce, fetch, group and admin operations behind the client API. Any broker serves them, either locally or by
- * forwarding the request to the responsible leader, coordinator or controller.
- */
+/** The entry point through which the client protocols reach the features. */
 @NullMarked
 package io.ottla.broker.gateway;
 

@@ -1,9 +1,5 @@
 /**
- * The consumer group logic as a deterministic state machine. The leader of each partition of the internal offsets topic
- * runs a {@link io.ottla.broker.group.GroupCoordinator}, which manages the groups that hash to that partition: their
- * members, assignments and committed offsets. All state that must survive a broker failure is stored as records in that
- * partition. The package receives the time as an argument, accesses the log through an interface, and starts no
- * threads.
+ * Consumer groups: their coordinators, authorized operations, polls and tails, requests between brokers and metrics.
  */
 @NullMarked
 package io.ottla.broker.group;

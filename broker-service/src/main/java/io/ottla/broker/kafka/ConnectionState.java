@@ -1,6 +1,6 @@
 package io.ottla.broker.kafka;
 
-import io.ottla.broker.gateway.direct.ProducerConnection;
+import io.ottla.broker.records.direct.ProducerConnection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka;
 
 import io.ottla.broker.admission.UserLimits;
-import io.ottla.broker.gateway.direct.ProducerConnection;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
 import io.ottla.broker.kafka.api.KafkaSession;
+import io.ottla.broker.records.direct.ProducerConnection;
 import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.quota.Quotas;

@@ -1,6 +1,6 @@
 package io.ottla.broker.kafka;
 
-import io.ottla.broker.gateway.direct.ProducerConnection;
+import io.ottla.broker.records.direct.ProducerConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Records the events of a broker's partitions as Micrometer metrics. */
 public final class PartitionMetrics implements PartitionObserver {
   /** The maximum number of topics with their own time series. Topics that become active later share one series. */
-  static final int MAX_TOPICS = 200;
+  public static final int MAX_TOPICS = 200;
   private static final String OTHER_TOPICS = "_other";
   private static final Duration[] BUCKETS = Stream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000)
       .map(Duration::ofMillis).toArray(Duration[]::new);

@@ -1,8 +1,7 @@
 /**
- * Queues as a deterministic state machine, with the semantics of Kafka's share groups (KIP-932). A
- * {@link io.ottla.broker.queue.QueueState} tracks the unsettled records of one queue by offset. It knows opaque holders
- * but no receipts or connections, receives the time as an argument, and returns the records that make its changes
- * durable.
+ * Queues and subscriptions: their coordinators, authorized operations, requests between brokers and metrics. A
+ * coordinator reads its queues' topics, serves waiting workers, copies dead letters, and posts the records of
+ * subscriptions.
  */
 @NullMarked
 package io.ottla.broker.queue;

@@ -78,7 +78,7 @@ public final class Access {
   }
 
   /** Checks the credentials and the ACLs for an admin request. */
-  void require(RequestContext context, AdminRequest<?> request) {
+  public void require(RequestContext context, AdminRequest<?> request) {
     context.authentication().revalidate();
     if (enforcesAcls()) {
       enforcer.require(image.get(), context.caller(), request);

@@ -1,7 +1,7 @@
 package io.ottla.broker.security;
 
-import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.group.OffsetCommit;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.security.Caller;
@@ -16,16 +16,16 @@ import java.util.stream.Collectors;
  * Runs a change and writes it to the audit log. A change whose outcome is unknown is logged too, because it may have
  * taken effect.
  */
-final class AuditedChanges {
+public final class AuditedChanges {
   private AuditedChanges() {
   }
 
-  static <A> A run(Caller caller, AdminRequest<?> request, Supplier<A> change) {
+  public static <A> A run(Caller caller, AdminRequest<?> request, Supplier<A> change) {
     return run(caller, Audit.describe(request), change);
   }
 
   /** Runs a group request, and audits it if it is an administrative change. Consumers' own requests are not audited. */
-  static <A> A run(Caller caller, GroupCall<?> call, Supplier<A> change) {
+  public static <A> A run(Caller caller, GroupCall<?> call, Supplier<A> change) {
     return switch (call) {
       case GroupCall.DeleteGroup delete -> run(caller, List.of("delete group " + delete.group()), change);
       case GroupCall.DeleteOffsets delete ->
@@ -40,12 +40,12 @@ final class AuditedChanges {
   }
 
   /** Runs the commit of a Kafka client that is not a group member. Its audit entry is rate-limited. */
-  static <A> A commit(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
+  public static <A> A commit(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
     return run(change, isCertain -> Audit.offsetsCommitted(caller, group, describe(offsets), isCertain));
   }
 
   /** Stages offsets without a member. The outcome is logged as unknown, because it depends on the transaction. */
-  static <A> A stage(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
+  public static <A> A stage(Caller caller, String group, List<OffsetCommit> offsets, Supplier<A> change) {
     return run(change, _ -> Audit.offsetsCommitted(caller, group, describe(offsets), false));
   }
 
@@ -55,7 +55,7 @@ final class AuditedChanges {
         .collect(Collectors.joining(", "));
   }
 
-  static <A> A run(Caller caller, List<String> descriptions, Supplier<A> change) {
+  public static <A> A run(Caller caller, List<String> descriptions, Supplier<A> change) {
     return run(change, isCertain -> descriptions.forEach(
         isCertain ? one -> Audit.changed(caller, one) : one -> Audit.mayHaveChanged(caller, one)));
   }

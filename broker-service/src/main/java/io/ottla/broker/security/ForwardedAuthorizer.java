@@ -1,9 +1,10 @@
 package io.ottla.broker.security;
 
-import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.coordinator.QueueCall;
+import io.ottla.broker.group.AuthorizedGroups;
+import io.ottla.broker.group.AuthorizedGroups.Action;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.security.AuthorizedGroups.Action;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.QueueDefinition;

@@ -38,7 +38,7 @@ public final class RequestUsage implements AutoCloseable {
   }
 
   /** Returns a tenth of the debt that the user's quota can record, so that no charged bytes are forgiven. */
-  long burstBytes(String byteQuota) {
+  public long burstBytes(String byteQuota) {
     return Math.max(1, throttle.maxCharge(caller, byteQuota) / 10);
   }
 
@@ -47,7 +47,7 @@ public final class RequestUsage implements AutoCloseable {
    *
    * @throws ThrottledException if the wait would be too long
    */
-  synchronized void admit(String byteQuota) {
+  public synchronized void admit(String byteQuota) {
     if (metered && quota == null) {
       long bytes = bytes(byteQuota);
       throttle.use(caller, byteQuota, bytes);
@@ -57,7 +57,7 @@ public final class RequestUsage implements AutoCloseable {
   }
 
   /** Charges the bytes transferred since the last call, and returns how many milliseconds the user should pause. */
-  synchronized long charge() {
+  public synchronized long charge() {
     if (quota == null) {
       return 0;
     }
@@ -75,7 +75,7 @@ public final class RequestUsage implements AutoCloseable {
    *
    * @throws ThrottledException if the user has too many of them
    */
-  synchronized void markLongLived() {
+  public synchronized void markLongLived() {
     if (metered && !longLived && !isTail) {
       limits.beginLongLived(caller);
       longLived = true;

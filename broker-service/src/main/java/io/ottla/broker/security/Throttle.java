@@ -89,7 +89,7 @@ public final class Throttle {
     return !image.get().quotas().isEmpty();
   }
 
-  static void sleep(long ms) {
+  public static void sleep(long ms) {
     try {
       Thread.sleep(ms);
     } catch (InterruptedException e) {

@@ -1,4 +1,7 @@
-/** The transaction coordinator: a state machine for the transactional ids of one partition of an internal topic. */
+/**
+ * Transactions and atomic writes: their coordinators, markers, authorized operations, requests between brokers and
+ * metrics.
+ */
 @NullMarked
 package io.ottla.broker.transaction;
 

@@ -2,12 +2,12 @@ package io.ottla.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.gateway.AtomicWriteGateway;
+import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.QueueGatewayFactory;
-import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.transaction.AtomicWriteGateway;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -13,16 +13,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A partition in memory. All is committed at once, unless a test holds it back. */
-final class FakeLeadership implements Leadership {
+public final class FakeLeadership implements Leadership {
   final List<Record> log;
   private final int epoch;
   private final long start;
   private final List<CompletableFuture<Boolean>> held = new ArrayList<>();
-  boolean hold;
-  boolean over;
-  boolean certain = true;
+  public boolean hold;
+  public boolean over;
+  public boolean certain = true;
 
-  FakeLeadership(int epoch, List<Record> log) {
+  public FakeLeadership(int epoch, List<Record> log) {
     this(epoch, new ArrayList<>(log), log.size());
   }
 
@@ -33,23 +33,23 @@ final class FakeLeadership implements Leadership {
   }
 
   /** The same leadership on the same log, starting at the current end. */
-  FakeLeadership atEnd() {
+  public FakeLeadership atEnd() {
     return new FakeLeadership(epoch, log, log.size());
   }
 
   /** Another broker leads from now on. */
-  FakeLeadership next() {
+  public FakeLeadership next() {
     over = true;
     held.forEach(one -> one.complete(false));
     return new FakeLeadership(epoch + 1, log);
   }
 
   /** The same leadership, asked for again. */
-  FakeLeadership again() {
+  public FakeLeadership again() {
     return new FakeLeadership(epoch, log);
   }
 
-  void release() {
+  public void release() {
     hold = false;
     List<CompletableFuture<Boolean>> all = List.copyOf(held);
     held.clear();

@@ -2,7 +2,7 @@ package io.ottla.broker.golden;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.state.StateRecord;
+import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.common.wire.WireJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,8 +2,6 @@ package io.ottla.broker.runtime;
 
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
-import io.ottla.broker.gateway.ClusterRecordGateway;
-import io.ottla.broker.gateway.GatewayLimits;
 import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.AppendOutcome;
@@ -14,6 +12,8 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.ClusterRecordGateway;
+import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;

@@ -3,10 +3,10 @@ package io.ottla.broker.security;
 import io.ottla.broker.admission.UserLimits.Connection;
 
 /** A connection and the sizes of its current request, set by the test. */
-final class FakeTransport implements ClientTransport, Connection {
+public final class FakeTransport implements ClientTransport, Connection {
   boolean open = true;
-  long requestBytes;
-  long responseBytes;
+  public long requestBytes;
+  public long responseBytes;
 
   @Override
   public Connection connection() {

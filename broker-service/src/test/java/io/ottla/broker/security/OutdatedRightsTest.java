@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.catalog.MetadataLogView;
-import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.group.GroupCall;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

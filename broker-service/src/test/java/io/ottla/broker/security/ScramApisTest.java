@@ -3,10 +3,11 @@ package io.ottla.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admin.ScramAdmin;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
-import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;

@@ -2,7 +2,7 @@ package io.ottla.cluster.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.group.GroupCoordinator;
+import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Latency;

@@ -2,10 +2,10 @@ package io.ottla.cluster.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.http.webhook.TestReceiver;
+import io.ottla.broker.queue.webhook.TestReceiver;
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
-import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;

@@ -1,6 +1,6 @@
 package io.ottla.cluster.queues;
 
-import static io.ottla.broker.http.webhook.TestReceiver.respond;
+import static io.ottla.broker.queue.webhook.TestReceiver.respond;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,9 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
-import io.ottla.broker.group.GroupCoordinator;
-import io.ottla.broker.http.webhook.TestReceiver;
-import io.ottla.broker.http.webhook.TestReceiver.Request;
+import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.queue.webhook.TestReceiver;
+import io.ottla.broker.queue.webhook.TestReceiver.Request;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.InProcessCli;
 import io.ottla.cluster.kit.Node;

@@ -1,8 +1,8 @@
 package io.ottla.broker.admin.monitor;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.BrokerLoad;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;

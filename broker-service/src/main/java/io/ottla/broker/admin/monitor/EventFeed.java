@@ -1,8 +1,8 @@
 package io.ottla.broker.admin.monitor;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.monitor.ChangeLog.Change;
 import io.ottla.broker.admin.monitor.ClusterEvent.QuorumChanged;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.security.AclOperation;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ottla.broker.admin.monitor;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.security.Access;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

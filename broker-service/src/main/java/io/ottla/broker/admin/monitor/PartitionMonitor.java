@@ -1,6 +1,6 @@
 package io.ottla.broker.admin.monitor;
 
-import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;

@@ -1,8 +1,8 @@
 package io.ottla.broker.admin.monitor;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.monitor.NodeQueries.Address;
 import io.ottla.broker.admin.monitor.QuorumView.Members;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;

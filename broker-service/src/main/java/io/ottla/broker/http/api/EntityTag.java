@@ -1,6 +1,6 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.gateway.produce.ProduceGuard;
+import io.ottla.broker.records.produce.ProduceGuard;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

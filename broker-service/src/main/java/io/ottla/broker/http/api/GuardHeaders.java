@@ -1,13 +1,13 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.produce.GuardReceipt;
-import io.ottla.broker.gateway.produce.GuardRejection;
-import io.ottla.broker.gateway.produce.KeyRejection;
-import io.ottla.broker.gateway.produce.ProduceCommand;
-import io.ottla.broker.gateway.produce.ProduceGuard;
-import io.ottla.broker.gateway.produce.RecordResult;
-import io.ottla.broker.gateway.produce.RecordResults;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.produce.GuardReceipt;
+import io.ottla.broker.records.produce.GuardRejection;
+import io.ottla.broker.records.produce.KeyRejection;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
+import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.admin.monitor.ClusterEvent;
 import io.ottla.broker.admin.monitor.EventFeed;
 import io.ottla.broker.admin.monitor.PartitionSummary;
-import io.ottla.broker.gateway.Futures;
+import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.security.Authentication;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.time.MonotonicClock;

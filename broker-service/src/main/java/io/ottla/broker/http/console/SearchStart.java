@@ -1,11 +1,11 @@
 package io.ottla.broker.http.console;
 
-import io.ottla.broker.gateway.tail.SearchCursor;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.QueryParameters;
-import io.ottla.broker.http.api.v2.RecordsController;
-import io.ottla.broker.http.api.v2.TopicCursor;
+import io.ottla.broker.http.api.records.read.RecordsController;
+import io.ottla.broker.http.api.records.read.TopicCursor;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.records.search.SearchCursor;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicImage;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,12 +1,12 @@
 package io.ottla.broker.http.console;
 
-import io.ottla.broker.gateway.fetch.PartitionRecords;
-import io.ottla.broker.gateway.tail.SearchOutput;
-import io.ottla.broker.gateway.tail.SearchScan;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.TailType;
-import io.ottla.broker.http.api.v2.PartitionJson;
+import io.ottla.broker.http.api.records.read.PartitionJson;
+import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.search.SearchOutput;
+import io.ottla.broker.records.search.SearchScan;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.tomcat.DetachedResponse;

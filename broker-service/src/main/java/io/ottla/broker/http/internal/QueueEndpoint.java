@@ -1,10 +1,10 @@
 package io.ottla.broker.http.internal;
 
-import io.ottla.broker.coordinator.QueueCall;
-import io.ottla.broker.coordinator.QueueCallCodec;
-import io.ottla.broker.coordinator.QueueCalls;
-import io.ottla.broker.gateway.Futures;
+import io.ottla.broker.queue.QueueCall;
+import io.ottla.broker.queue.QueueCallCodec;
+import io.ottla.broker.queue.QueueCalls;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;

@@ -1,9 +1,9 @@
 package io.ottla.broker.http.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.coordinator.GroupCallJson;
-import io.ottla.broker.coordinator.GroupCalls;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupCallJson;
+import io.ottla.broker.group.GroupCalls;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;

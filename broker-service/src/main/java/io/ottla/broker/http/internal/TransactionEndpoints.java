@@ -1,9 +1,9 @@
 package io.ottla.broker.http.internal;
 
-import io.ottla.broker.coordinator.MarkerCalls;
-import io.ottla.broker.coordinator.TransactionCalls;
-import io.ottla.broker.gateway.Futures;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.runtime.Futures;
+import io.ottla.broker.transaction.MarkerCalls;
+import io.ottla.broker.transaction.TransactionCalls;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;

@@ -1,6 +1,6 @@
 package io.ottla.broker.http.outbound;
 
-import io.ottla.broker.gateway.AppliedEverywhere;
+import io.ottla.broker.admin.AppliedEverywhere;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerClient;

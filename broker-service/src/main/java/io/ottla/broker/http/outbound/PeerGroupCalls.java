@@ -1,8 +1,8 @@
 package io.ottla.broker.http.outbound;
 
-import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.coordinator.GroupCallJson;
-import io.ottla.broker.coordinator.GroupCalls;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupCallJson;
+import io.ottla.broker.group.GroupCalls;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PeerResponse;

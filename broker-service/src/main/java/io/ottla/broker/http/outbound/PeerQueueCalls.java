@@ -1,8 +1,8 @@
 package io.ottla.broker.http.outbound;
 
-import io.ottla.broker.coordinator.QueueCall;
-import io.ottla.broker.coordinator.QueueCallCodec;
-import io.ottla.broker.coordinator.QueueCalls;
+import io.ottla.broker.queue.QueueCall;
+import io.ottla.broker.queue.QueueCallCodec;
+import io.ottla.broker.queue.QueueCalls;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.Caller;

@@ -1,11 +1,11 @@
 package io.ottla.broker.http.outbound;
 
-import io.ottla.broker.coordinator.MarkerCalls;
-import io.ottla.broker.coordinator.TransactionCall;
-import io.ottla.broker.coordinator.TransactionCalls;
-import io.ottla.broker.transaction.Producer;
-import io.ottla.broker.transaction.TransactionDescription;
-import io.ottla.broker.transaction.WriteStart;
+import io.ottla.broker.transaction.MarkerCalls;
+import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.TransactionCalls;
+import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.transaction.core.TransactionDescription;
+import io.ottla.broker.transaction.core.WriteStart;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;

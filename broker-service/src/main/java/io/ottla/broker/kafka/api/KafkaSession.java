@@ -1,6 +1,6 @@
 package io.ottla.broker.kafka.api;
 
-import io.ottla.broker.gateway.direct.ProducerConnection;
+import io.ottla.broker.records.direct.ProducerConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

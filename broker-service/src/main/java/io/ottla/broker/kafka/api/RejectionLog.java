@@ -1,6 +1,6 @@
 package io.ottla.broker.kafka.api;
 
-import io.ottla.broker.coordinator.GroupCallJson;
+import io.ottla.broker.group.GroupCallJson;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.time.MonotonicClock;

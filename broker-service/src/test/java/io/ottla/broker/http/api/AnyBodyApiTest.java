@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.broker.gateway.produce.Acks;
-import io.ottla.broker.gateway.produce.Validation;
+import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.Validation;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.record.Record;
 import java.io.ByteArrayOutputStream;

@@ -3,10 +3,10 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.gateway.produce.AtomicWriteCommand;
-import io.ottla.broker.group.OffsetCommit;
-import io.ottla.broker.group.Position;
-import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.group.core.Position;
+import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.transaction.AtomicWriteCommand;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.QuotaEntity;

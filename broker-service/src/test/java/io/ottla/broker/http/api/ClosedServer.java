@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.broker.boot.TestCertificate;
-import io.ottla.broker.security.MemberOwner;
+import io.ottla.broker.group.MemberOwner;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Acl;

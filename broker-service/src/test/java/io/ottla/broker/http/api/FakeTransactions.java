@@ -1,14 +1,14 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.coordinator.TransactionCall;
-import io.ottla.broker.gateway.TransactionGateway;
-import io.ottla.broker.group.CoordinatorResult;
-import io.ottla.broker.state.Now;
-import io.ottla.broker.state.StateLog;
-import io.ottla.broker.state.StateRecord;
-import io.ottla.broker.transaction.TransactionCoordinator;
-import io.ottla.broker.transaction.TransactionDescription;
-import io.ottla.broker.transaction.TransactionMemory;
+import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.TransactionGateway;
+import io.ottla.broker.transaction.core.TransactionCoordinator;
+import io.ottla.broker.transaction.core.TransactionDescription;
+import io.ottla.broker.transaction.core.TransactionMemory;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import java.util.Comparator;

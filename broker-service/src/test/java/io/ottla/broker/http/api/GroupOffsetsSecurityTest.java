@@ -6,7 +6,7 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.ResourceType.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.security.AuditLines;
 import java.net.http.HttpResponse;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.gateway.produce.Acks;
-import io.ottla.broker.gateway.produce.ProduceCommand;
-import io.ottla.broker.gateway.produce.ProducerRecord;
+import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.common.record.Header;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.broker.gateway.fetch.ReadCommand;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;

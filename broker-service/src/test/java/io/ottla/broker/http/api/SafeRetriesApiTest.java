@@ -3,7 +3,7 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.gateway.produce.Acks;
+import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;

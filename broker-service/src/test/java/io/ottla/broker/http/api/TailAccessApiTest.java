@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ottla.broker.gateway.tail.Tails;
+import io.ottla.broker.records.tail.Tails;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.group.GroupSettings;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.core.GroupSettings;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryUse;

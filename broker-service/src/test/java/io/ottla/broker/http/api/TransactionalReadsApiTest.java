@@ -2,7 +2,7 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.coordinator.FakeQueues;
+import io.ottla.broker.queue.FakeQueues;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.runtime.TransactionWriter;
 import io.ottla.common.metadata.MetadataLevel;

@@ -3,12 +3,12 @@ package io.ottla.broker.http.outbound;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.golden.GoldenFile;
-import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.partition.GuardedOutcome;
-import io.ottla.broker.queue.Settlement;
-import io.ottla.broker.transaction.TransactionState;
+import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import io.ottla.common.wire.replica.UsageMessages;

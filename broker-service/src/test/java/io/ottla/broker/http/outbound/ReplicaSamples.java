@@ -7,10 +7,10 @@ import static io.ottla.broker.golden.SampleValues.TOPIC_ID;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.coordinator.GroupCallJson;
 import io.ottla.broker.golden.GoldenFile;
 import io.ottla.broker.golden.GoldenFile.Conversion;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupCallJson;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;

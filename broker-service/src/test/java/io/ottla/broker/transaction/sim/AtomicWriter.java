@@ -1,8 +1,8 @@
 package io.ottla.broker.transaction.sim;
 
-import io.ottla.broker.transaction.AtomicWrite;
-import io.ottla.broker.transaction.Participants;
-import io.ottla.broker.transaction.Producer;
+import io.ottla.broker.transaction.core.AtomicWrite;
+import io.ottla.broker.transaction.core.Participants;
+import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.sim.Cluster.Step;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;

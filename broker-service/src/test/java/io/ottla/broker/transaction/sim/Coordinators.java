@@ -1,13 +1,13 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.coordinator.LeaderStateLog;
-import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.state.StateLog;
-import io.ottla.broker.state.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

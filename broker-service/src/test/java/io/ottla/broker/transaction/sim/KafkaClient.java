@@ -1,11 +1,11 @@
 package io.ottla.broker.transaction.sim;
 
-import io.ottla.broker.group.CoordinatorResult;
-import io.ottla.broker.transaction.Participants;
-import io.ottla.broker.transaction.Producer;
-import io.ottla.broker.transaction.TransactionCoordinator;
-import io.ottla.broker.transaction.TransactionDescription;
-import io.ottla.broker.transaction.TransactionState;
+import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.transaction.core.Participants;
+import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.transaction.core.TransactionCoordinator;
+import io.ottla.broker.transaction.core.TransactionDescription;
+import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.broker.transaction.sim.Cluster.Step;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;

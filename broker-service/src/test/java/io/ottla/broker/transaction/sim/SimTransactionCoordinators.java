@@ -1,17 +1,17 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.coordinator.LeaderStateLog;
-import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.state.StateLog;
-import io.ottla.broker.state.StateRecord;
-import io.ottla.broker.transaction.Decision;
-import io.ottla.broker.transaction.Participants;
-import io.ottla.broker.transaction.Producer;
-import io.ottla.broker.transaction.StoredTransactions;
-import io.ottla.broker.transaction.TransactionCoordinator;
-import io.ottla.broker.transaction.TransactionDescription;
-import io.ottla.broker.transaction.TransactionMemory;
+import io.ottla.broker.transaction.core.Decision;
+import io.ottla.broker.transaction.core.Participants;
+import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.transaction.core.StoredTransactions;
+import io.ottla.broker.transaction.core.TransactionCoordinator;
+import io.ottla.broker.transaction.core.TransactionDescription;
+import io.ottla.broker.transaction.core.TransactionMemory;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.ottla.broker.transaction.sim;
 
+import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.log.Batches;
-import io.ottla.broker.state.Now;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-/** The v3 REST API: a thin adapter over {@link io.ottla.broker.admin}, with one subpackage for each feature. */
+/** The JSON form that all resources of the v3 REST API share. */
 @NullMarked
 package io.ottla.broker.http.api.v3;
 

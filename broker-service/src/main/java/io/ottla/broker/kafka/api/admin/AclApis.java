@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka.api.admin;
 
 import io.ottla.broker.admin.AclFilter;
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.Acl;

@@ -11,7 +11,7 @@ import static io.ottla.common.security.AclOperation.IDEMPOTENT_WRITE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
-import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.common.security.AclOperation;
 import java.util.List;
 import java.util.function.Predicate;

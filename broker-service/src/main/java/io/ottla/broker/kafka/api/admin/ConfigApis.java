@@ -1,10 +1,10 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.admin.ResourceConfigs;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;

@@ -1,9 +1,9 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.ResourceConfigs;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.security.AclOperation;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.StatusAdmin;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.lifecycle.LogDirReport;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.security.AclOperation;
 import java.util.HashMap;
 import java.util.HashSet;

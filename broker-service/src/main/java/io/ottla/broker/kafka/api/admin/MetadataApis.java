@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.TopicLookup;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
 import io.ottla.broker.kafka.api.KafkaNodes;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;

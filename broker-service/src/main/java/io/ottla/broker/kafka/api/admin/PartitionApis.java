@@ -2,11 +2,11 @@ package io.ottla.broker.kafka.api.admin;
 
 import static io.ottla.broker.kafka.api.admin.AdminCalls.byTopic;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.LeaderElections;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.AclOperation;

@@ -1,10 +1,10 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.TopicLookup;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
-import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.gateway.direct.FetchCommand;
+import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.Isolation;
-import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.records.direct.FetchCommand;
 import io.ottla.common.error.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.gateway.direct.ActiveProducer;
+import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.OffsetQuery;
-import io.ottla.broker.security.AuthorizedPartitions;
-import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.records.AuthorizedPartitions;
+import io.ottla.broker.records.direct.ActiveProducer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.ArrayList;

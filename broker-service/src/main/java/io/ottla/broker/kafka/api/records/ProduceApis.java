@@ -1,15 +1,15 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.gateway.direct.PartitionBatch;
-import io.ottla.broker.gateway.direct.ProduceQueue;
-import io.ottla.broker.gateway.direct.ProduceTransaction;
+import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.DirectPartition;
-import io.ottla.broker.security.AuthorizedPartitions;
-import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.records.AuthorizedPartitions;
+import io.ottla.broker.records.direct.PartitionBatch;
+import io.ottla.broker.records.direct.ProduceQueue;
+import io.ottla.broker.records.direct.ProduceTransaction;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.BatchFormat;

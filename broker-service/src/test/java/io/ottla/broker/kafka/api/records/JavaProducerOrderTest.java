@@ -2,10 +2,10 @@ package io.ottla.broker.kafka.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.gateway.direct.ProducerConnection;
 import io.ottla.broker.kafka.TestServer;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.records.direct.ProducerConnection;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;

@@ -1,9 +1,9 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.coordinator.TransactionCall;
-import io.ottla.broker.gateway.TransactionGateway;
-import io.ottla.broker.transaction.Producer;
-import io.ottla.broker.transaction.TransactionDescription;
+import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.TransactionGateway;
+import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.ottla.broker.kafka.api.records;
 
 import static org.mockito.Mockito.mock;
 
-import io.ottla.broker.gateway.direct.ProducerConnection;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
+import io.ottla.broker.records.direct.ProducerConnection;
 import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;

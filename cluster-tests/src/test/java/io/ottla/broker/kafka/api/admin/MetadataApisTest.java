@@ -7,9 +7,9 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.produce.Acks;
-import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.security.AuditLines;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

@@ -1,5 +1,0 @@
-/** Produce and fetch for clients that connect to each partition's leader. Nothing is forwarded to other brokers. */
-@NullMarked
-package io.ottla.broker.gateway.direct;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The produce path: partitioning, batching, and idempotent delivery to the leader of each partition. */
-@NullMarked
-package io.ottla.broker.gateway.produce;
-
-import org.jspecify.annotations.NullMarked;

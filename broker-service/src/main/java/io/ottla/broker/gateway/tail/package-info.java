@@ -1,8 +1,0 @@
-/**
- * Live tails: reads that stay open and stream each record as soon as it is committed. {@link TailCursor} is the pure
- * state machine, {@link TopicTail} and {@link GroupTail} run the reads, and a protocol implements {@link TailOutput}.
- */
-@NullMarked
-package io.ottla.broker.gateway.tail;
-
-import org.jspecify.annotations.NullMarked;

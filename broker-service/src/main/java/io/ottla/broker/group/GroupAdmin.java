@@ -1,0 +1,150 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.group.core.GroupDescription;
+import io.ottla.broker.group.core.GroupDescription.MemberDescription;
+import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionOffsets;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.PartitionState;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admin operations on consumer groups, authorized by {@link ClientGateways}. Results count against the broker's memory
+ * budget, because they stay in memory until the client, which may be slow, has read the response.
+ */
+public final class GroupAdmin {
+  private static final long ENTRY_BYTES = 150;
+  private static final long LAG_BYTES = 400;
+
+  private final AuthorizedAdmin cluster;
+  private final GroupGateway groups;
+  private final RecordGateway records;
+  private final HeldMemory memory;
+
+  public GroupAdmin(ClientGateways gateways, RequestContext context, HeldMemory memory) {
+    this.cluster = gateways.admin(context);
+    this.groups = gateways.groups(context);
+    this.records = gateways.records(context);
+    this.memory = memory;
+  }
+
+  public List<GroupDescription.Summary> list() {
+    List<GroupDescription.Summary> found = groups.groups();
+    memory.addUpToAll(found.stream().mapToLong(one -> ENTRY_BYTES + 2L * one.group().length()).sum());
+    return found;
+  }
+
+  public GroupDescription describe(String group) {
+    GroupDescription found = groups.call(new GroupCall.DescribeGroup(group));
+    memory.addUpToAll(found.members().stream().mapToLong(one -> ENTRY_BYTES * (1L + one.assigned().size())).sum());
+    return found;
+  }
+
+  public MemberDescription describe(String group, String member) {
+    return describe(group).members().stream().filter(one -> one.id().equals(member)).findFirst()
+        .orElseThrow(() -> ErrorCode.UNKNOWN_MEMBER_ID.exception("Consumer instance not found."));
+  }
+
+  /** Returns the id of the broker that coordinates a group, if there is one. */
+  public Optional<Integer> coordinator(String group) {
+    return cluster.image().offsetsTopic()
+        .map(topic -> topic.partitions().get(GroupCoordinator.partitionOf(group, topic.partitions().size())))
+        .filter(PartitionState::hasLeader).map(PartitionState::leader);
+  }
+
+  public void delete(String group) {
+    groups.call(new GroupCall.DeleteGroup(group));
+  }
+
+  /** Returns the committed offsets, or starting offsets where there is no commit. Throws if the group is unknown. */
+  public List<OffsetCommit> offsets(String group) {
+    List<OffsetCommit> offsets = charged(groups.call(new GroupCall.Committed(group, true)), memory);
+    if (offsets.isEmpty()) {
+      describe(group); // fails if the group does not exist
+    }
+    return offsets;
+  }
+
+  /** Counts the heap size of the offsets against the request's memory budget, and returns the same list. */
+  public static List<OffsetCommit> charged(List<OffsetCommit> offsets, HeldMemory memory) {
+    memory.addUpToAll(offsets.stream()
+        .mapToLong(one -> 2 * ENTRY_BYTES + one.partition().topic().length() + 2L * one.metadata().length()).sum());
+    return offsets;
+  }
+
+  /** Stores offsets, and creates the group if it does not exist. */
+  public void setOffsets(String group, List<OffsetCommit> offsets) {
+    groups.call(new GroupCall.CommitForGroup(group, offsets));
+  }
+
+  public void deleteOffsets(String group, String topic) {
+    groups.call(new GroupCall.DeleteOffsets(group, topic));
+  }
+
+  /** Returns the group's lag in each selected partition that has a consumer or a stored offset, sorted by partition. */
+  public List<Lag> lags(String group, Predicate<TopicPartition> selected) {
+    Map<TopicPartition, MemberDescription> consumers = new HashMap<>();
+    groups.call(new GroupCall.DescribeGroup(group)).members().stream()
+        .sorted(Comparator.comparing((MemberDescription member) -> !member.subscription().isShared()))
+        .forEach(member -> member.assigned().forEach(partition -> consumers.putIfAbsent(partition, member)));
+    memory.addUpToAll(consumers.size() * LAG_BYTES);
+    Map<TopicPartition, Long> positions = groups.call(new GroupCall.Committed(group, true)).stream()
+        .collect(Collectors.toMap(OffsetCommit::partition, one -> one.position().offset()));
+    memory.addUpToAll(positions.size() * LAG_BYTES);
+    SortedSet<TopicPartition> partitions = new TreeSet<>(positions.keySet());
+    partitions.addAll(consumers.keySet());
+    partitions.removeIf(selected.negate());
+    Map<TopicPartition, PartitionOffsets> ranges = new HashMap<>();
+    partitions.stream()
+        .collect(Collectors.groupingBy(TopicPartition::topic,
+            Collectors.mapping(TopicPartition::partition, Collectors.toList())))
+        .forEach((topic, numbers) -> records.ranges(topic, numbers, memory)
+            .forEach((number, range) -> ranges.put(new TopicPartition(topic, number), range)));
+    return partitions.stream()
+        .map(one -> new Lag(one, positions.get(one), ranges.get(one), consumers.get(one))).toList();
+  }
+
+  /**
+   * The progress of a group in one partition.
+   *
+   * @param position the committed offset, or else the offset at which the group started; null if there is neither
+   * @param range the partition's readable offsets, or null if its leader does not respond
+   * @param member the member that consumes the partition, if any
+   */
+  public record Lag(TopicPartition partition, @Nullable Long position, @Nullable PartitionOffsets range,
+      @Nullable MemberDescription member) {
+    /** Returns the id of the member that consumes the partition, or an empty string. */
+    public String consumer() {
+      return member == null ? "" : member.id();
+    }
+
+    public String clientId() {
+      return member == null ? "" : member.clientId();
+    }
+
+    public @Nullable String instanceId() {
+      return member == null ? null : member.instanceId();
+    }
+
+    /** Returns the lag, or null if the group's offset or the partition's offset range is unknown. */
+    public @Nullable Long lag() {
+      return position == null || range == null ? null : range.lag(position);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.ottla.broker.group;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.ottla.broker.group.GroupCall.AwaitAssignment;
+import io.ottla.broker.group.GroupCall.AwaitChange;
+import io.ottla.broker.group.GroupCall.BeginPoll;
+import io.ottla.broker.group.GroupCall.Commit;
+import io.ottla.broker.group.GroupCall.CommitDelivered;
+import io.ottla.broker.group.GroupCall.CommitForGroup;
+import io.ottla.broker.group.GroupCall.Committed;
+import io.ottla.broker.group.GroupCall.Confirm;
+import io.ottla.broker.group.GroupCall.CreateMember;
+import io.ottla.broker.group.GroupCall.DeleteGroup;
+import io.ottla.broker.group.GroupCall.DeleteMember;
+import io.ottla.broker.group.GroupCall.DeleteOffsets;
+import io.ottla.broker.group.GroupCall.Deliver;
+import io.ottla.broker.group.GroupCall.DescribeGroup;
+import io.ottla.broker.group.GroupCall.DescribeMember;
+import io.ottla.broker.group.GroupCall.ListGroups;
+import io.ottla.broker.group.GroupCall.Seek;
+import io.ottla.broker.group.GroupCall.StartAt;
+import io.ottla.broker.group.GroupCall.Subscribe;
+import io.ottla.broker.group.core.Assignment;
+import io.ottla.broker.group.core.GroupDescription;
+import io.ottla.broker.group.core.GroupDescription.MemberDescription;
+import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.group.core.Poll;
+import io.ottla.broker.group.core.Subscription;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.wire.WireJson;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.TreeSet;
+
+/** The JSON codec for coordinator requests and responses between brokers. Unknown fields are ignored. Thread-safe. */
+public final class GroupCallJson {
+  private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class);
+  /** A large response is in memory three times: in the serializer's buffers, their concatenation, and the frame. */
+  private static final int COPIES = 3;
+
+  private GroupCallJson() {
+  }
+
+  /** A Jackson mix-in with the type tags of subscriptions, which keeps JSON annotations out of the group package. */
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "to")
+  @JsonSubTypes({@JsonSubTypes.Type(value = Subscription.None.class, name = "nothing"),
+      @JsonSubTypes.Type(value = Subscription.Names.class, name = "names"),
+      @JsonSubTypes.Type(value = Subscription.Pattern.class, name = "pattern"),
+      @JsonSubTypes.Type(value = Subscription.Partitions.class, name = "partitions")})
+  @JsonIgnoreProperties("shared")
+  private interface Typed {}
+
+  public static JsonNode write(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
+  /**
+   * Returns a node that serializes the response without building a JSON tree. The buffers for the serialization are
+   * charged to {@code memory} first.
+   *
+   * @throws io.ottla.common.error.OttlaException BUSY if the buffers do not fit into the memory budget
+   */
+  public static JsonNode writeLarge(Object response, HeldMemory memory) {
+    long[] bytes = {0};
+    try {
+      MAPPER.writeValue(new OutputStream() {
+        @Override
+        public void write(int one) {
+          bytes[0]++;
+        }
+
+        @Override
+        public void write(byte[] some, int offset, int length) {
+          bytes[0] += length;
+        }
+      }, response);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    memory.add(COPIES * bytes[0]);
+    return new POJONode(new JsonSerializable.Base() {
+      @Override
+      public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
+        MAPPER.writeValue(json, response);
+      }
+
+      @Override
+      public void serializeWithType(JsonGenerator json, SerializerProvider provider, TypeSerializer types)
+          throws IOException {
+        serialize(json, provider);
+      }
+    });
+  }
+
+  public static GroupCall<?> readCall(JsonNode json) throws IOException {
+    return MAPPER.treeToValue(json, GroupCall.class);
+  }
+
+  public static <A> A readResponse(GroupCall<A> call, JsonNode json) throws IOException {
+    return MAPPER.treeToValue(json, responseType(call));
+  }
+
+  private static JavaType responseType(GroupCall<?> call) {
+    TypeFactory types = MAPPER.getTypeFactory();
+    return switch (call) {
+      case CreateMember _,Subscribe _,AwaitAssignment _,Seek _,StartAt _ -> types.constructType(Assignment.class);
+      case BeginPoll _,AwaitChange _ -> types.constructType(Poll.class);
+      case DescribeMember _ -> types.constructType(MemberDescription.class);
+      case Deliver _ -> types.constructCollectionType(TreeSet.class, TopicIdPartition.class);
+      case Committed _ -> types.constructCollectionType(List.class, OffsetCommit.class);
+      case ListGroups _ -> types.constructCollectionType(List.class, GroupDescription.Summary.class);
+      case DescribeGroup _ -> types.constructType(GroupDescription.class);
+      case DeleteMember _,DeleteGroup _,DeleteOffsets _,Confirm _,Commit _,CommitDelivered _,CommitForGroup _ ->
+          types.constructType(Boolean.class);
+      case GroupCall.Rewind _,GroupCall.StageOffsets _,GroupCall.EndTransaction _ -> types.constructType(Boolean.class);
+      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _ ->
+          throw new IllegalArgumentException("a local operation has no JSON form");
+    };
+  }
+}

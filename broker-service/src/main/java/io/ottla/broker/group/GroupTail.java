@@ -1,0 +1,269 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.group.ConsumerPoll.TopicRecords;
+import io.ottla.broker.group.core.Assignment;
+import io.ottla.broker.group.core.Position;
+import io.ottla.broker.group.core.Subscription;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.tail.TailEvents;
+import io.ottla.broker.records.tail.TailOutput;
+import io.ottla.broker.records.tail.TailSession;
+import io.ottla.broker.records.tail.Tails;
+import io.ottla.broker.records.tail.TopicTail;
+import io.ottla.broker.runtime.Futures;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The poll loop of a group's tail. The connection is an ordinary member of the consumer group, on whose behalf the
+ * broker polls. Each poll confirms the previous one, which commits its records if auto commit is enabled. Not
+ * thread-safe.
+ */
+public final class GroupTail {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupTail.class);
+  /** A page is committed only as a whole, so it is smaller than that of other tails. */
+  private static final int PAGE_BYTES = 256 * 1024;
+  private static final int PAGE_RECORDS = 1_000;
+  /** The size of a record event besides its key and value, by which a low quota also limits a page's record count. */
+  private static final int EVENT_BYTES = 128;
+  private static final long JOIN_MS = 500;
+  private static final long HEARTBEAT_MS = 1_000;
+  /** The poll timeout with {@code follow=false}, after which the tail checks whether it has reached its ends. */
+  private static final int FINITE_POLL_MS = 100;
+  private static final long UNKNOWN_END = Long.MAX_VALUE;
+  private static final Set<ErrorCode> FINAL_ERRORS = Set.of(ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.ILLEGAL_GROUP_STATE,
+      ErrorCode.UNDECODABLE_RECORD, ErrorCode.OFFSET_TRIMMED);
+
+  private final TailSession session;
+  private final GroupGateway groups;
+  private final RecordGateway records;
+  private final OffsetReset reset;
+  private final String group;
+  private final String member = "tail-" + UUID.randomUUID();
+  private final ConsumerSettings settings;
+  /** With {@code follow=false}, the end of each partition that existed when the tail started. */
+  private final Map<TopicIdPartition, Long> ends = new HashMap<>();
+  private long recordsLeft;
+  private boolean reachedEnds;
+
+  /**
+   * @param format the record format, which is stored with the member
+   * @param offsetReset where to start in a partition in which the group has no offset
+   */
+  public GroupTail(TailSession session, String group, String format, String offsetReset, boolean autoCommit) {
+    this.session = session;
+    this.groups = session.access().groups();
+    this.records = session.access().records();
+    this.reset = new OffsetReset(groups, records, System::currentTimeMillis);
+    this.group = group;
+    this.settings = new ConsumerSettings(format, offsetReset, OffsetReset.EARLIEST, 1, Integer.MAX_VALUE,
+        FINITE_POLL_MS, 0, autoCommit, member, session.options().isolation());
+    this.recordsLeft = session.options().maxRecords();
+  }
+
+  /** Joins the group and fixes the start positions, so that the tail receives every record that is produced later. */
+  public void join() {
+    session.requireServing();
+    holdIdleMemory();
+    for (TopicImage topic : session.options().follow() ? List.<TopicImage>of() : session.topics()) {
+      IntStream.range(0, topic.partitions().size())
+          .forEach(partition -> ends.put(new TopicIdPartition(topic.id(), partition), UNKNOWN_END));
+    }
+    findEnds();
+    try {
+      groups.call(new GroupCall.CreateMember(group, member, settings.toStored()));
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.MEMBER_EXISTS) { // the name is random, so an earlier attempt has created the member
+        throw e;
+      }
+    }
+    try {
+      Assignment assignment = groups.call(new GroupCall.Subscribe(group, member,
+          new Subscription.Names(new TreeSet<>(session.topics().stream().map(TopicImage::name).toList()))));
+      if (!assignment.complete()) {
+        assignment = groups.call(new GroupCall.AwaitAssignment(group, member, JOIN_MS));
+      }
+      var _ = reset.begin(group, member, settings, assignment);
+    } catch (RuntimeException e) {
+      leave();
+      throw e;
+    }
+  }
+
+  /** Starts to stream the events on another thread, which leaves the group when the tail ends. */
+  public void start(TailOutput output) {
+    session.start(Tails.Kind.GROUP, output, () -> run(output), this::leave);
+  }
+
+  private void run(TailOutput output) {
+    output.member(member);
+    session.flush();
+    while (recordsLeft > 0 && !reachedEnds) {
+      session.refresh();
+      session.keepAlive();
+      try {
+        findEnds();
+        int sent = poll(output);
+        holdIdleMemory();
+        session.succeeded();
+        if (sent == 0 && !reachedEnds && !ends.isEmpty()) {
+          session.pause(FINITE_POLL_MS); // records beyond the ends make a poll return immediately
+        }
+      } catch (OttlaException e) {
+        if (FINAL_ERRORS.contains(e.code())) {
+          throw e;
+        }
+        holdIdleMemory();
+        session.retryAfter(e);
+      }
+    }
+    commit();
+    output.end();
+  }
+
+  /** Polls once, writes the records to the client, and returns their number. */
+  private int poll(TailOutput output) {
+    long burstBytes = session.access().burstBytes();
+    long maxRecords = Math.min(recordsLeft, Math.clamp(burstBytes / EVENT_BYTES, 1, PAGE_RECORDS));
+    int timeoutMs = session.options().follow() ? (int) session.untilKeepAliveMs() : FINITE_POLL_MS;
+    try (ConsumerPoll poll = new ConsumerPoll(groups, records, reset, session::nowMs, new ConsumerPoll.Request(group,
+        member, settings, (int) Math.min(PAGE_BYTES, burstBytes), (int) maxRecords, timeoutMs, null, this::check))) {
+      poll.limitHeap(TopicTail.PAGE_HEAP_BYTES);
+      try {
+        poll.read(session.memory());
+      } finally {
+        poll.resets().stream().filter(moved -> moved.to() > moved.from()).forEach(moved -> output.gap(
+            new TailEvents.Gap(moved.part().topic(), moved.part().id().partition(), moved.from(), moved.to()), null));
+      }
+      if (!session.options().follow()) {
+        poll.endAt(this::end);
+        reachedEnds = poll.assignment().complete() && poll.assignment().parts().stream().allMatch(this::isAtEnd);
+      }
+      List<TailEvents.Records> page = encode(poll.deliverable(), output);
+      int count = page.stream().mapToInt(TailEvents.Records::encodable).sum();
+      if (count == 0 && !page.isEmpty()) {
+        throw page.getFirst().problem();
+      }
+      if (!poll.deliver(count)) {
+        page = encode(poll.deliverable(), output);
+      }
+      int sent = page.isEmpty() ? 0 : send(page);
+      session.flush();
+      recordsLeft -= sent;
+      poll.confirmAndWait();
+      return sent;
+    }
+  }
+
+  /**
+   * Writes a page and returns its record count. A slow client or a quota can stretch the write beyond the group's
+   * session timeout. Without heartbeats, the coordinator would fence the member and deliver the same page again.
+   */
+  private int send(List<TailEvents.Records> page) {
+    CompletableFuture<Object> written = new CompletableFuture<>();
+    NodeThreads.startVirtual("ottla-tail-heartbeat", () -> sendHeartbeatsUntil(written));
+    try {
+      session.awaitQuota();
+      int sent = 0;
+      for (TailEvents.Records part : page) {
+        for (int index = 0; index < part.encodable(); index++, sent++) {
+          part.send(index, null);
+        }
+      }
+      session.flush();
+      return sent;
+    } finally {
+      written.complete(true);
+    }
+  }
+
+  /** Runs on its own thread, and therefore uses only the group gateway. */
+  private void sendHeartbeatsUntil(CompletableFuture<Object> written) {
+    while (!Futures.await(written, HEARTBEAT_MS)) {
+      try {
+        groups.call(new GroupCall.DescribeMember(group, member));
+      } catch (RuntimeException e) {
+        LOG.debug("event=tail_heartbeat_failed member={}", member, e); // the next poll reports a persistent error
+      }
+    }
+  }
+
+  /** Throws if the tail must end. A poll runs this check every second. */
+  private boolean check() {
+    session.check();
+    return true;
+  }
+
+  /** Encodes the records up to the first one that the client's format cannot represent. */
+  private static List<TailEvents.Records> encode(List<TopicRecords> topics, TailEvents events) {
+    List<TailEvents.Records> page = new ArrayList<>();
+    for (TopicRecords topic : topics) {
+      for (PartitionRecords part : topic.parts()) {
+        if (!part.records().isEmpty()) {
+          page.add(events.encode(topic.topic(), part));
+          if (page.getLast().encodable() < part.records().size()) {
+            return page;
+          }
+        }
+      }
+    }
+    return page;
+  }
+
+  /** Queries the ends that are still unknown, because their partitions had no leader. */
+  private void findEnds() {
+    for (TopicImage topic : session.topics()) {
+      List<Integer> unknown = ends.keySet().stream()
+          .filter(id -> id.topicId().equals(topic.id()) && end(id) == UNKNOWN_END).map(TopicIdPartition::partition)
+          .toList();
+      if (!unknown.isEmpty()) {
+        records.ranges(topic.name(), unknown, session.memory())
+            .forEach((partition, range) -> ends.put(new TopicIdPartition(topic.id(), partition),
+                range.end(settings.isolation())));
+      }
+    }
+  }
+
+  private long end(TopicIdPartition partition) {
+    return ends.getOrDefault(partition, 0L);
+  }
+
+  private boolean isAtEnd(Assignment.Part part) {
+    Position position = part.position();
+    return position != null && position.offset() >= end(part.id());
+  }
+
+  private void holdIdleMemory() {
+    session.holdIdleMemory(session.topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
+  }
+
+  private void commit() {
+    if (settings.autoCommit()) {
+      groups.call(new GroupCall.CommitDelivered(group, member));
+    }
+  }
+
+  /** Leaves the group. With auto commit, the coordinator then commits the confirmed records. */
+  private void leave() {
+    try {
+      session.access().leave(group, member);
+    } catch (OttlaException e) {
+      LOG.debug("event=tail_leave_failed member={}", member, e); // the member's session will expire
+    }
+  }
+}

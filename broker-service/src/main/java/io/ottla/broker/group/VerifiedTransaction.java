@@ -1,8 +1,0 @@
-package io.ottla.broker.group;
-
-/**
- * A transaction that, according to its coordinator, is ongoing and includes the group.
- *
- * @param watch the result of {@link TransactionalOffsets#watch}, taken before the verification was sent
- */
-public record VerifiedTransaction(long producerId, long serial, EndWatch watch) {}

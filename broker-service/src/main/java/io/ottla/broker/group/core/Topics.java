@@ -1,0 +1,33 @@
+package io.ottla.broker.group.core;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * An immutable view of the topics in one metadata image. Instances are compared often, so implementations should use
+ * identity for equality.
+ */
+public interface Topics {
+  Optional<Topic> topic(String name);
+
+  Optional<Topic> topic(UUID id);
+
+  /** Returns the sorted topic names that a member's pattern is matched against: the topics that the member may read. */
+  Iterable<String> names(MemberSettings member);
+
+  /** Returns the sorted names of all topics. */
+  Iterable<String> allNames();
+
+  /** Returns whether a queue or a subscription has this name, which a new group therefore cannot have. */
+  default boolean isQueue(String name) {
+    return false;
+  }
+
+  /** Returns the settings that the metadata has for a group, by name. */
+  default Map<String, String> groupConfigs(String group) {
+    return Map.of();
+  }
+
+  record Topic(UUID id, String name, int partitions) {}
+}

@@ -1,0 +1,86 @@
+package io.ottla.broker.http.api.admin.topics;
+
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.ottla.broker.http.api.JsonErrors;
+import io.ottla.broker.http.api.admin.configs.ConfigRequests;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.swagger.v3.oas.annotations.media.Schema;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.NotNull;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+// @formatter:off: one component after the other, each with its annotations
+/** Request bodies for topics. The controller quorum validates the values. */
+public final class TopicRequests {
+  private static final String CLUSTER_DEFAULT = "Null, -1 or absent for the cluster's default.";
+
+  private TopicRequests() {
+  }
+
+  @Schema(name = "CreateTopicRequest")
+  public record Create(
+      @NotNull(message = "'topic_name' is missing.") @Schema(pattern = "^[a-zA-Z0-9._-]{1,249}$") String topicName,
+      @Schema(description = CLUSTER_DEFAULT) @Nullable Integer partitionsCount,
+      @Schema(description = CLUSTER_DEFAULT) @Nullable Integer replicationFactor,
+      @Schema(description = "Broker ids by partition number, the preferred leader first, instead of the two counts.")
+      @Nullable Map<String, @NotNull(message = JsonErrors.NO_BROKERS) List<
+          @NotNull(message = JsonErrors.NO_BROKER_ID) Integer>> replicasAssignments,
+      @Nullable List<@NotNull(message = "An element of 'configs' must be an object with 'name' and 'value'.")
+          @Valid Config> configs,
+      @Schema(description = "Only checks the request.", defaultValue = "false") @Nullable Boolean validateOnly) {
+
+    public CreateTopicRequest toCommand() {
+      SequencedMap<String, String> settings = new LinkedHashMap<>();
+      for (Config config : configs == null ? List.<Config>of() : configs) {
+        if (config.value == null) {
+          throw new OttlaException(ErrorCode.INVALID_CONFIG, "Configuration " + config.name + " has no value.");
+        }
+        if (settings.put(config.name, config.value) != null) {
+          throw new OttlaException(ErrorCode.INVALID_CONFIG, "Configuration " + config.name + " is specified more "
+              + "than once.");
+        }
+      }
+      return new CreateTopicRequest(topicName, count(partitionsCount), count(replicationFactor), assignments(),
+          settings, Boolean.TRUE.equals(validateOnly));
+    }
+
+    private static @Nullable Integer count(@Nullable Integer given) {
+      return given != null && given == -1 ? null : given;
+    }
+
+    private @Nullable Map<Integer, List<Integer>> assignments() {
+      if (replicasAssignments == null || replicasAssignments.isEmpty()) {
+        return null;
+      }
+      Map<Integer, List<Integer>> byNumber = new TreeMap<>();
+      replicasAssignments.forEach((partition, brokers) -> byNumber.put(number(partition), brokers));
+      return byNumber;
+    }
+
+    private static int number(String key) {
+      try {
+        return Integer.parseInt(key);
+      } catch (NumberFormatException e) {
+        throw ErrorCode.MALFORMED_BODY.exception("'" + key + "' in 'replicas_assignments' is not a partition number.");
+      }
+    }
+  }
+
+  @Schema(name = "ConfigSetting")
+  public record Config(
+      @NotNull(message = "An element of 'configs' has no 'name'.") String name,
+      @JsonDeserialize(using = ConfigRequests.ValueDeserializer.class)
+      @Schema(types = {"string", "number", "boolean"}, description = "Stored as a string.") @Nullable String value) {}
+
+  @Schema(name = "GrowTopicRequest")
+  record Grow(
+      @NotNull(message = "'partitions_count' is missing.")
+      @Schema(description = "The new total number of partitions.") Integer partitionsCount) {}
+}

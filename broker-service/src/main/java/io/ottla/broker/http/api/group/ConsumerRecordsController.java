@@ -1,0 +1,219 @@
+package io.ottla.broker.http.api.group;
+
+import io.ottla.broker.group.ConsumerPoll;
+import io.ottla.broker.group.ConsumerPoll.TopicRecords;
+import io.ottla.broker.group.ConsumerSettings;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.group.OffsetReset;
+import io.ottla.broker.group.OffsetReset.PositionReset;
+import io.ottla.broker.group.core.GroupDescription.MemberDescription;
+import io.ottla.broker.group.core.Subscription;
+import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.UnknownNames;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.records.read.ReadParameters;
+import io.ottla.broker.http.api.records.read.RecordsController;
+import io.ottla.broker.http.api.records.read.RecordsJson;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.tomcat.AnyHostProtocol;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * The REST controller for consumer polls. It writes the response itself, because records count as delivered only after
+ * the response has been flushed to the client.
+ */
+@RestController
+@Tag(name = "Consumers")
+public final class ConsumerRecordsController {
+  /** The size limit of the header Offset-Skip, because proxies limit all headers together to about 4 KiB. */
+  private static final int MAX_SKIP_CHARACTERS = 1_000;
+  private static final int SHORT_POLL_MS = 100;
+  private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records", "last_poll_id");
+
+  private final MonotonicClock clock = MonotonicClock.system();
+  private final HttpLimits limits;
+
+  ConsumerRecordsController(NodeConfig config) {
+    limits = config.http();
+  }
+
+  @Operation(operationId = "poll", summary = "Poll for records", description = """
+      Each poll confirms that the consumer has processed the records of its previous poll. With auto commit, which is \
+      the default, their offsets are committed at that point.""")
+  @Parameter(name = "timeout", in = ParameterIn.QUERY, description = "The milliseconds to wait if no record is "
+      + "available. The default is the consumer's setting.",
+      schema = @Schema(implementation = Integer.class, minimum = "0"))
+  @Parameter(name = "max_bytes", in = ParameterIn.QUERY, description = ReadParameters.MAX_BYTES,
+      schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1048576"))
+  @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The limit for the number of records. The "
+      + "default is the consumer's `max.poll.records`.",
+      schema = @Schema(implementation = Integer.class, minimum = "1"))
+  @Parameter(name = "last_poll_id", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "The `Poll-Id` header of the last response that the client received, or `0` before the first one. "
+          + "The records of a later response are delivered again.")
+  @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
+  @ApiDoc(records = {EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT, EmbeddedFormat.AUTO},
+      headers = {ResponseHeader.GROUP_GENERATION, ResponseHeader.OFFSET_RESET, ResponseHeader.OFFSET_SKIP,
+          ResponseHeader.POLL_ID,
+          ResponseHeader.CONSUMER_WARNING},
+      errors = {ErrorResponse.CONSUMER_CONFLICT, ErrorResponse.UNDECODABLE_IN_POLL})
+  @GetMapping("/consumers/{group}/instances/{instance}/records")
+  void poll(GroupGateway groups, RecordGateway records, @PathVariable String group, @PathVariable String instance,
+      HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    MemberDescription consumer = groups.call(new GroupCall.DescribeMember(group, instance));
+    if (request.getMethod().equals("HEAD")) {
+      // Spring routes HEAD here. The response would have no body, but its records would count as delivered.
+      response.setHeader("Allow", "GET");
+      throw ErrorCode.METHOD_NOT_ALLOWED.exception("Method HEAD is not allowed on this path, because a poll consumes "
+          + "records.");
+    }
+    ConsumerSettings stored = ConsumerSettings.of(consumer.settings());
+    ConsumerSettings settings = ClientListener.of(request).usesShortPolls() ? stored.waiting(1, SHORT_POLL_MS) : stored;
+    EmbeddedFormat format = format(request, EmbeddedFormat.valueOf(settings.format()));
+    request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
+    int timeoutMs = limit(request, "timeout", Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0,
+        limits.maxPollWaitMs());
+    int maxBytes = limit(request, "max_bytes", ReadParameters.DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
+    int maxRecords = limit(request, "max_records", settings.maxRecords(), 1, Integer.MAX_VALUE);
+    if (consumer.subscription() instanceof Subscription.None) {
+      throw ErrorCode.NOT_SUBSCRIBED.exception("Consumer is not subscribed to any topics or assigned any partitions");
+    }
+    HeldMemory memory = ApiFilter.memory(request);
+    try (ConsumerPoll poll =
+        new ConsumerPoll(groups, records, new OffsetReset(groups, records, System::currentTimeMillis), clock,
+            new ConsumerPoll.Request(group, instance,
+                settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
+                () -> AnyHostProtocol.isConnected(request)))) {
+      List<TopicRecords> found = read(poll, memory, response);
+      RecordsJson json = RecordsJson.of(found, format, memory);
+      String problem = json.problem();
+      if (problem != null && json.shown() == 0) {
+        throw undecodable(problem, found.getFirst());
+      }
+      if (json.shown() == 1 && json.length() > maxBytes && isGiven(request, "max_bytes")
+          && ClientListener.of(request).rejectsLargeRecords()) {
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("Response exceeds the maximum number of bytes the consumer can "
+            + "receive");
+      }
+      if (!poll.deliver(json.shown())) {
+        json = RecordsJson.of(poll.deliverable(), format, memory);
+      }
+      response.setHeader("Group-Generation", Long.toString(poll.epoch()));
+      poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
+      reportSkips(poll.skips(), response);
+      if (consumer.fenced()) {
+        response.addHeader(HttpHeaders.WARNING, Warnings.value("The consumer's session had expired, and this poll "
+            + "rejoined the group. Records may be "
+            + "delivered again. Poll more often, or raise 'session.timeout.ms'."));
+      }
+      warnOfOtherParameters(request, response);
+      json.writeTo(request, response);
+      response.flushBuffer();
+      poll.confirm();
+    }
+  }
+
+  /** Reads the poll's records, and reports offset resets in a response header whether or not the read succeeds. */
+  private static List<TopicRecords> read(ConsumerPoll poll, HeldMemory memory, HttpServletResponse response) {
+    try {
+      return poll.read(memory);
+    } finally {
+      if (!poll.resets().isEmpty()) {
+        response.setHeader("Offset-Reset",
+            poll.resets().stream().map(PositionReset::text).collect(Collectors.joining(", ")));
+      }
+    }
+  }
+
+  private static void reportSkips(List<ConsumerPoll.Skip> skips, HttpServletResponse response) {
+    StringJoiner text = new StringJoiner(", ");
+    for (int i = 0; i < skips.size() && text.length() < MAX_SKIP_CHARACTERS; i++) {
+      text.add(skips.get(i).text());
+    }
+    if (!skips.isEmpty()) {
+      response.setHeader("Offset-Skip", text.toString());
+    }
+  }
+
+  private static @Nullable Long lastPollId(HttpServletRequest request) {
+    String text = QueryParameters.text(request, "last_poll_id");
+    try {
+      return text == null ? null : Long.parseUnsignedLong(text, 16);
+    } catch (NumberFormatException e) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'last_poll_id' must be the Poll-Id header of "
+          + "the last response "
+          + "that the client received, or 0 before the first one.");
+    }
+  }
+
+  private static int limit(HttpServletRequest request, String name, int absent, int min, int cap) {
+    return isGiven(request, name) ? QueryParameters.number(request, name, absent, min, cap) : absent;
+  }
+
+  /** Returns whether a query parameter is present and not -1, which Confluent's clients send for "not set". */
+  private static boolean isGiven(HttpServletRequest request, String name) {
+    String text = QueryParameters.text(request, name);
+    return text != null && !text.equals("-1");
+  }
+
+  private static void warnOfOtherParameters(HttpServletRequest request, HttpServletResponse response) {
+    if (request.getQueryString() != null) {
+      List<String> ignored = request.getParameterMap().keySet().stream().filter(name -> !PARAMETERS.contains(name))
+          .toList();
+      if (!ignored.isEmpty()) {
+        response.addHeader(HttpHeaders.WARNING,
+            Warnings.value("These query parameters have no effect: " + UnknownNames.quoted(ignored) + "."));
+      }
+    }
+  }
+
+  /** Returns the format that the consumer was created with, unless the client prefers {@link EmbeddedFormat#AUTO}. */
+  private static EmbeddedFormat format(HttpServletRequest request, EmbeddedFormat own) {
+    EmbeddedFormat preferred = Accept.embedded(request, own);
+    if (preferred == EmbeddedFormat.AUTO || Accept.allows(request, own)) {
+      return preferred == EmbeddedFormat.AUTO ? preferred : own;
+    }
+    throw ErrorCode.CONSUMER_FORMAT_MISMATCH.exception("This consumer was created to read records as " + own.mediaType()
+        + ", which the Accept header does not allow.");
+  }
+
+  private static OttlaException undecodable(String problem, TopicRecords first) {
+    PartitionRecords part = first.parts().getFirst();
+    long offset = part.records().getFirst().offset();
+    return RecordsController.undecodable(problem, first.topic(), part.partition(), offset,
+        "seek to offset " + (offset + 1));
+  }
+}

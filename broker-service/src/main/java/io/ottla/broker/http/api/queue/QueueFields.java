@@ -1,0 +1,59 @@
+package io.ottla.broker.http.api.queue;
+
+import io.ottla.broker.queue.QueueStart;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.formats.Timestamps;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the fields of request bodies. A wrong type is a 400 error, and a missing or out-of-range value a 422. */
+final class QueueFields {
+  static final String START = "`earliest`, `latest`, milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
+  static final String DEAD_LETTER_TOPIC = "An existing topic that receives a copy of each dead record. Without one, "
+      + "dead records are only counted.";
+
+  private QueueFields() {
+  }
+
+  static <T> T required(String field, @Nullable T value) {
+    if (value == null) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' is missing.");
+    }
+    return value;
+  }
+
+  static long number(String field, @Nullable Long value, long absent, long min, long max) {
+    if (value != null && (value < min || value > max)) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' must be from " + min + " to " + max + ".");
+    }
+    return value == null ? absent : value;
+  }
+
+  static long leaseMs(@Nullable Long value, long absent) {
+    return number("lease_ms", value, absent, QueueSettings.MIN_LEASE_MS, QueueSettings.MAX_LEASE_MS);
+  }
+
+  static QueueStart start(String field, @Nullable Object value) {
+    if (value == null || value.equals("earliest")) {
+      return QueueStart.EARLIEST;
+    }
+    if (value.equals("latest")) {
+      return QueueStart.LATEST;
+    }
+    if (!(value instanceof String || value instanceof Number)) {
+      throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be a string or a number.");
+    }
+    try {
+      return new QueueStart.AtTime(Timestamps.parse(value.toString()));
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INCOMPLETE_REQUEST
+          .exception("'" + field + "' must be earliest, latest or a time: " + e.getMessage() + ".");
+    }
+  }
+
+  /** Returns a stored start position as it appears in a description. */
+  static Object start(QueueDefinition queue) {
+    return Character.isDigit(queue.start().charAt(0)) ? Long.valueOf(queue.start()) : queue.start();
+  }
+}

@@ -1,0 +1,145 @@
+package io.ottla.broker.http.api.queue;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.queue.AuthorizedQueues;
+import io.ottla.broker.queue.QueueAdmin;
+import io.ottla.broker.queue.QueueCall;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Creates, describes, repositions and deletes queues. */
+@RestController
+@RequestMapping(path = "/queues", produces = MediaTypes.JSON)
+@Tag(name = "Queues")
+public final class QueuesController {
+  @Required("topic")
+  record QueueRequest(String topic,
+      @Schema(types = {
+          "string", "integer"},
+          description = QueueFields.START
+              + " The default is `earliest`. It applies only when the queue is created.") Object start,
+      @Schema(minimum = "1000", maximum = "43200000", defaultValue = "30000") Long leaseMs,
+      @Schema(minimum = "1", maximum = "1000", defaultValue = "5") Long maxDeliveries,
+      @Schema(minimum = "0", maximum = "604800000", defaultValue = "0",
+          description = "The wait after a release or an expired lease.") Long retryDelayMs,
+      @Schema(description = QueueFields.DEAD_LETTER_TOPIC) @Nullable String deadLetterTopic,
+      @Schema(minimum = "1", maximum = "100000", defaultValue = "2000",
+          description = "The limit for leased records in each partition.") Long maxInFlight){
+    QueueSettings settings() {
+      return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
+          (int) QueueFields.number("max_deliveries", maxDeliveries, 5, 1, 1000),
+          List.of(QueueFields.number("retry_delay_ms", retryDelayMs, 0, 0, QueueSettings.MAX_DELAY_MS)),
+          deadLetterTopic,
+          (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000));
+    }
+  }
+
+  @Schema(name = "Queue")
+  @ApiDoc(example = "{'name':'jobs','topic':'orders','start':'earliest','lease_ms':30000,'max_deliveries':5,"
+      + "'retry_delay_ms':0,'dead_letter_topic':null,'max_in_flight':2000,"
+      + "'counts':{'available':7,'leased':2,'delayed':0,'dead':1}}")
+  @Required({"name", "topic", "start", "lease_ms", "max_deliveries", "retry_delay_ms", "dead_letter_topic",
+      "max_in_flight", "counts"})
+  record QueueResource(String name, String topic, @Schema(types = {
+      "string", "integer"}) Object start, int leaseMs,
+      int maxDeliveries, long retryDelayMs, @Nullable String deadLetterTopic, int maxInFlight,
+      QueueBodies.@Nullable Counts counts,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
+          description = "The partitions without a leader, whose new records are not "
+              + "counted.") List<Integer> unavailablePartitions){
+    static QueueResource of(QueueAdmin.Described described) {
+      QueueDefinition queue = described.found().queue();
+      QueueSettings settings = queue.settings();
+      QueueCall.Status status = described.status();
+      return new QueueResource(queue.name(), described.found().topic(), QueueFields.start(queue), settings.leaseMs(),
+          settings.maxDeliveries(), settings.retryDelayMs(1), settings.deadLetterTopic(), settings.maxInFlight(),
+          QueueBodies.Counts.of(status), status == null ? List.of() : status.unavailable());
+    }
+  }
+
+  @ApiDoc(example = "{'queues':[]}")
+  record QueueList(List<QueueResource> queues) {}
+
+  @Operation(operationId = "listQueues", summary = "List queues")
+  @GetMapping
+  QueueList list(QueueAdmin queues) {
+    return new QueueList(queues.list(QueueKind.QUEUE).stream().map(QueueResource::of).toList());
+  }
+
+  @Operation(operationId = "putQueue", summary = "Create a queue, or replace its settings", description = """
+      A queue hands out the records of a topic to any number of workers, and removes nothing from the topic. Absent \
+      settings get their defaults. Queues share their names with consumer groups and subscriptions.""")
+  @ApiResponse(responseCode = "200", description = "The queue existed.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "201", description = "The queue was created.", useReturnTypeSchema = true)
+  @ApiDoc(example = "{'topic':'orders','lease_ms':30000,'max_deliveries':5}", errors = ErrorResponse.QUEUE_CONFLICT)
+  @PutMapping("/{queue}")
+  ResponseEntity<QueueResource> put(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueRequest body) {
+    QueueAdmin.Put put = queues.put(queue, QueueFields.required("topic", body.topic()),
+        QueueFields.start("start", body.start()), body.settings(), null);
+    return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK)
+        .body(QueueResource.of(put.description()));
+  }
+
+  @Operation(operationId = "describeQueue", summary = "Get a queue's settings and counts")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @GetMapping("/{queue}")
+  QueueResource describe(QueueAdmin queues, @PathVariable String queue) {
+    return QueueResource.of(queues.describe(QueueKind.QUEUE, queue));
+  }
+
+  @Operation(operationId = "deleteQueue", summary = "Delete a queue", description = "The topic's records are kept.")
+  @ApiResponse(responseCode = "204", description = "The queue was deleted.")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @DeleteMapping("/{queue}")
+  ResponseEntity<Void> delete(QueueAdmin queues, @PathVariable String queue) {
+    queues.delete(QueueKind.QUEUE, queue);
+    return ResponseEntity.noContent().build();
+  }
+
+  @Operation(operationId = "queuePositions", summary = "Get a queue's position in each partition")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @GetMapping("/{queue}/positions")
+  QueueBodies.Positions positions(QueueAdmin queues, @PathVariable String queue) {
+    return QueueBodies.Positions.of(queues.describe(QueueKind.QUEUE, queue));
+  }
+
+  @Operation(operationId = "seekQueue", summary = "Replay or purge a queue",
+      description = "The queue continues at the position with new delivery counts. All receipts become invalid.")
+  @ApiResponse(responseCode = "204", description = "The queue was repositioned.")
+  @ApiDoc(example = "{'to':'earliest'}", errors = ErrorResponse.NO_QUEUE)
+  @PostMapping("/{queue}/seek")
+  ResponseEntity<Void> seek(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueBodies.Seek body) {
+    queues.seek(QueueKind.QUEUE, queue, body.start());
+    return ResponseEntity.noContent().build();
+  }
+
+  @Operation(operationId = "redriveQueue", summary = "Deliver a queue's dead records again",
+      description = "Makes the original of each dead letter available again, once. Needs a dead-letter topic.")
+  @ApiDoc(example = "{'max_records':1000}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
+  @PostMapping("/{queue}/redrive")
+  QueueBodies.RedriveResult redrive(AuthorizedQueues queues, @PathVariable String queue,
+      @RequestBody(required = false) QueueBodies.@Nullable RedriveRequest body) {
+    return QueueBodies.RedriveResult.of(queues, QueueKind.QUEUE, queue, body);
+  }
+}

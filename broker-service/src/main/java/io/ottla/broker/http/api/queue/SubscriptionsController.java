@@ -1,0 +1,235 @@
+package io.ottla.broker.http.api.queue;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.queue.AuthorizedQueues;
+import io.ottla.broker.queue.QueueAdmin;
+import io.ottla.broker.queue.QueueCall;
+import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.webhook.WebhookSignature;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Manages push subscriptions. A secret appears only in the response to the request that creates it. */
+@RestController
+@RequestMapping(path = "/subscriptions", produces = MediaTypes.JSON)
+@Tag(name = "Subscriptions")
+public final class SubscriptionsController {
+  /** The schedule that Standard Webhooks recommends: from 5 seconds to 24 hours. */
+  private static final List<Long> DEFAULT_RETRY_MS =
+      List.of(5_000L, 300_000L, 1_800_000L, 7_200_000L, 18_000_000L, 36_000_000L, 50_400_000L, 72_000_000L,
+          86_400_000L);
+  private static final int MAX_RETRIES = 20;
+  /** A record's lease outlasts its attempt by this time. */
+  private static final int LEASE_MARGIN_MS = 5_000;
+
+  @Required({"topic", "url"})
+  record PushRequest(String topic,
+      @Schema(description = "Must be allowed by the broker setting `webhook.allowed.destinations`.") String url,
+      @Schema(types = {
+          "string", "integer"},
+          description = QueueFields.START
+              + " The default is `earliest`. It applies only when the subscription is created.") Object start,
+      @Schema(description = QueueFields.DEAD_LETTER_TOPIC) @Nullable String deadLetterTopic,
+      @Schema(
+          description = "`whsec_` and the base64 of 24 to 64 bytes. If absent, a new subscription gets a random "
+              + "secret, and an existing one keeps its secret.") String secret,
+      @Schema(
+          description = "Up to 20 waits between attempts, from 100 ms to 7 days. The default is nine waits from 5 "
+              + "seconds to 24 hours.") List<Long> retryMs,
+      @Schema(minimum = "1000", maximum = "30000", defaultValue = "15000") Long timeoutMs,
+      @Schema(minimum = "1", maximum = "100", defaultValue = "10",
+          description = "The limit for concurrent attempts in each partition.") Long maxInFlight){
+    QueueAdmin.Push push() {
+      if (secret != null && !WebhookSignature.isSecret(secret)) {
+        throw ErrorCode.INCOMPLETE_REQUEST
+            .exception("'secret' must be whsec_ followed by the base64 of 24 to 64 bytes.");
+      }
+      return new QueueAdmin.Push(QueueFields.required("url", url),
+          (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret);
+    }
+
+    QueueSettings settings() {
+      List<Long> waits = Objects.requireNonNullElse(retryMs, DEFAULT_RETRY_MS);
+      if (waits.size() > MAX_RETRIES) {
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("'retry_ms' may have at most " + MAX_RETRIES + " waits.");
+      }
+      waits.forEach(wait -> QueueFields.number("retry_ms", Objects.requireNonNullElse(wait, 0L), 0, 100,
+          QueueSettings.MAX_DELAY_MS));
+      return new QueueSettings(push().timeoutMs() + LEASE_MARGIN_MS, waits.size() + 1, waits, deadLetterTopic,
+          (int) QueueFields.number("max_in_flight", maxInFlight, 10, 1, 100));
+    }
+
+    @Override
+    public String toString() {
+      return "PushRequest[topic=" + topic + "]";
+    }
+  }
+
+  record LastFailure(long at, @Schema(description = "Null if the receiver did not respond.") @Nullable Integer status,
+      String error) {}
+
+  @Schema(name = "PushSubscription")
+  @ApiDoc(example = "{'name':'billing-hook','topic':'orders','url':'https://example.com/hook','start':'earliest',"
+      + "'dead_letter_topic':null,'retry_ms':[5000,300000],'timeout_ms':15000,'max_in_flight':10,'state':'active',"
+      + "'counts':{'available':0,'leased':1,'delayed':0,'dead':0},'last_failure':null}")
+  @Required({"name", "topic", "url", "start", "dead_letter_topic", "retry_ms", "timeout_ms", "max_in_flight", "state",
+      "counts", "last_failure"})
+  record PushResource(String name, String topic, String url, @Schema(types = {
+      "string", "integer"}) Object start,
+      @Nullable String deadLetterTopic, List<Long> retryMs, int timeoutMs, int maxInFlight,
+      @Schema(allowableValues = {"active", "paused", "disabled"}) String state, QueueBodies.@Nullable Counts counts,
+      @Nullable LastFailure lastFailure,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = "Only in the response that creates the subscription.") @Nullable String secret){
+    static PushResource of(QueueAdmin.Described described, boolean withSecret) {
+      QueueDefinition queue = described.found().queue();
+      Webhook webhook = Objects.requireNonNull(queue.webhook());
+      QueueCall.Status status = described.status();
+      PushFailure failure = status == null ? null : status.lastFailure();
+      return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
+          queue.settings().deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
+          queue.settings().maxInFlight(), webhook.state().name().toLowerCase(Locale.ROOT),
+          QueueBodies.Counts.of(status),
+          failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
+          withSecret ? webhook.secret() : null);
+    }
+
+    @Override
+    public String toString() {
+      return "PushResource[name=" + name + "]";
+    }
+  }
+
+  @ApiDoc(example = "{'subscriptions':[]}")
+  record PushSubscriptionList(List<PushResource> subscriptions) {}
+
+  @Required({})
+  record RotateSecretRequest(@Schema(minimum = "0", maximum = "604800000", defaultValue = "86400000",
+      description = "For how long the old secret also signs.") Long keepOldMs) {}
+
+  @ApiDoc(example = "{'secret':'whsec_…'}")
+  record NewWebhookSecret(String secret) {
+    @Override
+    public String toString() {
+      return "NewWebhookSecret";
+    }
+  }
+
+  @Operation(operationId = "listSubscriptions", summary = "List push subscriptions")
+  @GetMapping
+  PushSubscriptionList list(QueueAdmin queues) {
+    return new PushSubscriptionList(
+        queues.list(QueueKind.SUBSCRIPTION).stream().map(one -> PushResource.of(one, false)).toList());
+  }
+
+  @Operation(operationId = "putSubscription", summary = "Create a push subscription, or replace its settings",
+      description = """
+          The cluster posts each record of the topic to the URL, signed as Standard Webhooks specifies. Brokers allow \
+          no destination until `webhook.allowed.destinations` is set, so the example needs that setting.""")
+  @ApiResponse(responseCode = "200", description = "The subscription existed.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "201", description = "The subscription was created. Store its secret.",
+      useReturnTypeSchema = true)
+  @ApiDoc(example = "{'topic':'orders','url':'http://127.0.0.1:8000/hook'}",
+      errors = {ErrorResponse.QUEUE_CONFLICT, ErrorResponse.DESTINATION_DENIED})
+  @PutMapping("/{subscription}")
+  ResponseEntity<PushResource> put(QueueAdmin queues, @PathVariable String subscription,
+      @RequestBody PushRequest body) {
+    QueueAdmin.Put put = queues.put(subscription, QueueFields.required("topic", body.topic()),
+        QueueFields.start("start", body.start()), body.settings(), body.push());
+    return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK)
+        .body(PushResource.of(put.description(), put.created()));
+  }
+
+  @Operation(operationId = "describeSubscription", summary = "Get a subscription's settings, state and counts")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @GetMapping("/{subscription}")
+  PushResource describe(QueueAdmin queues, @PathVariable String subscription) {
+    return PushResource.of(queues.describe(QueueKind.SUBSCRIPTION, subscription), false);
+  }
+
+  @Operation(operationId = "deleteSubscription", summary = "Delete a push subscription")
+  @ApiResponse(responseCode = "204", description = "The subscription was deleted.")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @DeleteMapping("/{subscription}")
+  ResponseEntity<Void> delete(QueueAdmin queues, @PathVariable String subscription) {
+    queues.delete(QueueKind.SUBSCRIPTION, subscription);
+    return ResponseEntity.noContent().build();
+  }
+
+  @Operation(operationId = "pauseSubscription", summary = "Pause a subscription")
+  @ApiResponse(responseCode = "204", description = "No further attempts begin.")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @PostMapping("/{subscription}/pause")
+  ResponseEntity<Void> pause(QueueAdmin queues, @PathVariable String subscription) {
+    queues.setPaused(subscription, true);
+    return ResponseEntity.noContent().build();
+  }
+
+  @Operation(operationId = "resumeSubscription", summary = "Resume a paused or disabled subscription")
+  @ApiResponse(responseCode = "204", description = "The subscription is active.")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @PostMapping("/{subscription}/resume")
+  ResponseEntity<Void> resume(QueueAdmin queues, @PathVariable String subscription) {
+    queues.setPaused(subscription, false);
+    return ResponseEntity.noContent().build();
+  }
+
+  @Operation(operationId = "subscriptionPositions", summary = "Get a subscription's position in each partition")
+  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @GetMapping("/{subscription}/positions")
+  QueueBodies.Positions positions(QueueAdmin queues, @PathVariable String subscription) {
+    return QueueBodies.Positions.of(queues.describe(QueueKind.SUBSCRIPTION, subscription));
+  }
+
+  @Operation(operationId = "seekSubscription", summary = "Replay or purge a subscription")
+  @ApiResponse(responseCode = "204", description = "The subscription was repositioned.")
+  @ApiDoc(example = "{'to':'earliest'}", errors = ErrorResponse.NO_QUEUE)
+  @PostMapping("/{subscription}/seek")
+  ResponseEntity<Void> seek(QueueAdmin queues, @PathVariable String subscription, @RequestBody QueueBodies.Seek body) {
+    queues.seek(QueueKind.SUBSCRIPTION, subscription, body.start());
+    return ResponseEntity.noContent().build();
+  }
+
+  @Operation(operationId = "redriveSubscription", summary = "Post a subscription's dead records again",
+      description = "Makes the original of each dead letter available again, once. Needs a dead-letter topic.")
+  @ApiDoc(example = "{'max_records':1000}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
+  @PostMapping("/{subscription}/redrive")
+  QueueBodies.RedriveResult redrive(AuthorizedQueues queues, @PathVariable String subscription,
+      @RequestBody(required = false) QueueBodies.@Nullable RedriveRequest body) {
+    return QueueBodies.RedriveResult.of(queues, QueueKind.SUBSCRIPTION, subscription, body);
+  }
+
+  @Operation(operationId = "rotateSubscriptionSecret", summary = "Replace a subscription's secret")
+  @ApiDoc(example = "{'keep_old_ms':86400000}", errors = ErrorResponse.NO_QUEUE)
+  @PostMapping("/{subscription}/rotate-secret")
+  NewWebhookSecret rotateSecret(QueueAdmin queues, @PathVariable String subscription,
+      @RequestBody(required = false) @Nullable RotateSecretRequest body) {
+    return new NewWebhookSecret(queues.rotateSecret(subscription, QueueFields.number("keep_old_ms",
+        body == null ? null : body.keepOldMs(), 86_400_000, 0, QueueSettings.MAX_DELAY_MS)));
+  }
+}

@@ -1,5 +1,0 @@
-/** The REST API of queues and push subscriptions. */
-@NullMarked
-package io.ottla.broker.http.api.queues;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,105 @@
+package io.ottla.broker.http.api.records.produce;
+
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.BaseUrl;
+import io.ottla.broker.http.api.BodyReader;
+import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.CrossOriginFilter;
+import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.GuardHeaders;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.ProduceRoute;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.broker.records.produce.Validation;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * Produces records from a request body without an envelope: JSON, NDJSON, text, binary data or CloudEvents. Unlike
+ * {@link ProduceController}, it returns 200 only if all records were written, because log shippers check only the
+ * status.
+ */
+@RestController
+@Tag(name = "Records")
+public final class BodyProduceController {
+  private final BrokerView cluster;
+  private final HttpLimits limits;
+  private final BodyReader bodies;
+
+  BodyProduceController(BrokerView cluster, NodeConfig config) {
+    this.cluster = cluster;
+    limits = config.http();
+    bodies = new BodyReader(limits.maxBodyBytes());
+  }
+
+  @Operation(operationId = "produceBody", summary = "Produce any body to a topic", description = """
+      The body needs no envelope. JSON becomes one record for each value or array element, NDJSON one for each line, \
+      and a batch of CloudEvents one for each event. Any other body becomes one record, byte for byte. Each header \
+      `Record-Header-<name>` adds a header to every record. A request with `ce-specversion` is a CloudEvent in binary \
+      mode. The status is 200 only if all records were written.""")
+  @BodyProduceOperation
+  @PostMapping("/topics/{topic}/records")
+  public void produce(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    admit(records, request);
+    produce(records, topic, null, request, response);
+  }
+
+  @Operation(operationId = "produceBodyToPartition", summary = "Produce any body to a partition",
+      description = "Like producing any body to the topic, but all records go to this partition.")
+  @BodyProduceOperation
+  @PostMapping("/topics/{topic}/partitions/{partition}/records")
+  public void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
+      HttpServletRequest request, HttpServletResponse response) throws IOException {
+    admit(records, request);
+    produce(records, topic, ProduceParameters.partition(cluster, topic, partition), request, response);
+  }
+
+  private static void admit(RecordGateway records, HttpServletRequest request) {
+    request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
+    CrossOriginFilter.rejectForeignPage(request);
+    records.admitProduce();
+  }
+
+  private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    ProduceParameters query = ProduceParameters.of(request, limits);
+    BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits, new RecordDelays(cluster, topic));
+    GuardHeaders headers = GuardHeaders.of(request, partition);
+    byte[] body = bodies.readInflated(request);
+    GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);
+    List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
+    ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST);
+    RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
+    respond(topic, results, query.async(), request, response);
+  }
+
+  private static void respond(String topic, RecordResults results, boolean async, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    ProduceJson.countErrors(results, request);
+    ProduceJson json = ProduceJson.requiringAll(results, ClientListener.of(request));
+    if ((json.failure() == null && async) || GuardHeaders.isSuperseded(results)) {
+      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+      return;
+    }
+    if (json.failure() == null && results.size() == 1 && results.offset(0) >= 0) {
+      response.setHeader("Location", BaseUrl.prefix(request) + "/topics/" + topic + "/partitions/"
+          + results.partition(0) + "/records/" + results.offset(0));
+    }
+    json.writeTo(response, MediaTypes.JSON);
+  }
+}

@@ -1,0 +1,124 @@
+package io.ottla.broker.http.api.records.produce;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.record.Header;
+import io.ottla.formats.text.Utf8;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates between the HTTP binding and the Kafka binding of CloudEvents 1.0. In binary mode, the attributes are
+ * headers. In structured mode, they are members of the JSON value.
+ */
+public final class CloudEvents {
+  public static final String HTTP_PREFIX = "ce-";
+  public static final String STORED_PREFIX = "ce_";
+  static final String VERSION = "specversion";
+  private static final String KEY = "partitionkey";
+  private static final List<String> REQUIRED = List.of(VERSION, "id", "source", "type");
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+  private CloudEvents() {
+  }
+
+  /** Validates the stored headers of an event in binary mode, and returns its {@code partitionkey} or null. */
+  static byte @Nullable [] binaryKey(List<Header> headers) {
+    Map<String, String> attributes = new HashMap<>();
+    for (Header header : headers) {
+      byte[] value = header.value();
+      if (header.key().startsWith(STORED_PREFIX) && value != null) {
+        attributes.put(header.key().substring(STORED_PREFIX.length()), new String(value, UTF_8));
+      }
+    }
+    String problem = problem(attributes, "the header " + HTTP_PREFIX);
+    if (problem != null) {
+      throw ErrorCode.INVALID_REQUEST.exception("The request is not a valid CloudEvent: " + problem + ".");
+    }
+    return key(attributes);
+  }
+
+  /** Validates an event in structured mode, and returns its {@code partitionkey} or null. */
+  static byte @Nullable [] structuredKey(JsonSlice event, int index) {
+    Map<String, String> attributes = new HashMap<>();
+    event.readValue(json -> readAttributes(json, attributes));
+    String problem = problem(attributes, "the string attribute ");
+    if (problem != null) {
+      throw JsonSlice.error(ErrorCode.INVALID_REQUEST,
+          "Record " + index + " (line " + event.line() + ") is not a valid CloudEvent: " + problem + ".", event.line());
+    }
+    return key(attributes);
+  }
+
+  private static void readAttributes(JsonParser json, Map<String, String> attributes) throws IOException {
+    if (json.currentToken() != JsonToken.START_OBJECT) {
+      json.skipChildren();
+      return;
+    }
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      JsonToken token = json.nextToken();
+      boolean isKey = name.equals(KEY) && token.isScalarValue() && token != JsonToken.VALUE_NULL;
+      if (isKey || (token == JsonToken.VALUE_STRING && REQUIRED.contains(name))) {
+        attributes.put(name, json.getText());
+      }
+      json.skipChildren();
+    }
+  }
+
+  private static @Nullable String problem(Map<String, String> attributes, String kind) {
+    for (String name : REQUIRED) {
+      if (attributes.getOrDefault(name, "").isEmpty()) {
+        return kind + name + " is missing or empty";
+      }
+    }
+    return "1.0".equals(attributes.get(VERSION)) ? null : kind + VERSION + " must be 1.0";
+  }
+
+  private static byte @Nullable [] key(Map<String, String> attributes) {
+    String key = attributes.get(KEY);
+    return key == null ? null : key.getBytes(UTF_8);
+  }
+
+  /**
+   * Percent-decodes the value of a {@code ce-} header. A percent sign without two hexadecimal digits stands for itself,
+   * because some SDKs do not encode values.
+   *
+   * @param value the header's bytes, one in each character
+   */
+  static byte[] decode(String name, String value) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(value.length());
+    int at = 0;
+    while (at < value.length()) {
+      boolean escape = value.charAt(at) == '%' && at + 2 < value.length() && HexFormat.isHexDigit(value.charAt(at + 1))
+          && HexFormat.isHexDigit(value.charAt(at + 2));
+      out.write(escape ? HexFormat.fromHexDigits(value, at + 1, at + 3) : value.charAt(at));
+      at += escape ? 3 : 1;
+    }
+    byte[] decoded = out.toByteArray();
+    if (!Utf8.isValid(decoded)) {
+      throw ErrorCode.INVALID_REQUEST.exception("The header " + name + " must be percent-encoded UTF-8.");
+    }
+    return decoded;
+  }
+
+  /** Percent-encodes spaces, double quotes, percent signs and all bytes that are not printable ASCII. */
+  public static String encode(byte[] value) {
+    StringBuilder out = new StringBuilder(value.length);
+    for (byte b : value) {
+      if (b > ' ' && b <= '~' && b != '"' && b != '%') {
+        out.append((char) b);
+      } else {
+        out.append('%').append(HEX.toHexDigits(b));
+      }
+    }
+    return out.toString();
+  }
+}

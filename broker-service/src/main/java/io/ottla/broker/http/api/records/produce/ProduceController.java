@@ -1,0 +1,105 @@
+package io.ottla.broker.http.api.records.produce;
+
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.BodyReader;
+import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.GuardHeaders;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.ProduceRoute;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.broker.records.produce.Validation;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * Produces records. This is the hot path, so it parses and writes bytes without message converters. The request's
+ * virtual thread blocks until the records are acknowledged.
+ */
+@RestController
+@Tag(name = "Records")
+public final class ProduceController {
+  private final BrokerView cluster;
+  private final HttpLimits limits;
+  private final BodyReader bodies;
+
+  ProduceController(BrokerView cluster, NodeConfig config) {
+    this.cluster = cluster;
+    limits = config.http();
+    bodies = new BodyReader(limits.maxBodyBytes());
+  }
+
+  @Operation(operationId = "produce", summary = "Produce records to a topic", description = """
+      The records of a partition are written in the order of the request. The Content-Type selects the encoding of \
+      keys and values: any JSON (`application/json`), base64 (binary) or plain strings (text). A JSON value is stored \
+      as compact text, with its numbers unchanged.""")
+  @ProduceOperation
+  @PostMapping("/topics/{topic}")
+  public void produce(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    produce(records, topic, null, request, response);
+  }
+
+  @Operation(operationId = "produceToPartition", summary = "Produce records to a partition",
+      description = "Like producing to the topic. A record may name the same partition, but not another one.")
+  @ProduceOperation
+  @PostMapping("/topics/{topic}/partitions/{partition}")
+  public void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
+      HttpServletRequest request, HttpServletResponse response) throws IOException {
+    produce(records, topic, ProduceParameters.partition(cluster, topic, partition), request, response);
+  }
+
+  private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    records.admitProduce();
+    EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
+    ProduceParameters query = ProduceParameters.of(request, limits);
+    HeldMemory memory = ApiFilter.memory(request);
+    GuardHeaders headers = GuardHeaders.of(request, partition);
+    byte[] body = bodies.readBytes(request);
+    GuardHeaders guard = headers.withBody(request, ProduceRoute.ENVELOPE, body);
+    ClientListener listener = ClientListener.of(request);
+    // The records point into the body, and both count against the memory budget.
+    List<ProducerRecord> parsed = ProduceParser.parse(body, format, query.textKeys(), partition,
+        listener.allowsRepeatedPartition(), limits.maxRecords(), new RecordDelays(cluster, topic), memory);
+    memory.reserve(0);
+    ProduceCommand command =
+        new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST);
+    RecordResults results;
+    try {
+      results = RecordResults.of(guard.produce(records, command, memory, response));
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.UNKNOWN_TOPIC || !listener.failsRecordsOfUnknownTopics()) {
+        throw e;
+      }
+      results =
+          RecordResults.of(Collections.nCopies(parsed.size(), new RecordResult.Failed(null, e.code(), e.getMessage())));
+    }
+    ProduceJson.countErrors(results, request);
+    ProduceJson json = ProduceJson.of(results, listener);
+    if ((query.async() && json.failure() == null) || GuardHeaders.isSuperseded(results)) {
+      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+      return;
+    }
+    json.writeTo(response, MediaTypes.V2);
+  }
+}

@@ -1,0 +1,368 @@
+package io.ottla.broker.http.api.records.produce;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.base.ParserBase;
+import io.ottla.broker.http.api.Base64Range;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.JsonInput;
+import io.ottla.broker.http.api.transaction.AtomicWriteBody;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.ObjectSize;
+import io.ottla.formats.Timestamps;
+import io.ottla.formats.json.JsonKey;
+import io.ottla.formats.json.Utf8;
+import io.ottla.formats.text.ByteScan;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A streaming parser for the body of a produce request. Keys and values are decoded in place and stay in the body; no
+ * JSON tree is built. The whole body is validated first, so a rejected request has written nothing.
+ */
+public final class ProduceParser {
+  private static final int USUAL_RECORD_BYTES = 128;
+  /** Caps the initial capacity of the record list, so that it is small enough to leave out of the memory budget. */
+  private static final int FIRST_RECORDS = 128;
+
+  private final byte[] body;
+  private final EmbeddedFormat format;
+  private final boolean textKeys;
+  private final @Nullable Integer urlPartition;
+  private final boolean allowsRepeatedPartition;
+  private final int maxRecords;
+  private final Supplier<RecordDelays> delays;
+  private final @Nullable AtomicWriteBody atomic;
+  private final HeldMemory memory;
+  private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
+  private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
+  private int index;
+
+  private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
+      boolean allowsRepeatedPartition, int maxRecords, Supplier<RecordDelays> delays, @Nullable AtomicWriteBody atomic,
+      HeldMemory memory) {
+    this.atomic = atomic;
+    this.allowsRepeatedPartition = allowsRepeatedPartition;
+    this.body = body;
+    this.format = format;
+    this.textKeys = textKeys;
+    this.urlPartition = urlPartition;
+    this.maxRecords = maxRecords;
+    this.delays = delays;
+    this.memory = memory;
+  }
+
+  /**
+   * Parses a body and returns its records, of which there is at least one.
+   *
+   * @param body the request body; it is modified, and the records point into it
+   * @param textKeys whether a string key in the JSON format is stored without its quotes
+   * @param urlPartition the partition in the path, which the records must not contradict
+   * @param allowsRepeatedPartition whether the records may also specify the partition that is in the path
+   * @param memory the request's memory, which is charged for the records but not for the body
+   * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
+   */
+  static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
+      @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays,
+      HeldMemory memory) {
+    return new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, () -> delays,
+        null, memory).parse();
+  }
+
+  /** Like {@link #parse}, for an atomic write, which needs no records if it commits offsets. */
+  public static List<ProducerRecord> parseAtomic(byte[] body, EmbeddedFormat format, boolean textKeys, int maxRecords,
+      AtomicWriteBody atomic, HeldMemory memory) {
+    return new ProduceParser(body, format, textKeys, null, true, maxRecords, atomic::endRecord, atomic, memory).parse();
+  }
+
+  private List<ProducerRecord> parse() {
+    long parsing = CostliestRecord.in(body);
+    if (memory.bytes() + parsing > memory.largest()) {
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory "
+          + "budget.");
+    }
+    memory.add(parsing);
+    List<ProducerRecord> records = JsonInput.read(body, this::request);
+    memory.add(-parsing);
+    return records;
+  }
+
+  private List<ProducerRecord> request(JsonParser json) throws IOException {
+    JsonToken first = json.nextToken();
+    if (first == null) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The request body is empty; it must be an object with 'records'.");
+    }
+    if (first != JsonToken.START_OBJECT) {
+      throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object with 'records'.");
+    }
+    List<ProducerRecord> records = List.of();
+    String unknown = null;
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      JsonToken token = json.nextToken();
+      switch (name) {
+        case "records" -> records = token == JsonToken.VALUE_NULL ? records : records(json, token);
+        case "key_schema", "key_schema_id", "value_schema", "value_schema_id" -> requireNoSchema(json, token, name);
+        default -> {
+          if (atomic != null && name.equals("commit")) {
+            atomic.readCommit(json);
+          } else {
+            unknown = name;
+            json.skipChildren();
+          }
+        }
+      }
+    }
+    if (records.isEmpty() && (atomic == null || !atomic.hasCommit())) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'records' is missing or empty.");
+    }
+    if (unknown != null) {
+      throw ErrorCode.MALFORMED_BODY.exception("Unknown field '" + unknown + "'.");
+    }
+    return records;
+  }
+
+  private static void requireNoSchema(JsonParser json, JsonToken token, String name) throws IOException {
+    if (token != JsonToken.VALUE_NULL) {
+      json.skipChildren();
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' requires a schema registry, which is not "
+          + "supported.");
+    }
+  }
+
+  private List<ProducerRecord> records(JsonParser json, JsonToken token) throws IOException {
+    if (token != JsonToken.START_ARRAY) {
+      throw ErrorCode.MALFORMED_BODY.exception("'records' must be an array.");
+    }
+    ProducerRecords records = new ProducerRecords(Math.min(FIRST_RECORDS, body.length / USUAL_RECORD_BYTES));
+    for (JsonToken element = json.nextToken(); element != JsonToken.END_ARRAY; element = json.nextToken()) {
+      if (element != JsonToken.START_OBJECT) {
+        throw ErrorCode.MALFORMED_BODY.exception("Element " + index + " of 'records' must be an object.");
+      }
+      if (index == maxRecords) {
+        throw ErrorCode.REQUEST_TOO_LARGE.exception(
+            "A request may contain at most " + maxRecords + " records. Split the request, or raise the setting "
+                + "http.max.records.");
+      }
+      record(json, records);
+      index++;
+    }
+    return records;
+  }
+
+  private void record(JsonParser json, ProducerRecords records) throws IOException {
+    Integer partition = urlPartition;
+    Long timestamp = null;
+    Long delayMs = null;
+    Long deliverAtMs = null;
+    key.set(null);
+    value.set(null);
+    List<Header> headers = List.of();
+    boolean hasPayload = false;
+    String unknown = null;
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      JsonToken token = json.nextToken();
+      switch (name) {
+        case "value" -> {
+          value(json, token);
+          hasPayload = true;
+        }
+        case "key" -> {
+          key(json, token);
+          hasPayload = true;
+        }
+        case "partition" -> partition = partition(json, token);
+        case "timestamp" -> timestamp = timestamp(json, token, name);
+        case "delay_ms" -> delayMs = delay(json, token);
+        case "deliver_at" -> deliverAtMs = timestamp(json, token, name);
+        case "headers" -> headers = new HeaderFields(json, this::malformed).read(token);
+        default -> {
+          if (atomic != null && name.equals("topic")) {
+            atomic.readTopic(json);
+          } else {
+            unknown = name;
+            json.skipChildren();
+          }
+        }
+      }
+    }
+    if (unknown != null) {
+      throw hasPayload
+          ? malformed("Unknown field '" + unknown + "'")
+          : ErrorCode.INCOMPLETE_REQUEST.exception(inRecord("Neither 'key' nor 'value'"));
+    }
+    Header delay = delays.get().header(delayMs, deliverAtMs);
+    if (delay != null) {
+      headers = Stream.concat(headers.stream(), Stream.of(delay)).toList();
+    }
+    memory.add(ObjectSize.of(0, headers));
+    records.add(partition == null ? ProducerRecords.NONE : partition,
+        timestamp == null ? ProducerRecords.NONE : timestamp,
+        key, value, headers);
+  }
+
+  private void value(JsonParser json, JsonToken token) throws IOException {
+    if (format == EmbeddedFormat.JSON && token != JsonToken.VALUE_NULL) {
+      int from = start(json);
+      JsonInput.skipValue(json);
+      json.finishToken();
+      value.set(body, from, CompactJson.compactInPlace(body, from));
+    } else {
+      textOrBinary(json, token, format, "value", value);
+    }
+  }
+
+  /**
+   * Parses a record's key. A JSON key is canonicalized, so that equal JSON values are the same key however they are
+   * written. A record's value, in contrast, is stored as the client wrote it.
+   */
+  private void key(JsonParser json, JsonToken token) throws IOException {
+    if (format != EmbeddedFormat.JSON || token == JsonToken.VALUE_NULL) {
+      textOrBinary(json, token, format, "key", key);
+    } else if (textKeys && token == JsonToken.VALUE_STRING) {
+      textOrBinary(json, token, EmbeddedFormat.TEXT, "key", key);
+    } else {
+      jsonKey(json, token);
+    }
+  }
+
+  private void jsonKey(JsonParser json, JsonToken token) throws IOException {
+    int from = start(json);
+    int to = token == JsonToken.VALUE_STRING ? end(json) : from;
+    if (to > from && JsonKey.isAsWritten(body, from, to)) {
+      key.set(body, from, to);
+    } else {
+      byte[] canonical = JsonKey.read(json); // may be longer than the key's text in the body
+      memory.add(canonical.length);
+      key.set(canonical);
+    }
+  }
+
+  private void textOrBinary(JsonParser json, JsonToken token, EmbeddedFormat as, String what,
+      ProducerRecords.Bytes bytes)
+      throws IOException {
+    if (token == JsonToken.VALUE_NULL) {
+      bytes.set(null);
+      return;
+    }
+    int from = start(json) + 1;
+    int to = token == JsonToken.VALUE_STRING ? end(json) - 1 : -1;
+    int end = -1;
+    if (to >= 0 && ByteScan.escaped(body, from, to) == to) {
+      end = as == EmbeddedFormat.TEXT ? to : Base64Range.decodeInPlace(body, from, to);
+    }
+    if (end < 0) { // not decoded in place: use the parser's copy of the string
+      byte[] decoded = as == EmbeddedFormat.TEXT ? text(json, token, what) : base64(json, token, what);
+      System.arraycopy(decoded, 0, body, from, decoded.length);
+      end = from + decoded.length;
+    }
+    bytes.set(body, from, end);
+  }
+
+  /** Returns the index of the current value in the body. Avoids the parser's location API, which allocates. */
+  private static int start(JsonParser json) {
+    return (int) ((ParserBase) json).getTokenCharacterOffset() - 1;
+  }
+
+  /** Validates the current string and returns its end index. The parser does not read the string's bytes again. */
+  private int end(JsonParser json) throws IOException {
+    json.finishToken();
+    return CompactJson.endOfString(body, start(json)) + 1;
+  }
+
+  private byte[] text(JsonParser json, JsonToken token, String what) throws IOException {
+    if (token != JsonToken.VALUE_STRING) {
+      throw ErrorCode.INCOMPLETE_REQUEST
+          .exception("Because the embedded format is 'text', the " + what + " must be a string");
+    }
+    byte[] utf8 = Utf8.encode(json.getText());
+    if (utf8 == null) {
+      throw malformed("The " + what + " contains an unpaired UTF-16 surrogate");
+    }
+    return utf8;
+  }
+
+  private byte[] base64(JsonParser json, JsonToken token, String what) throws IOException {
+    if (token == JsonToken.VALUE_STRING) {
+      try {
+        return Base64.getDecoder().decode(json.getText());
+      } catch (IllegalArgumentException e) {
+        // rejected below
+      }
+    }
+    throw ErrorCode.INVALID_BASE64.exception(inRecord("The " + what + " is not a base64 string"));
+  }
+
+  private @Nullable Integer partition(JsonParser json, JsonToken token) throws IOException {
+    if (token == JsonToken.VALUE_NULL) {
+      return urlPartition;
+    }
+    int partition;
+    try {
+      partition = number(json, token).intValueExact();
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw malformed("'partition' must be an integer");
+    }
+    if (urlPartition != null && (urlPartition != partition || !allowsRepeatedPartition)) {
+      throw malformed(allowsRepeatedPartition
+          ? "'partition' differs from the partition in the path"
+          : "'partition' is already specified by the path");
+    }
+    return partition;
+  }
+
+  private @Nullable Long delay(JsonParser json, JsonToken token) throws IOException {
+    try {
+      return token == JsonToken.VALUE_NULL ? null : number(json, token).longValueExact();
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw malformed("'delay_ms' must be a whole number");
+    }
+  }
+
+  private @Nullable Long timestamp(JsonParser json, JsonToken token, String field) throws IOException {
+    if (token == JsonToken.VALUE_NULL) {
+      return null;
+    }
+    try {
+      String text = json.getText();
+      if (token == JsonToken.VALUE_STRING || (token == JsonToken.VALUE_NUMBER_FLOAT && !text.matches(".*[eE].*"))) {
+        return Timestamps.parse(text);
+      }
+      long timestamp = number(json, token).longValueExact();
+      if (timestamp >= 0) {
+        // Records copied from another topic use the binary format, so its timestamps skip the plausibility check.
+        return format == EmbeddedFormat.BINARY ? timestamp : Timestamps.requireMillis(timestamp);
+      }
+    } catch (ArithmeticException | NumberFormatException e) {
+      // rejected below
+    } catch (IllegalArgumentException e) {
+      throw malformed("'" + field + "': " + e.getMessage());
+    }
+    throw malformed("'" + field + "' must be milliseconds since 1970");
+  }
+
+  /** Parses a number. It may be quoted or end in ".0", because data frames and spreadsheets write integers that way. */
+  private static BigDecimal number(JsonParser json, JsonToken token) throws IOException {
+    if (token.isNumeric() || token == JsonToken.VALUE_STRING) {
+      return new BigDecimal(json.getText().strip());
+    }
+    throw new NumberFormatException();
+  }
+
+  private OttlaException malformed(String what) {
+    return ErrorCode.MALFORMED_BODY.exception(inRecord(what));
+  }
+
+  private String inRecord(String what) {
+    return what + " in record " + index + " of the request.";
+  }
+}

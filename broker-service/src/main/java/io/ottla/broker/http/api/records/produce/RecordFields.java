@@ -1,0 +1,164 @@
+package io.ottla.broker.http.api.records.produce;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.Header;
+import io.ottla.formats.Timestamps;
+import io.ottla.formats.text.Utf8;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields that the {@code Record-*} and {@code ce-*} headers of a request give to each of its records. The servlet
+ * container returns each byte of a header as one character.
+ */
+public final class RecordFields {
+  public static final String KEY = "Record-Key";
+  public static final String KEY_BASE64 = "Record-Key-Base64";
+  public static final String TIMESTAMP = "Record-Timestamp";
+  static final String TOMBSTONE = "Record-Tombstone";
+  static final String DELAY = "Record-Delay";
+  static final String DELIVER_AT = "Record-Deliver-At";
+  public static final String HEADER_PREFIX = "Record-Header-";
+  /** The name of the record header that stores the media type of the value. */
+  public static final String CONTENT_TYPE = "content-type";
+
+  private final boolean binaryEvent;
+  private final List<Header> headers = new ArrayList<>();
+  private final byte @Nullable [] key;
+  private final byte @Nullable [] eventKey;
+  private final long timestamp;
+  private final boolean tombstone;
+
+  /** @throws OttlaException INVALID_REQUEST if a header is malformed or contradicts another header */
+  RecordFields(HttpServletRequest request, RecordDelays delays) {
+    binaryEvent = request.getHeader(CloudEvents.HTTP_PREFIX + CloudEvents.VERSION) != null;
+    for (Enumeration<String> names = request.getHeaderNames(); names.hasMoreElements();) {
+      addHeaders(request, names.nextElement().toLowerCase(Locale.ROOT));
+    }
+    key = parseKey(single(request, KEY), single(request, KEY_BASE64));
+    eventKey = binaryEvent ? CloudEvents.binaryKey(headers) : null;
+    timestamp = parseTimestamp(TIMESTAMP, single(request, TIMESTAMP));
+    String deliverAt = single(request, DELIVER_AT);
+    Header delay = delays.header(parseDelay(single(request, DELAY)),
+        deliverAt == null ? null : parseTimestamp(DELIVER_AT, deliverAt));
+    if (delay != null) {
+      headers.add(delay);
+    }
+    tombstone = parseTombstone(single(request, TOMBSTONE));
+  }
+
+  private void addHeaders(HttpServletRequest request, String name) {
+    if (name.regionMatches(true, 0, HEADER_PREFIX, 0, HEADER_PREFIX.length())) {
+      String stored = suffix(name, HEADER_PREFIX);
+      Collections.list(request.getHeaders(name))
+          .forEach(value -> headers.add(new Header(stored, value.getBytes(ISO_8859_1))));
+    } else if (binaryEvent && name.startsWith(CloudEvents.HTTP_PREFIX)) {
+      headers.add(new Header(CloudEvents.STORED_PREFIX + suffix(name, CloudEvents.HTTP_PREFIX),
+          CloudEvents.decode(name, String.valueOf(single(request, name)))));
+    }
+  }
+
+  private static String suffix(String name, String prefix) {
+    if (name.length() == prefix.length()) {
+      throw invalid("The header " + prefix + " needs a name after the hyphen.");
+    }
+    return name.substring(prefix.length());
+  }
+
+  private static @Nullable String single(HttpServletRequest request, String name) {
+    Enumeration<String> values = request.getHeaders(name);
+    String value = values.hasMoreElements() ? values.nextElement() : null;
+    if (values.hasMoreElements()) {
+      throw invalid("The header " + name + " may occur only once.");
+    }
+    return value;
+  }
+
+  private static byte @Nullable [] parseKey(@Nullable String text, @Nullable String base64) {
+    if (text != null && base64 != null) {
+      throw invalid("The headers " + KEY + " and " + KEY_BASE64 + " are mutually exclusive.");
+    }
+    if (text != null) {
+      byte[] bytes = text.getBytes(ISO_8859_1);
+      if (!Utf8.isValid(bytes)) {
+        throw invalid("The header " + KEY + " is not valid UTF-8. Send the key's bytes in " + KEY_BASE64 + " instead.");
+      }
+      return bytes;
+    }
+    try {
+      return base64 == null ? null : Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException e) {
+      throw invalid("The header " + KEY_BASE64 + " is not valid base64.");
+    }
+  }
+
+  private static @Nullable Long parseDelay(@Nullable String text) {
+    try {
+      return text == null ? null : Long.valueOf(text);
+    } catch (NumberFormatException e) {
+      throw invalid("The header " + DELAY + " must be a whole number of milliseconds.");
+    }
+  }
+
+  private static long parseTimestamp(String name, @Nullable String text) {
+    try {
+      return text == null ? ProducerRecords.NONE : Timestamps.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw invalid("The header " + name + " is invalid: " + e.getMessage() + ".");
+    }
+  }
+
+  private static boolean parseTombstone(@Nullable String text) {
+    if (text != null && !text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+      throw invalid("The header " + TOMBSTONE + " must be true or false.");
+    }
+    return Boolean.parseBoolean(text);
+  }
+
+  private static OttlaException invalid(String message) {
+    return ErrorCode.INVALID_REQUEST.exception(message);
+  }
+
+  /** Returns whether the request is a CloudEvent in binary mode. */
+  boolean isBinaryEvent() {
+    return binaryEvent;
+  }
+
+  /** Returns the key in {@code Record-Key} or {@code Record-Key-Base64}, or null. */
+  byte @Nullable [] key() {
+    return key;
+  }
+
+  /** Returns the {@code partitionkey} of a CloudEvent in binary mode, or null. */
+  byte @Nullable [] eventKey() {
+    return eventKey;
+  }
+
+  /** Returns the timestamp, or {@link ProducerRecords#NONE}. */
+  long timestamp() {
+    return timestamp;
+  }
+
+  boolean isTombstone() {
+    return tombstone;
+  }
+
+  /** Returns the record headers, starting with this media type unless the request specifies that header itself. */
+  List<Header> headers(String contentType) {
+    List<Header> all = new ArrayList<>(headers);
+    if (!tombstone && headers.stream().noneMatch(header -> header.key().equals(CONTENT_TYPE))) {
+      all.addFirst(new Header(CONTENT_TYPE, contentType.getBytes(ISO_8859_1)));
+    }
+    return List.copyOf(all);
+  }
+}

@@ -1,0 +1,186 @@
+package io.ottla.broker.http.api.records.read;
+
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.http.api.JsonInput;
+import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.PackedRecords;
+import io.ottla.formats.json.StoredAs;
+import io.ottla.formats.text.Utf8;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a partition's records as elements of a JSON array, and stops before the first record that the format cannot
+ * represent. The constructor computes the length of the output.
+ */
+public final class PartitionJson {
+  private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
+  private static final byte[] KEY = JsonBytes.ascii(",\"key\":");
+  private static final byte[] VALUE = JsonBytes.ascii(",\"value\":");
+  private static final byte[] KEY_ENCODING = JsonBytes.ascii(",\"key_encoding\":");
+  private static final byte[] VALUE_ENCODING = JsonBytes.ascii(",\"value_encoding\":");
+  private static final byte[] TIMESTAMP = JsonBytes.ascii(",\"timestamp\":");
+  private static final byte[] HEADERS = JsonBytes.ascii(",\"headers\":[");
+  private static final byte[] HEADER_KEY = JsonBytes.ascii("{\"key\":");
+  private static final int NULL_LENGTH = "null".length();
+
+  private final PackedRecords records;
+  private final EmbeddedFormat format;
+  /** The JSON text that precedes each record's key. {@code beforeOffset} is the text between its value and offset. */
+  private final byte[] opening;
+  private final byte[] beforeOffset;
+  /** The encoding (JSON, text or base64) chosen for each key and value. Used only with {@link EmbeddedFormat#AUTO}. */
+  private final StoredAs[] forms;
+  private int shown;
+  private long length;
+  private @Nullable String problem;
+
+  public PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format) {
+    this.records = part.records();
+    this.format = format;
+    this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
+    this.beforeOffset = JsonBytes.ascii(",\"partition\":" + part.partition() + ",\"offset\":");
+    this.forms = new StoredAs[format == EmbeddedFormat.AUTO ? 2 * records.size() : 0];
+    while (shown < records.size() && measure(shown)) {
+      shown++;
+    }
+  }
+
+  /** Returns the number of leading records that can be encoded in the requested format. */
+  public int shown() {
+    return shown;
+  }
+
+  /** Returns the JSON length in bytes of the records that will be written, without the commas between them. */
+  public long length() {
+    return length;
+  }
+
+  /** Returns why the first omitted record cannot be encoded in the requested format, or null if none is omitted. */
+  public @Nullable String problem() {
+    return problem;
+  }
+
+  private boolean measure(int i) {
+    byte[] bytes = records.bytes(i);
+    long key = measure(2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING);
+    long value = measure(2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING);
+    if (key < 0 || value < 0) {
+      problem = (key < 0 ? "key" : "value") + " deserialization error for format " + format.shortName();
+      return false;
+    }
+    length +=
+        opening.length + key + VALUE.length + value + beforeOffset.length + JsonBytes.numberLength(records.offset(i))
+            + TIMESTAMP.length + JsonBytes.numberLength(records.timestamp(i)) + 1;
+    if (!records.headers(i).isEmpty()) {
+      JsonBytes counter = new JsonBytes(0, OutputStream.nullOutputStream());
+      headers(counter, records.headers(i));
+      length += counter.length();
+    }
+    return true;
+  }
+
+  /** Returns the JSON length in bytes of a key or value, or -1 if it cannot be encoded in the requested format. */
+  private long measure(int field, byte[] bytes, int at, int size, byte[] encodingName) {
+    if (size < 0) {
+      return NULL_LENGTH;
+    }
+    int end = at + size;
+    return switch (format) {
+      case BINARY -> JsonBytes.base64Length(size);
+      case JSON -> JsonInput.isJson(bytes, at, end) ? size : -1;
+      case TEXT -> Utf8.invalidAt(bytes, at, end) < 0 ? JsonBytes.stringLength(bytes, at, end) : -1;
+      case AUTO -> {
+        StoredAs form = StoredAs.of(bytes, at, end);
+        forms[field] = form;
+        yield form == StoredAs.JSON ? size
+            : (form == StoredAs.TEXT ? JsonBytes.stringLength(bytes, at, end) : JsonBytes.base64Length(size))
+                + encodingName.length + form.encoding().length() + 2;
+      }
+    };
+  }
+
+  /** Writes the encodable records as JSON array elements, with a leading comma unless {@code first} is true. */
+  void writeTo(JsonBytes out, boolean first) {
+    for (int i = 0; i < shown; i++) {
+      write(first && i == 0 ? out : out.raw(','), i, false);
+      out.raw('}');
+    }
+  }
+
+  /** Writes one record without the closing brace, so that the caller can add members. */
+  public void writeOpen(JsonBytes out, int i) {
+    write(out, i, false);
+  }
+
+  /** Writes one record without any line break, and without the closing brace so that the caller can add members. */
+  public void writeOpenLine(JsonBytes out, int i) {
+    write(out, i, true);
+  }
+
+  private void write(JsonBytes out, int i, boolean oneLine) {
+    byte[] bytes = records.bytes(i);
+    write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING, oneLine);
+    write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING, oneLine);
+    out.raw(beforeOffset).number(records.offset(i)).raw(TIMESTAMP).number(records.timestamp(i));
+    if (!records.headers(i).isEmpty()) {
+      headers(out, records.headers(i));
+    }
+  }
+
+  private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName, boolean oneLine) {
+    if (size < 0) {
+      out.nullValue();
+      return;
+    }
+    int end = at + size;
+    switch (format) {
+      case JSON -> json(out, bytes, at, end, oneLine);
+      case TEXT -> out.string(bytes, at, end);
+      case BINARY -> out.base64(bytes, at, end);
+      case AUTO -> {
+        switch (forms[field]) {
+          case JSON -> json(out, bytes, at, end, oneLine);
+          case TEXT -> out.string(bytes, at, end).raw(encodingName).string(StoredAs.TEXT.encoding());
+          case BASE64 -> out.base64(bytes, at, end).raw(encodingName).string(StoredAs.BASE64.encoding());
+        }
+      }
+    }
+  }
+
+  /** Copies stored JSON. A line break in valid JSON is always white space between tokens, so it can be dropped. */
+  private static void json(JsonBytes out, byte[] bytes, int at, int end, boolean oneLine) {
+    int from = at;
+    for (int i = at; oneLine && i < end; i++) {
+      if (bytes[i] == '\n' || bytes[i] == '\r') {
+        out.raw(bytes, from, i);
+        from = i + 1;
+      }
+    }
+    out.raw(bytes, from, end);
+  }
+
+  private static void headers(JsonBytes out, List<Header> headers) {
+    out.raw(HEADERS);
+    boolean first = true;
+    for (Header header : headers) {
+      if (!first) {
+        out.raw(',');
+      }
+      first = false;
+      out.raw(HEADER_KEY).string(header.key()).raw(VALUE);
+      byte[] value = header.value();
+      if (value == null) {
+        out.nullValue();
+      } else {
+        out.base64(value);
+      }
+      out.raw('}');
+    }
+    out.raw(']');
+  }
+}

@@ -1,0 +1,167 @@
+package io.ottla.broker.http.api.records.read;
+
+import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.records.tail.TailRequests;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.fetch.TopicReadCommand;
+import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.Record;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The REST controller for stateless reads of a whole topic. Each response has the cursor for the next request. */
+@RestController
+@Tag(name = "Records")
+public final class TopicRecordsController {
+  private final HttpLimits limits;
+  private final TailRequests tails;
+
+  TopicRecordsController(NodeConfig config, TailRequests tails) {
+    this.tails = tails;
+    limits = config.http();
+  }
+
+  @Operation(operationId = "readTopicRecords", summary = "Read records from all partitions", description = """
+      Like reading one partition, with a cursor instead of the offset. The headers `Next-Cursor` and `Link` with \
+      `rel=next` contain the cursor for the next request. Partitions are served round-robin, and partitions that are \
+      added later are read from their start. If a position is no longer in its log, the error response has headers \
+      that skip the lost records.""")
+  @Parameter(name = "cursor", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "The header `Next-Cursor` of the previous response.")
+  @Parameter(name = "offset", in = ParameterIn.QUERY, description = "Without a cursor: `earliest` or `latest`.",
+      example = "earliest", schema = @Schema(implementation = String.class, defaultValue = "latest"))
+  @Parameter(name = "timestamp", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. In each partition, the read "
+          + "starts at the first record at or after that time.")
+  @ReadParameters.Described
+  @ReadParameters.Isolated
+  @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
+  @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
+      headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
+          ResponseHeader.LINK},
+      errors = {ErrorResponse.TRIMMED_IN_TOPIC, ErrorResponse.OUT_OF_RANGE_IN_TOPIC,
+          ErrorResponse.UNDECODABLE_IN_TOPIC})
+  @GetMapping("/topics/{topic}/records")
+  public void read(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response)
+      throws IOException {
+    TailType tail = Accept.preferredTail(request, false);
+    if (tail != null) {
+      tails.topic(command(topic, request), tail, request, response);
+      return;
+    }
+    long startMs = System.currentTimeMillis();
+    EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
+    request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
+    TopicReadCommand command = command(topic, request);
+    HeldMemory memory = ApiFilter.memory(request);
+    TopicReadResult result = records.readTopic(command, memory);
+    if (result.lost() != null) {
+      // a client that follows the headers of the error response skips the lost records
+      PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), startMs, request, response);
+      throw result.lost();
+    }
+    RecordsJson json = RecordsJson.of(topic, result.records(), format, memory);
+    List<ReadPosition> next = next(result, json.shown(), json.problem() != null);
+    String problem = json.problem();
+    if (problem != null && json.shown() == 0) {
+      ReadPosition at = next.getFirst();
+      long offset = ((OffsetSpec.At) at.from()).offset();
+      next.set(0, new ReadPosition(at.partition(), new OffsetSpec.At(offset + 1)));
+      PaginationHeaders.at(new TopicCursor(next, result.topicId()), startMs, request, response);
+      throw RecordsController.undecodable(problem, topic, at.partition(), offset, "follow the Link header");
+    }
+    PaginationHeaders.at(new TopicCursor(next, result.topicId()), startMs, request, response);
+    if (!result.unavailable().isEmpty()) {
+      response.setHeader("Unavailable-Partitions",
+          result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));
+    }
+    json.writeTo(request, response);
+  }
+
+  private TopicReadCommand command(String topic, HttpServletRequest request) {
+    String text = request.getParameter(TopicCursor.PARAMETER);
+    TopicCursor cursor = text == null ? null : TopicCursor.parse(text);
+    ReadParameters query = ReadParameters.of(request, limits);
+    if (cursor != null && query.topicId() != null && !query.topicId().equals(cursor.topicId())) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor' and 'topic_id' name different "
+          + "topics.");
+    }
+    if (Stream.of(cursor, query.time(), query.offset()).filter(Objects::nonNull).count() > 1) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' are "
+          + "mutually exclusive.");
+    }
+    // The start position applies to the partitions that the cursor does not list. If there is a cursor, those
+    // partitions are new, so they are read from their first record.
+    OffsetSpec start = query.time() != null ? query.time() : start(cursor == null ? query.offset() : "earliest");
+    return new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start, query.maxBytes(),
+        query.minBytes(), query.maxRecords(), query.timeoutMs(), cursor == null ? query.topicId() : cursor.topicId())
+        .with(query.isolation());
+  }
+
+  private static OffsetSpec start(@Nullable String offset) {
+    return switch (Objects.requireNonNullElse(offset, "latest")) {
+      case "earliest" -> OffsetSpec.earliest();
+      case "latest" -> OffsetSpec.latest();
+      default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
+          "Query parameter 'offset' must be earliest or latest when all partitions are read; use 'cursor' to specify "
+              + "offsets.");
+    };
+  }
+
+  /** Returns the positions for the next request, given that only the first {@code shown} records are sent. */
+  private static List<ReadPosition> next(TopicReadResult result, int shown, boolean problemFirst) {
+    List<ReadPosition> next = new ArrayList<>(result.next());
+    int before = 0;
+    for (PartitionRecords part : result.records()) {
+      before += part.records().size();
+    }
+    for (PartitionRecords part : result.records().reversed()) {
+      before -= part.records().size();
+      int left = Math.max(0, shown - before);
+      if (left < part.records().size()) {
+        Record first = part.records().get(left);
+        next.replaceAll(at -> at.partition() == part.partition()
+            ? new ReadPosition(at.partition(), new OffsetSpec.At(first.offset()))
+            : at);
+        if (problemFirst && shown >= before) {
+          while (next.getFirst().partition() != part.partition()) {
+            Collections.rotate(next, -1);
+          }
+        }
+      }
+    }
+    return next;
+  }
+}

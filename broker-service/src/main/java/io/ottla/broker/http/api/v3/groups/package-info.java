@@ -1,5 +1,0 @@
-/** The v3 routes for consumer groups, their consumers, offsets and lag. */
-@NullMarked
-package io.ottla.broker.http.api.v3.groups;
-
-import org.jspecify.annotations.NullMarked;

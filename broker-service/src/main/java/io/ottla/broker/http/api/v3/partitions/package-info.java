@@ -1,5 +1,0 @@
-/** The v3 routes for partitions, their replicas, reassignments and leader elections. */
-@NullMarked
-package io.ottla.broker.http.api.v3.partitions;
-
-import org.jspecify.annotations.NullMarked;

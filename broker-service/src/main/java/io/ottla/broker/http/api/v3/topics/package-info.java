@@ -1,5 +1,0 @@
-/** The v3 routes that list, create, grow and delete topics. */
-@NullMarked
-package io.ottla.broker.http.api.v3.topics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The handlers of Kafka's APIs for consumer groups and their offsets. */
-@NullMarked
-package io.ottla.broker.kafka.api.groups;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,117 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.security.Access;
+import io.ottla.broker.security.AccessCheck;
+import io.ottla.broker.security.AuditedChanges;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.ResourceType;
+import java.util.List;
+
+/**
+ * Applies ACLs and quotas to the queue operations of one request. The ACLs of a queue are those of the group with its
+ * name. Methods block.
+ */
+public final class AuthorizedQueues {
+  private final ClusterQueueGateway queues;
+  private final AuthorizedAdmin cluster;
+  private final Access access;
+  private final RequestContext context;
+
+  public AuthorizedQueues(QueueGatewayFactory factory, AuthorizedAdmin cluster, Access access, RequestContext context) {
+    this.queues = factory.queues(List.of(context.caller()));
+    this.cluster = cluster;
+    this.access = access;
+    this.context = context;
+  }
+
+  /** A queue and the name of its topic. */
+  public record Found(QueueDefinition queue, String topic) {}
+
+  /** Returns a queue. A caller without the permission gets the same error whether the queue exists or not. */
+  public Found find(QueueKind kind, String name, AclOperation operation) {
+    require(operation, name);
+    if (!cluster.image().queues().containsKey(name)) {
+      cluster.catchUp(); // another broker may just have created the queue
+    }
+    MetadataImage image = cluster.image();
+    QueueDefinition queue = image.queues().get(name);
+    if (queue == null || queue.kind() != kind) {
+      throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + kind.label() + " " + name + " does not exist.");
+    }
+    return found(queue, image);
+  }
+
+  /** Returns a queue whose records the caller may read. */
+  public Found readable(QueueKind kind, String name) {
+    Found found = find(kind, name, AclOperation.READ);
+    cluster.requireOnTopic(AclOperation.READ, found.topic());
+    return found;
+  }
+
+  /** Returns the queues of a kind that the caller may describe, sorted by name. */
+  public List<Found> list(QueueKind kind) {
+    MetadataImage image = cluster.image();
+    return image.queues().values().stream()
+        .filter(queue -> queue.kind() == kind
+            && access.allows(context, AclOperation.DESCRIBE, ResourceType.GROUP, queue.name()))
+        .map(queue -> found(queue, image)).toList();
+  }
+
+  private static Found found(QueueDefinition queue, MetadataImage image) {
+    return new Found(queue, image.topic(queue.topicId()).orElseThrow().name());
+  }
+
+  public void require(AclOperation operation, String name) {
+    access.require(context, operation, ResourceType.GROUP, name);
+  }
+
+  public List<Message> receive(Found found, ClusterQueueGateway.ReceiveCommand command, HeldMemory memory) {
+    context.usage().admit(Quotas.CONSUME);
+    if (command.timeoutMs() > 0) {
+      context.usage().markLongLived();
+    }
+    return queues.receive(found.queue(), command, new AccessCheck() {
+      @Override
+      public void run() {
+        require(AclOperation.READ, found.queue().name());
+        cluster.requireOnTopic(AclOperation.READ, found.topic());
+      }
+
+      @Override
+      public boolean isClientGone() {
+        return context.transport().isClientGone();
+      }
+    }, memory);
+  }
+
+  /** Returns received records to the queue, because no response with them was sent. */
+  public void giveBack(Found found, List<Message> messages) {
+    queues.cancel(found.queue(), messages.stream().map(message -> message.lease().holder()).distinct().toList());
+  }
+
+  public List<Long> settle(Found found, List<Lease> leases, Settlement how) {
+    return queues.settle(found.queue(), leases, how);
+  }
+
+  /** @param check aborts the request by throwing */
+  public QueueCall.Status status(Found found, Runnable check) {
+    return queues.status(found.queue(), check);
+  }
+
+  public QueueCall.Redriven redrive(QueueKind kind, String name, int maxRecords) {
+    Found found = readable(kind, name);
+    return AuditedChanges.run(context.caller(), List.of("redrive " + kind.label() + " " + name),
+        () -> queues.redrive(found.queue(), maxRecords));
+  }
+}

@@ -1,0 +1,143 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.coordinator.CoordinatorRouter;
+import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.ReadAhead;
+import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.AccessCheck;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.time.MonotonicClock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** The queue operations, which any broker serves by routing them to the queue's coordinator. Methods block. */
+public final class ClusterQueueGateway {
+  private static final long CANCEL_TIMEOUT_MS = 5_000;
+
+  private final BrokerView view;
+  private final CoordinatorRouter<QueueCalls> router;
+  private final BooleanSupplier pollsEnded;
+  private final MonotonicClock clock;
+  private final RandomSource random;
+
+  /** @param pollsEnded returns whether this broker is about to stop, which ends all waits */
+  public ClusterQueueGateway(BrokerView view, CoordinatorRouter<QueueCalls> router, BooleanSupplier pollsEnded,
+      MonotonicClock clock, RandomSource random) {
+    this.view = view;
+    this.router = router;
+    this.pollsEnded = pollsEnded;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  /** @param leaseMs the length of the leases, or 0 for the queue's setting */
+  public record ReceiveCommand(int maxRecords, int maxBytes, int leaseMs, int timeoutMs) {}
+
+  /** Returns a positive random number, for the holder of leases or the id of a request. */
+  public static long newId(RandomSource random) {
+    return (random.nextLong() >>> 2) + 1;
+  }
+
+  /**
+   * Leases records. If they cannot reach the client, they are returned to the queue and the deliveries do not count.
+   *
+   * @param memory is charged with the records
+   */
+  public List<Message> receive(QueueDefinition queue, ReceiveCommand command, AccessCheck check, HeldMemory memory) {
+    long waitUntilMs = clock.millis() + command.timeoutMs();
+    long before = memory.bytes();
+    int maxBytes = memory.page(command.maxBytes());
+    List<Long> holders = new ArrayList<>();
+    try {
+      List<Message> messages = router.<QueueCall.Received>call(queue.name(), command.timeoutMs(),
+          () -> requireWaiting(check), (coordinator, image, timeoutMs, afterUnknown) -> {
+            if (!afterUnknown) {
+              holders.clear();
+            }
+            List<Long> abandoned = List.copyOf(holders);
+            holders.add(newId(random));
+            long waitMs = pollsEnded.getAsBoolean() ? 0 : Math.max(0, waitUntilMs - clock.millis());
+            return coordinator.call(new QueueCall.Receive(target(queue, image), holders.getLast(), command.maxRecords(),
+                maxBytes, command.leaseMs(), waitMs, view.brokerId(), abandoned), timeoutMs, memory);
+          }).messages();
+      if (!messages.isEmpty()) {
+        memory.hold(before + messages.stream().mapToLong(message -> ReadAhead.heapBytes(message.record())).sum());
+        check.run();
+        if (command.timeoutMs() > 0 && check.isClientGone()) {
+          throw new CancellationException();
+        }
+      }
+      return messages;
+    } catch (CancellationException e) {
+      cancel(queue, holders);
+      return List.of();
+    } catch (OttlaException e) {
+      cancel(queue, holders);
+      throw e;
+    }
+  }
+
+  private void requireWaiting(AccessCheck check) {
+    check.run();
+    if (pollsEnded.getAsBoolean() || check.isClientGone()) {
+      throw new CancellationException();
+    }
+  }
+
+  /** Returns the records of these holders to the queue. If this request fails, their leases expire instead. */
+  public void cancel(QueueDefinition queue, List<Long> holders) {
+    QueueCalls coordinator = router.find(queue.name(), view.image());
+    if (coordinator != null && !holders.isEmpty()) {
+      coordinator.call(new QueueCall.Cancel(QueueCall.Target.of(queue), List.copyOf(holders)), CANCEL_TIMEOUT_MS,
+          HeldMemory.unlimited());
+    }
+  }
+
+  /** Returns for each lease the result of {@link io.ottla.broker.queue.core.QueueState#settle}. */
+  public List<Long> settle(QueueDefinition queue, List<Lease> leases, Settlement how) {
+    boolean[] repeated = {false};
+    List<Long> results =
+        router.<QueueCall.Settled>call(queue.name(), 0, () -> {}, (coordinator, image, timeoutMs, afterUnknown) -> {
+          repeated[0] = afterUnknown;
+          return coordinator.call(new QueueCall.Settle(target(queue, image), leases, how), timeoutMs,
+              HeldMemory.unlimited());
+        }).results();
+    // An earlier attempt may have released the records. Either way, the receipts no longer hold them.
+    return repeated[0] && how.action() == Settlement.Action.RELEASE ? Collections.nCopies(results.size(), 0L) : results;
+  }
+
+  /** @param check aborts the request by throwing */
+  public QueueCall.Status status(QueueDefinition queue, Runnable check) {
+    return call(queue, check, QueueCall.Describe::new);
+  }
+
+  public QueueCall.Redriven redrive(QueueDefinition queue, int maxRecords) {
+    long requestId = newId(random);
+    return call(queue, () -> {}, target -> new QueueCall.Redrive(target, requestId, maxRecords));
+  }
+
+  private <A> A call(QueueDefinition queue, Runnable check, Function<QueueCall.Target, QueueCall<A>> call) {
+    return router.call(queue.name(), 0, check, (coordinator, image, timeoutMs, _) -> coordinator
+        .call(call.apply(target(queue, image)), timeoutMs, HeldMemory.unlimited()));
+  }
+
+  /** Returns the queue's current revision, or throws QUEUE_NOT_FOUND if the queue was deleted. */
+  private static QueueCall.Target target(QueueDefinition queue, MetadataImage image) {
+    QueueDefinition current = image.queues().get(queue.name());
+    if (current == null || !current.queueId().equals(queue.queueId())) {
+      throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + queue.kind().label() + " " + queue.name() + " was deleted.");
+    }
+    return QueueCall.Target.of(current);
+  }
+}

@@ -1,0 +1,144 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.queue.core.DeadRecord;
+import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.Validation;
+import io.ottla.broker.runtime.Futures;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.record.Record;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies a queue's dead records to its dead-letter topic, and then settles them. Each copy has an idempotency key that
+ * is derived from the record's last delivery, so a new coordinator does not write it a second time. Thread-safe.
+ */
+final class DeadLetterWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+  private static final int CONCURRENT_COPIES = 32;
+  private static final int PRODUCE_TIMEOUT_MS = 10_000;
+  private static final long RETRY_MS = 1_000;
+  private static final long LOG_INTERVAL_MS = 60_000;
+
+  private final QueueStore store;
+  private final QueueServices services;
+  private final SingleTask passes;
+  private final AtomicReference<CompletableFuture<Boolean>> nextPass = new AtomicReference<>(new CompletableFuture<>());
+  private volatile long retryAtMs = Long.MIN_VALUE;
+  private long nextLogMs = Long.MIN_VALUE;
+
+  DeadLetterWriter(QueueStore store, QueueServices services) {
+    this.store = store;
+    this.services = services;
+    this.passes = new SingleTask(services.executor(), this::pass);
+  }
+
+  /** Starts to copy the dead records, and returns a future that completes when they are copied or a copy has failed. */
+  CompletableFuture<Boolean> wake() {
+    if (isBackingOff()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> done = nextPass.get();
+    passes.request();
+    return done;
+  }
+
+  private boolean isBackingOff() {
+    return services.time().get().monotonicMs() < retryAtMs;
+  }
+
+  private void pass() {
+    CompletableFuture<Boolean> done = nextPass.getAndSet(new CompletableFuture<>());
+    try {
+      boolean more = !isBackingOff();
+      while (more) {
+        more = copySome();
+      }
+    } catch (OttlaException e) {
+      long nowMs = services.time().get().monotonicMs();
+      retryAtMs = nowMs + RETRY_MS;
+      if (nowMs >= nextLogMs && !store.isClosed()) {
+        nextLogMs = nowMs + LOG_INTERVAL_MS;
+        LOG.warn("event=dead_letter_not_written queue={} topic={} reason=\"{}\"", store.definition().name(),
+            store.definition().settings().deadLetterTopic(), e.getMessage());
+      }
+    } finally {
+      done.complete(true);
+    }
+  }
+
+  /** Returns whether there was anything to copy. */
+  private boolean copySome() {
+    QueueStore.Uncommitted<List<DeadRecord>> dying = store.run((state, _) -> state.dying(CONCURRENT_COPIES));
+    if (dying.value().isEmpty()) {
+      return false;
+    }
+    // A death that is not committed could be undone by a failover, after which a worker could acknowledge the record.
+    Map<Lease, CompletableFuture<?>> copies = new LinkedHashMap<>();
+    dying.await()
+        .forEach(dead -> copies.put(dead.lease(), CompletableFuture.runAsync(() -> copy(dead), services.executor())));
+    Futures.await(CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)), Long.MAX_VALUE);
+    store.change((state, _) -> copies.forEach((lease, copy) -> {
+      if (!copy.isCompletedExceptionally()) {
+        state.copied(lease);
+      }
+    }));
+    copies.values().forEach(Futures::result);
+    return true;
+  }
+
+  private void copy(DeadRecord dead) {
+    QueueDefinition queue = store.definition();
+    String target = queue.settings().deadLetterTopic();
+    if (target == null) {
+      return;
+    }
+    TopicImage topic = services.topicOf(queue);
+    try (HeldMemory held = services.budget().open(MemoryUse.PRODUCE)) {
+      Record original = services.read(topic, dead.lease().partition(), dead.lease().offset(), held);
+      if (original == null) {
+        services.lostRecords().increment();
+        return;
+      }
+      RecordResult result = produce(queue, topic, target, dead, original, held);
+      if (result instanceof RecordResult.Failed failed && failed.code() == ErrorCode.RECORD_TOO_LARGE) {
+        // The headers still identify the original, so it can be read and redriven.
+        Record reference = new Record(original.offset(), original.timestamp(), null, new byte[0], List.of());
+        result = produce(queue, topic, target, new DeadRecord(dead.lease(), dead.deliveryCount(), dead.rejected(),
+            (dead.reason() + " (The record is too large for this topic and was omitted.)").strip()), reference, held);
+      }
+      if (result instanceof RecordResult.Failed failed) {
+        throw failed.code().exception(failed.message());
+      }
+    }
+  }
+
+  private RecordResult produce(QueueDefinition queue, TopicImage topic, String target, DeadRecord dead, Record content,
+      HeldMemory held) {
+    MetadataImage image = services.view().image();
+    boolean compacted = image.topic(target).filter(found -> image.settings(found).compacts()).isPresent();
+    ProducerRecord letter =
+        DeadLetter.of(queue, topic.name(), dead, content, compacted, services.time().get().epochMs());
+    Lease lease = dead.lease();
+    // A client's key cannot contain a space, so it never collides with this one.
+    String key = queue.queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder();
+    return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
+        Validation.WITHOUT_SCHEMA, new ProduceGuard(new ProduceGuard.IdempotencyKey(key, 0), null)), held).getFirst();
+  }
+}

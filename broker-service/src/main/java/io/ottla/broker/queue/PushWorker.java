@@ -1,0 +1,147 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.core.ReadAhead;
+import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.queue.webhook.RetrySchedule;
+import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.wire.admin.AlterQueueRequest;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The worker of a push subscription. It receives records as any worker does, posts each one on its own thread, and
+ * settles it according to the response. The subscriptions of a broker share its limits for attempts equally, so a slow
+ * receiver cannot take the capacity of the others. Thread-safe.
+ */
+final class PushWorker {
+  private static final Logger LOG = LoggerFactory.getLogger(PushWorker.class);
+  private static final int MAX_ATTEMPTS = 256;
+  private static final int MAX_ATTEMPTS_PER_BROKER = 1024;
+  /** The bodies of all attempts take at most this fraction of the memory budget, plus one record per subscription. */
+  private static final int BUDGET_FRACTION = 8;
+  private static final int RECEIVE_BYTES = 1024 * 1024;
+  private static final long RECEIVE_WAIT_MS = 60_000;
+
+  private static final int GONE = 410;
+
+  private final QueueStore store;
+  private final Receivers receivers;
+  private final QueueServices services;
+  private final AtomicBoolean receiving = new AtomicBoolean();
+  private final AtomicBoolean disabling = new AtomicBoolean();
+  private final AtomicInteger attempts = new AtomicInteger();
+  private final AtomicLong attemptBytes = new AtomicLong();
+  /** The revision whose receiver has responded with 410. It makes no further attempts while it is being disabled. */
+  private volatile long goneRevision;
+
+  PushWorker(QueueStore store, Receivers receivers, QueueServices services) {
+    this.store = store;
+    this.receivers = receivers;
+    this.services = services;
+  }
+
+  /** Receives more records if the subscription is active and below its limits. */
+  void pump() {
+    QueueDefinition subscription = store.definition();
+    if (subscription.revision() == goneRevision) {
+      disable(subscription);
+    }
+    int sharing = Math.max(1, services.subscriptions().get());
+    int free = Math.clamp(MAX_ATTEMPTS_PER_BROKER / sharing, 1, MAX_ATTEMPTS) - attempts.get();
+    long freeBytes = services.budget().limit() / BUDGET_FRACTION / sharing - attemptBytes.get();
+    if (free <= 0 || freeBytes <= 0 || !isActive(subscription) || !receiving.compareAndSet(false, true)) {
+      return;
+    }
+    receivers.receive(new QueueCall.Receive(QueueCall.Target.of(subscription),
+        ClusterQueueGateway.newId(services.random()), free, (int) Math.min(freeBytes, RECEIVE_BYTES), 0,
+        RECEIVE_WAIT_MS,
+        services.view().brokerId(), List.of()))
+        .whenComplete((received, _) -> start(received == null ? List.of() : received.messages()));
+  }
+
+  private boolean isActive(QueueDefinition subscription) {
+    return !store.isClosed() && subscription.revision() != goneRevision
+        && Objects.requireNonNull(subscription.webhook()).state() == Webhook.State.ACTIVE;
+  }
+
+  private void start(List<Message> messages) {
+    attempts.addAndGet(messages.size());
+    messages.forEach(message -> attemptBytes.addAndGet(ReadAhead.heapBytes(message.record())));
+    receiving.set(false);
+    messages.forEach(message -> services.executor().execute(() -> attempt(message)));
+    if (!messages.isEmpty()) { // otherwise the next tick receives again
+      services.executor().execute(this::pump);
+    }
+  }
+
+  private void attempt(Message message) {
+    long bytes = ReadAhead.heapBytes(message.record());
+    try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
+      held.holdAnyway(bytes);
+      QueueDefinition subscription = store.definition();
+      if (isActive(subscription) && subscription.generation() == message.lease().generation()) {
+        settle(subscription, message, services.webhooks().send(subscription,
+            Objects.requireNonNull(subscription.webhook()), services.topicOf(subscription).name(), message));
+      } else {
+        store.change((state, now) -> state.settle(message.lease(), Settlement.RETURN, now));
+      }
+    } catch (OttlaException e) {
+      // The lease expires, and this or the next coordinator repeats the attempt.
+      LOG.debug("event=push_not_settled subscription={} reason=\"{}\"", store.definition().name(), e.getMessage());
+    } finally {
+      attempts.decrementAndGet();
+      attemptBytes.addAndGet(-bytes);
+    }
+    pump();
+  }
+
+  private void settle(QueueDefinition subscription, Message message, WebhookSender.Result result) {
+    int status = Objects.requireNonNullElse(result.status(), 0);
+    if (status / 100 == 2) {
+      store.change((state, now) -> state.settle(message.lease(), Settlement.ACK, now));
+      return;
+    }
+    if (status == GONE) {
+      goneRevision = subscription.revision();
+    }
+    long delayMs = RetrySchedule.delayMs(subscription.settings(), message.deliveryCount(), result.retryAfterMs(),
+        services.random());
+    store.change((state, now) -> {
+      state.setLastFailure(new PushFailure(now.epochMs(), result.status(), result.error()));
+      state.settle(message.lease(),
+          status == GONE ? Settlement.RETURN : new Settlement(Settlement.Action.RELEASE, delayMs, result.error()), now);
+    });
+  }
+
+  /** Stores the disabled state in the metadata. The next tick retries a request that fails. */
+  private void disable(QueueDefinition subscription) {
+    if (store.isClosed() || !disabling.compareAndSet(false, true)) {
+      return;
+    }
+    services.executor().execute(() -> {
+      try {
+        Webhook disabled = Objects.requireNonNull(subscription.webhook()).in(Webhook.State.DISABLED);
+        services.admin().administer(new AlterQueueRequest(AlterQueueRequest.Action.DISABLE,
+            services.topicOf(subscription).name(), subscription.with(subscription.settings(), disabled)));
+        LOG.warn("event=subscription_disabled subscription={} reason=\"the receiver responded with status 410\"",
+            subscription.name());
+      } catch (OttlaException e) {
+        LOG.debug("event=subscription_not_disabled subscription={} reason=\"{}\"", subscription.name(), e.getMessage());
+      } finally {
+        disabling.set(false);
+      }
+    });
+  }
+}

@@ -1,0 +1,263 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.queue.webhook.Destinations;
+import io.ottla.broker.queue.webhook.WebhookSignature;
+import io.ottla.broker.queue.webhook.WebhookUrl;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionOffsets;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.TopicName;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.admin.AlterQueueRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on the definitions of queues and subscriptions. Methods block. */
+public final class QueueAdmin {
+  private static final int MAX_CONFLICTS = 10;
+  /** How long a list, or the response to a change, waits for the counts of a queue. */
+  private static final long STATUS_WAIT_MS = 3_000;
+  private static final int CONCURRENT_STATUSES = 16;
+  private static final long DNS_TIMEOUT_MS = 5_000;
+
+  private final AuthorizedQueues queues;
+  private final AuthorizedAdmin cluster;
+  private final RecordGateway records;
+  private final Shared shared;
+
+  /**
+   * The dependencies that all requests share.
+   *
+   * @param isGroup returns whether a consumer group has a name, regardless of the caller's permissions
+   */
+  public record Shared(Destinations destinations, Predicate<String> isGroup, LongSupplier wallClock,
+      MonotonicClock clock, RandomSource random) {}
+
+  /**
+   * The webhook that a client has specified.
+   *
+   * @param secret null to create a secret for a new subscription, and to keep the secret of an existing one
+   */
+  public record Push(String url, int timeoutMs, @Nullable String secret) {}
+
+  /** @param status null if the queue's coordinator has not responded in time */
+  public record Described(AuthorizedQueues.Found found, QueueCall.@Nullable Status status) {}
+
+  public QueueAdmin(AuthorizedQueues queues, AuthorizedAdmin cluster, RecordGateway records, Shared shared) {
+    this.queues = queues;
+    this.cluster = cluster;
+    this.records = records;
+    this.shared = shared;
+  }
+
+  public Described describe(QueueKind kind, String name) {
+    AuthorizedQueues.Found found = queues.find(kind, name, AclOperation.DESCRIBE);
+    return new Described(found, queues.status(found, () -> {}));
+  }
+
+  public List<Described> list(QueueKind kind) {
+    long deadlineMs = shared.clock().millis() + STATUS_WAIT_MS;
+    return queues.list(kind).stream()
+        .gather(Gatherers.mapConcurrent(CONCURRENT_STATUSES, found -> withStatus(found, deadlineMs))).toList();
+  }
+
+  private Described withStatus(AuthorizedQueues.Found found, long deadlineMs) {
+    Runnable inTime = () -> {
+      if (shared.clock().millis() > deadlineMs) {
+        throw ErrorCode.REQUEST_TIMED_OUT.exception("The coordinator did not respond.");
+      }
+    };
+    try {
+      inTime.run();
+      return new Described(found, queues.status(found, inTime));
+    } catch (OttlaException e) {
+      return new Described(found, null);
+    }
+  }
+
+  /** @param created whether the request has created the queue */
+  public record Put(boolean created, Described description) {}
+
+  /**
+   * Creates a queue, or replaces its settings.
+   *
+   * @param push null for a queue
+   */
+  public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable Push push) {
+    TopicImage topic = validate(name, topicName, settings, push);
+    boolean[] created = {false};
+    QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
+      QueueDefinition current = cluster.image().queues().get(name);
+      created[0] = current == null;
+      return new AuthorizedQueues.Found(
+          current == null ? create(name, topic, start, settings, push) : replace(current, topic, settings, push),
+          topicName);
+    });
+    return new Put(created[0],
+        withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS));
+  }
+
+  private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable Push push) {
+    TopicName.problem(name).ifPresent(problem -> {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception(problem.replace("Topic name", "The name"));
+    });
+    String deadLetters = settings.deadLetterTopic();
+    queues.require(AclOperation.READ, name);
+    cluster.requireOnTopic(AclOperation.READ, topicName);
+    if (deadLetters != null) {
+      cluster.requireOnTopic(AclOperation.WRITE, deadLetters);
+    }
+    if (push != null) {
+      cluster.requireOnCluster(AclOperation.ALTER);
+    }
+    cluster.requireLatest();
+    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, push == null ? "A queue" : "A subscription");
+    MetadataImage image = cluster.image();
+    TopicImage topic = cluster.topic(topicName);
+    if (image.isInternal(topic)) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("Topic " + topicName + " is internal and cannot have queues.");
+    }
+    if (deadLetters != null
+        && (deadLetters.equals(topicName) || image.topic(deadLetters).map(image::isInternal).orElse(true))) {
+      throw ErrorCode.INCOMPLETE_REQUEST
+          .exception("'dead_letter_topic' must be an existing topic other than 'topic', and must not be internal.");
+    }
+    if (push != null) {
+      shared.destinations().resolve(WebhookUrl.parse(push.url()), DNS_TIMEOUT_MS);
+    }
+    return topic;
+  }
+
+  private QueueDefinition create(String name, TopicImage topic, QueueStart start, QueueSettings settings,
+      @Nullable Push push) {
+    if (shared.isGroup().test(name)) {
+      throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + name + " belongs to a consumer group.");
+    }
+    Webhook webhook = push == null ? null
+        : new Webhook(push.url(), push.timeoutMs(), Webhook.State.ACTIVE,
+            Objects.requireNonNullElseGet(push.secret(), () -> WebhookSignature.newSecret(shared.random())), null, 0);
+    String label =
+        start instanceof QueueStart.AtTime(long time) ? Long.toString(time) : ((QueueStart.Named) start).name();
+    return new QueueDefinition(name, shared.random().nextUuid(), 1, topic.id(), shared.wallClock().getAsLong(), label,
+        0,
+        offsets(topic, start), settings, webhook);
+  }
+
+  private static QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,
+      @Nullable Push push) {
+    Webhook old = current.webhook();
+    if ((old == null) != (push == null) || !current.topicId().equals(topic.id())) {
+      throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + current.name() + " belongs to a "
+          + current.kind().label() + (current.topicId().equals(topic.id()) ? "." : " of another topic."));
+    }
+    if (old == null || push == null) {
+      return current.with(settings, null);
+    }
+    String secret = Objects.requireNonNullElse(push.secret(), old.secret());
+    boolean kept = secret.equals(old.secret());
+    return current.with(settings, new Webhook(push.url(), push.timeoutMs(), old.state(), secret,
+        kept ? old.oldSecret() : null, kept ? old.oldSecretUntilMs() : 0));
+  }
+
+  /** Resolves a position to an offset in each partition. */
+  private List<Long> offsets(TopicImage topic, QueueStart start) {
+    List<Integer> partitions = IntStream.range(0, topic.partitions().size()).boxed().toList();
+    if (start instanceof QueueStart.AtOffsets(List<Long> given) && given.size() > partitions.size()) {
+      throw ErrorCode.INCOMPLETE_REQUEST
+          .exception(
+              "'positions' has " + given.size() + " offsets, but the topic has " + partitions.size() + " partitions.");
+    }
+    Map<Integer, PartitionOffsets> ranges = records.ranges(topic.name(), partitions, HeldMemory.unlimited());
+    List<Long> offsets = new ArrayList<>();
+    for (int partition : partitions) {
+      Supplier<PartitionOffsets> range =
+          () -> Objects.requireNonNullElseGet(ranges.get(partition), () -> records.offsets(topic.name(), partition));
+      offsets.add(switch (start) {
+        case QueueStart.AtTime(long time) -> records.offsetAt(topic.name(), partition, time).offset();
+        case QueueStart.AtOffsets(List<Long> given) ->
+            Math.clamp(partition < given.size() ? given.get(partition) : 0, range.get().beginning(),
+                range.get().highWatermark());
+        case QueueStart.Named _ when start.equals(QueueStart.LATEST) -> range.get().end();
+        // A partition without a leader starts at 0, and its coordinator skips the offsets that are gone.
+        case QueueStart.Named _ -> ranges.containsKey(partition) ? range.get().beginning() : 0;
+      });
+    }
+    while (!offsets.isEmpty() && offsets.getLast() == 0) {
+      offsets.removeLast();
+    }
+    return offsets;
+  }
+
+  public void delete(QueueKind kind, String name) {
+    change(AlterQueueRequest.Action.DELETE, () -> queues.find(kind, name, AclOperation.DELETE));
+  }
+
+  public void seek(QueueKind kind, String name, QueueStart to) {
+    change(AlterQueueRequest.Action.SEEK, kind, name,
+        queue -> queue.startingAt(offsets(cluster.topic(queue.topicId()), to)));
+  }
+
+  public void setPaused(String name, boolean paused) {
+    changeWebhook(paused ? AlterQueueRequest.Action.PAUSE : AlterQueueRequest.Action.RESUME, name,
+        webhook -> webhook.in(paused ? Webhook.State.PAUSED : Webhook.State.ACTIVE));
+  }
+
+  /** Replaces a subscription's secret, and returns the new one. The old one also signs for {@code keepOldMs}. */
+  public String rotateSecret(String name, long keepOldMs) {
+    String secret = WebhookSignature.newSecret(shared.random());
+    changeWebhook(AlterQueueRequest.Action.ROTATE_SECRET, name,
+        old -> new Webhook(old.url(), old.timeoutMs(), old.state(),
+            secret, keepOldMs == 0 ? null : old.secret(), shared.wallClock().getAsLong() + keepOldMs));
+    return secret;
+  }
+
+  private void changeWebhook(AlterQueueRequest.Action action, String name, UnaryOperator<Webhook> change) {
+    change(action, QueueKind.SUBSCRIPTION, name,
+        queue -> queue.with(queue.settings(), change.apply(Objects.requireNonNull(queue.webhook()))));
+  }
+
+  private void change(AlterQueueRequest.Action action, QueueKind kind, String name,
+      UnaryOperator<QueueDefinition> change) {
+    change(action, () -> {
+      AuthorizedQueues.Found found = queues.readable(kind, name);
+      return new AuthorizedQueues.Found(change.apply(found.queue()), found.topic());
+    });
+  }
+
+  /** Stores a definition, and derives it again if another request has changed the queue in the meantime. */
+  private QueueDefinition change(AlterQueueRequest.Action action, Supplier<AuthorizedQueues.Found> next) {
+    for (int conflicts = 0;; conflicts++) {
+      AuthorizedQueues.Found found = next.get();
+      try {
+        cluster.administer(new AlterQueueRequest(action, found.topic(), found.queue()));
+        return found.queue();
+      } catch (OttlaException e) {
+        if (e.code() != ErrorCode.INVALID_UPDATE_VERSION || conflicts == MAX_CONFLICTS) {
+          throw e;
+        }
+        cluster.requireLatest();
+      }
+    }
+  }
+}

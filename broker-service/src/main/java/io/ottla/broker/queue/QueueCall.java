@@ -1,0 +1,73 @@
+package io.ottla.broker.queue;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.core.QueueCounts;
+import io.ottla.broker.queue.core.Settlement;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request from a broker to a queue's coordinator. If the coordinator is on another broker, the record is sent as
+ * JSON, so its names must not change.
+ *
+ * @param <A> the type of the response
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "call")
+@JsonSubTypes({@JsonSubTypes.Type(value = QueueCall.Receive.class, name = "receive"),
+    @JsonSubTypes.Type(value = QueueCall.Cancel.class, name = "cancel"),
+    @JsonSubTypes.Type(value = QueueCall.Settle.class, name = "settle"),
+    @JsonSubTypes.Type(value = QueueCall.Describe.class, name = "describe"),
+    @JsonSubTypes.Type(value = QueueCall.Redrive.class, name = "redrive")})
+public sealed interface QueueCall<A> {
+  /** The queue as the sender knows it. A coordinator that does not know this revision yet makes the sender retry. */
+  record Target(String name, UUID queueId, long revision) {
+    public static Target of(QueueDefinition queue) {
+      return new Target(queue.name(), queue.queueId(), queue.revision());
+    }
+  }
+
+  Target queue();
+
+  /**
+   * Leases records, and waits for the first one.
+   *
+   * @param leaseMs the length of the leases, or 0 for the queue's setting
+   * @param server the id of the broker that serves the client; the wait ends if that broker is fenced
+   * @param abandoned the holders of earlier attempts, whose responses the client has not received
+   */
+  record Receive(Target queue, long holder, int maxRecords, int maxBytes, int leaseMs, long waitMs, int server,
+      List<Long> abandoned) implements QueueCall<Received> {}
+
+  record Received(List<Message> messages) {
+    public static final Received NONE = new Received(List.of());
+  }
+
+  /** Ends the receive requests of these holders, and returns their records without counting the deliveries. */
+  record Cancel(Target queue, List<Long> holders) implements QueueCall<Boolean> {}
+
+  record Settle(Target queue, List<Lease> leases, Settlement how) implements QueueCall<Settled> {}
+
+  /** @param results for each lease, the result of {@link io.ottla.broker.queue.core.QueueState#settle} */
+  record Settled(List<Long> results) {}
+
+  record Describe(Target queue) implements QueueCall<Status> {}
+
+  /**
+   * @param positions by partition, the lowest offset that is not settled
+   * @param unavailable the partitions whose leader did not respond, so that their new records are not counted
+   */
+  record Status(QueueCounts counts, List<Long> positions, List<Integer> unavailable,
+      @Nullable PushFailure lastFailure) {}
+
+  /** @param requestId a random number that identifies the retries of this request */
+  record Redrive(Target queue, long requestId, int maxRecords) implements QueueCall<Redriven> {}
+
+  /** @param more whether the dead-letter topic has records that the request did not examine */
+  record Redriven(int redriven, int missing, boolean more) {}
+}

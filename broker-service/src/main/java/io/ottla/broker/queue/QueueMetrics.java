@@ -1,0 +1,134 @@
+package io.ottla.broker.queue;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import io.ottla.broker.group.GroupMetrics;
+import io.ottla.broker.queue.core.QueueCounts;
+import io.ottla.broker.queue.core.QueueMemory;
+import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.Webhook;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the depth, the age and the dead letters of the queues and subscriptions that this broker coordinates. The
+ * values require requests to other brokers, so a background thread refreshes them and a scrape returns the last result.
+ */
+public final class QueueMetrics implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueMetrics.class);
+  private static final long PERIOD_MS = 15_000;
+  private static final String OTHER = "_other";
+
+  private final QueueCoordinators coordinators;
+  private final List<Metric> metrics = new ArrayList<>();
+  private final Thread thread = Thread.ofVirtual().name("ottla-queue-metrics").unstarted(this::run);
+
+  private record Sample(QueueDefinition queue, QueueCounts counts, long ageMs) {}
+
+  /** @param combine merges the queues that exceed the limit on time series */
+  private record Metric(MultiGauge gauge, ToDoubleFunction<Sample> value, DoubleBinaryOperator combine) {}
+
+  public QueueMetrics(MeterRegistry registry, QueueCoordinators coordinators) {
+    this.coordinators = coordinators;
+    add(registry, "available.records", "Records that wait for a worker", one -> one.counts().available(), Double::sum);
+    add(registry, "leased.records", "Records that workers hold", one -> one.counts().leased(), Double::sum);
+    add(registry, "delayed.records", "Records that wait for their delivery time or a retry",
+        one -> one.counts().delayed(), Double::sum);
+    add(registry, "dead.records", "Running total of dead records", one -> one.counts().dead(), Double::sum);
+    add(registry, "pending.dead.letters", "Dead records that are not yet in the dead-letter topic",
+        one -> one.counts().dying(), Double::sum);
+    add(registry, "oldest.age.seconds", "Time for which the oldest unsettled record has been due",
+        one -> one.ageMs() / 1000.0, Math::max);
+    add(registry, "disabled", "1 for a subscription that status 410 has disabled",
+        one -> isDisabled(one.queue()) ? 1 : 0, Double::sum);
+    QueueServices services = coordinators.services();
+    FunctionCounter.builder("ottla.queue.lost.records", services.lostRecords(), LongAdder::sum)
+        .description("Records that were deleted from their topic before a queue settled them").register(registry);
+    Gauge.builder("ottla.queue.memory.used.bytes", services.memory(), QueueMemory::used)
+        .description("Estimated heap size of the unsettled records that queues track").register(registry);
+    Gauge.builder("ottla.queue.memory.limit.bytes", services.memory(), QueueMemory::limit)
+        .description("Heap size at which queues stop tracking more records").register(registry);
+    publish(List.of());
+  }
+
+  /** Returns an observer that counts the attempts of push subscriptions. */
+  public static Consumer<WebhookSender.Result> attemptCounter(MeterRegistry registry) {
+    Function<String, Counter> counter = outcome -> Counter.builder("ottla.webhook.attempts")
+        .description("Attempts to post a record to a subscription's URL").tag("outcome", outcome).register(registry);
+    Counter delivered = counter.apply("delivered");
+    Counter failed = counter.apply("failed");
+    return result -> (Objects.requireNonNullElse(result.status(), 0) / 100 == 2 ? delivered : failed).increment();
+  }
+
+  private static boolean isDisabled(QueueDefinition queue) {
+    return queue.webhook() != null && queue.webhook().state() == Webhook.State.DISABLED;
+  }
+
+  private void add(MeterRegistry registry, String name, String description, ToDoubleFunction<Sample> value,
+      DoubleBinaryOperator combine) {
+    metrics.add(new Metric(MultiGauge.builder("ottla.queue." + name).description(description).register(registry), value,
+        combine));
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        Thread.sleep(PERIOD_MS);
+        refresh();
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("event=queue_metrics_ended");
+    }
+  }
+
+  /** Refreshes the values once. A queue that cannot be measured is omitted until the next refresh. */
+  public void refresh() {
+    List<Sample> samples = new ArrayList<>();
+    for (RunningQueue queue : coordinators.queues()) {
+      try {
+        QueueCounts counts = queue.status().counts();
+        samples.add(new Sample(queue.definition(), counts,
+            counts.available() + counts.leased() == 0 ? 0 : queue.oldestAgeMs()));
+      } catch (OttlaException e) {
+        LOG.debug("event=queue_not_measured queue={} reason=\"{}\"", queue.definition().name(), e.getMessage());
+      }
+    }
+    publish(samples);
+  }
+
+  /** The {@code _other} row is always included, so that each metric exists without queues. */
+  private void publish(List<Sample> samples) {
+    for (Metric metric : metrics) {
+      List<Row<Number>> rows = new ArrayList<>();
+      samples.stream().limit(GroupMetrics.MAX_SERIES)
+          .forEach(one -> rows.add(Row.of(Tags.of("queue", one.queue().name()), metric.value().applyAsDouble(one))));
+      rows.add(Row.of(Tags.of("queue", OTHER),
+          samples.stream().skip(GroupMetrics.MAX_SERIES).mapToDouble(metric.value()).reduce(0, metric.combine())));
+      metric.gauge().register(rows, true);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

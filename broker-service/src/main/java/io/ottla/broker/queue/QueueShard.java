@@ -1,0 +1,167 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.coordinator.LeaderStateLog;
+import io.ottla.broker.coordinator.StatePartition;
+import io.ottla.broker.coordinator.StateTopicCoordinators;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.queue.core.QueueRecordFormat;
+import io.ottla.broker.queue.core.QueueState;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The queues of one partition of the queue state topic, for one leader epoch of this broker. Thread-safe. */
+public final class QueueShard implements StateTopicCoordinators.Shard {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueShard.class);
+
+  private final StatePartition partition;
+  private final QueueServices services;
+  private final Map<UUID, RunningQueue> queues = new ConcurrentHashMap<>();
+  /** The queues whose stored state this version cannot read. They reject all requests until they are deleted. */
+  private final Set<UUID> unreadable = ConcurrentHashMap.newKeySet();
+  private final ReentrantLock definitions = new ReentrantLock();
+  private volatile MetadataImage applied = MetadataImage.EMPTY;
+  private volatile boolean closed;
+
+  private QueueShard(StatePartition partition, QueueServices services) {
+    this.partition = partition;
+    this.services = services;
+  }
+
+  /** Replays the partition, and deletes the state of queues that no longer exist. */
+  public static QueueShard load(StatePartition partition, QueueServices services) {
+    Map<UUID, List<StateRecord>> stored = partition.latestRecords().stream()
+        .collect(Collectors.groupingBy(record -> QueueRecordFormat.queueId(record.key())));
+    QueueShard shard = new QueueShard(partition, services);
+    try {
+      shard.apply(services.view().image(), stored);
+      List<StateRecord> orphans =
+          stored.values().stream().flatMap(List::stream).map(record -> new StateRecord(record.key(), null)).toList();
+      if (!orphans.isEmpty()) {
+        new LeaderStateLog(partition.leadership(), () -> services.time().get().epochMs()).append(orphans);
+      }
+    } catch (OttlaException e) {
+      shard.close();
+      throw e;
+    }
+    return shard;
+  }
+
+  /**
+   * Creates, updates and deletes queues to match an image.
+   *
+   * @param stored the stored records by queue; those of the queues that exist are removed from the map
+   */
+  private void apply(MetadataImage image, Map<UUID, List<StateRecord>> stored) {
+    if (closed || !partition.isLedIn(image)) {
+      throw StatePartition.notCoordinator();
+    }
+    if (image.index() <= applied.index()) {
+      return;
+    }
+    definitions.lock();
+    try {
+      if (closed) {
+        throw StatePartition.notCoordinator();
+      }
+      if (image.index() > applied.index()) {
+        if (!image.queues().equals(applied.queues())) {
+          reconcile(image, stored);
+        }
+        applied = image;
+      }
+    } finally {
+      definitions.unlock();
+    }
+  }
+
+  private void reconcile(MetadataImage image, Map<UUID, List<StateRecord>> stored) {
+    Set<UUID> deleted = new HashSet<>(queues.keySet());
+    for (QueueDefinition definition : image.queues().values()) {
+      UUID id = definition.queueId();
+      RunningQueue running = queues.get(id);
+      if (running != null) {
+        deleted.remove(id);
+        running.update(definition);
+      } else if (partition.owns(definition.name()) && !unreadable.contains(id)) {
+        open(definition, Objects.requireNonNullElse(stored.remove(id), List.of()));
+      }
+    }
+    deleted.forEach(id -> Objects.requireNonNull(queues.remove(id)).delete());
+  }
+
+  private void open(QueueDefinition definition, List<StateRecord> records) {
+    QueueState state = new QueueState(definition, services.memory());
+    try {
+      state.restore(records, services.time().get());
+      queues.put(definition.queueId(), new RunningQueue(state, partition, services, () -> closed = true));
+    } catch (RuntimeException e) {
+      state.close();
+      unreadable.add(definition.queueId());
+      LOG.error("event=queue_unreadable queue={} remedy=\"upgrade this broker, or delete the queue\"",
+          definition.name(), e);
+    }
+  }
+
+  /** Executes a request. The future fails only with an {@link OttlaException}. */
+  public <A> CompletableFuture<A> call(QueueCall<A> call) {
+    apply(services.view().image(), new HashMap<>());
+    QueueCall.Target target = call.queue();
+    if (unreadable.contains(target.queueId())) {
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The coordinator cannot read the stored state of " + target.name()
+          + ". If a newer version wrote it, upgrade the brokers; otherwise delete the queue.");
+    }
+    RunningQueue queue = queues.get(target.queueId());
+    if (queue == null || queue.definition().revision() < target.revision()) {
+      throw StatePartition.notCoordinator(); // the sender's metadata or this broker's is behind
+    }
+    return queue.call(call);
+  }
+
+  public Collection<RunningQueue> queues() {
+    return queues.values();
+  }
+
+  @Override
+  public void tick() {
+    try {
+      MetadataImage image = services.view().image();
+      apply(image, new HashMap<>());
+      queues.values().forEach(queue -> queue.tick(image));
+    } catch (OttlaException e) {
+      LOG.debug("event=queue_tick_failed partition={} reason=\"{}\"", partition.id(), e.getMessage());
+    }
+  }
+
+  @Override
+  public boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    definitions.lock();
+    try {
+      queues.values().forEach(RunningQueue::close);
+      queues.clear();
+    } finally {
+      definitions.unlock();
+    }
+  }
+}

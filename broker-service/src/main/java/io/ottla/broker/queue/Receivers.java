@@ -1,0 +1,303 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.QueueState;
+import io.ottla.broker.queue.core.ReadAhead;
+import io.ottla.broker.records.fetch.TopicReadCommand;
+import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.broker.security.AccessCheck;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.record.Record;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the receive requests of one queue in the order of their arrival. A request that the cache can fill is served
+ * immediately. Any other request waits for a round, in which one task reads the topic and then serves the requests with
+ * the records that exist. While requests wait, the next round starts when a leader reports new records or a tracked
+ * record becomes deliverable. Thread-safe; the store's lock guards the fields that are not atomic.
+ */
+final class Receivers {
+  private static final Logger LOG = LoggerFactory.getLogger(Receivers.class);
+  /** How long a request waits beyond its timeout for a round that reaches all partitions. */
+  private static final long LEADER_WAIT_MS = 5_000;
+  private static final long RETRY_MS = 200;
+  private static final long IDLE_WAIT_MS = 10_000;
+
+  private final QueueStore store;
+  private final QueueServices services;
+  private final ReadAhead cache;
+  private final HeldMemory cacheMemory;
+  private final SingleTask rounds;
+  private final SequencedMap<Long, Waiter> waiters = new LinkedHashMap<>();
+  /** By holder, the responses that are not complete, which must fail if the store closes. */
+  private final Map<Long, CompletableFuture<QueueCall.Received>> open = new ConcurrentHashMap<>();
+  private long startedRounds;
+  /** The last round that reached every partition and found nothing new. */
+  private long exhaustedRound;
+  private long retryAtMs = Long.MAX_VALUE;
+  private int knownPartitions;
+  private volatile CompletableFuture<Object> newRecords = new CompletableFuture<>();
+
+  /** @param round the first round that starts after the request has arrived */
+  private record Waiter(QueueCall.Receive call, long deadlineMs, long round,
+      CompletableFuture<QueueCall.Received> response) {}
+
+  private record Served(Waiter waiter, List<Message> messages) {}
+
+  /** What the reads of one round have found. */
+  private static final class Round {
+    private long number;
+    private boolean progress;
+    private boolean unavailable;
+  }
+
+  Receivers(QueueStore store, QueueState state, QueueServices services) {
+    this.store = store;
+    this.services = services;
+    this.cache = new ReadAhead(state);
+    this.cacheMemory = services.budget().open(MemoryUse.READ);
+    this.rounds = new SingleTask(services.executor(), this::round);
+  }
+
+  CompletableFuture<QueueCall.Received> receive(QueueCall.Receive call) {
+    CompletableFuture<QueueCall.Received> response = new CompletableFuture<>();
+    open.put(call.holder(), response);
+    response.whenComplete((_, _) -> open.remove(call.holder()));
+    try {
+      boolean served = respond(store.run((state, now) -> {
+        List<Served> result = cancel(call.abandoned(), state, now);
+        state.expire(now);
+        waiters.put(call.holder(), new Waiter(call, now.monotonicMs() + call.waitMs(), startedRounds + 1, response));
+        serve(state, now, false, result);
+        return result;
+      })).anyMatch(one -> one.waiter().call().holder() == call.holder());
+      if (!served) {
+        rounds.request();
+      }
+    } catch (OttlaException e) {
+      response.completeExceptionally(e);
+    }
+    return response;
+  }
+
+  CompletableFuture<Boolean> cancel(List<Long> holders) {
+    QueueStore.Uncommitted<List<Served>> result = store.run((state, now) -> cancel(holders, state, now));
+    respond(result);
+    return result.committed().thenApply(_ -> true);
+  }
+
+  private List<Served> cancel(List<Long> holders, QueueState state, Now now) {
+    List<Served> ended = new ArrayList<>();
+    for (long holder : holders) {
+      Waiter waiter = waiters.remove(holder);
+      if (waiter == null) {
+        state.abandon(holder, now);
+      } else {
+        ended.add(new Served(waiter, List.of()));
+      }
+    }
+    return ended;
+  }
+
+  /** Starts a round if requests are waiting. */
+  void wake() {
+    if (!open.isEmpty()) {
+      rounds.request();
+    }
+  }
+
+  /** Ends the leases, delays and waits that are due. */
+  void tick(MetadataImage image) {
+    int partitions = image.topic(store.definition().topicId()).map(topic -> topic.partitions().size()).orElse(0);
+    respond(store.run((state, now) -> {
+      state.expire(now);
+      cache.evict(now);
+      if (cacheMemory.bytes() != cache.heapBytes()) {
+        cacheMemory.holdAnyway(cache.heapBytes());
+      }
+      if (now.monotonicMs() >= retryAtMs || partitions != knownPartitions) {
+        retryAtMs = Long.MAX_VALUE;
+        knownPartitions = partitions;
+        wake();
+      }
+      return endWaits(now, image, new ArrayList<>());
+    }));
+  }
+
+  /** @param partial whether to also serve the requests that the cache cannot fill */
+  private void serve(QueueState state, Now now, boolean partial, List<Served> served) {
+    while (!waiters.isEmpty()) {
+      Waiter waiter = waiters.firstEntry().getValue();
+      QueueCall.Receive call = waiter.call();
+      if (!cache.canFill(partial ? 1 : call.maxRecords(), call.maxBytes())) {
+        return;
+      }
+      int leaseMs = call.leaseMs() > 0 ? call.leaseMs() : state.definition().settings().leaseMs();
+      served.add(new Served(waiter, cache.take(call.holder(), call.maxRecords(), call.maxBytes(), leaseMs, now)));
+      waiters.remove(call.holder());
+    }
+  }
+
+  /** Ends the waits that have timed out, and those of brokers that can no longer deliver a response. */
+  private List<Served> endWaits(Now now, MetadataImage image, List<Served> served) {
+    waiters.values().removeIf(waiter -> {
+      long graceMs = exhaustedRound >= waiter.round() ? 0 : LEADER_WAIT_MS;
+      boolean over = now.monotonicMs() >= waiter.deadlineMs() + graceMs
+          || image.broker(waiter.call().server()).map(BrokerRegistration::fenced).orElse(true);
+      return over && served.add(new Served(waiter, List.of()));
+    });
+    return served;
+  }
+
+  private Stream<Served> respond(QueueStore.Uncommitted<List<Served>> result) {
+    if (!result.value().isEmpty()) {
+      result.committed().whenComplete((_, failure) -> result.value().forEach(one -> {
+        if (failure == null) {
+          one.waiter().response().complete(new QueueCall.Received(one.messages()));
+        } else {
+          one.waiter().response().completeExceptionally(failure);
+        }
+      }));
+    }
+    return result.value().stream();
+  }
+
+  /** Returns the number of records that the waiting requests want, up to the size of one read. */
+  private int demand() {
+    int demand = 0;
+    for (Iterator<Waiter> all = waiters.values().iterator(); all.hasNext() && demand < ReadAhead.MAX_RECORDS;) {
+      demand += all.next().call().maxRecords();
+    }
+    return Math.min(demand, ReadAhead.MAX_RECORDS);
+  }
+
+  private void round() {
+    newRecords.complete(false);
+    try {
+      TopicImage topic = services.topicOf(store.definition());
+      Round round = new Round();
+      read(topic, round, store.run((_, now) -> {
+        round.number = ++startedRounds;
+        cache.evict(now);
+        return cache.planReread(demand());
+      }).value());
+      ReadAhead.Plan admission = store.run((_, now) -> {
+        int demand = demand();
+        boolean enough = demand == 0 || cache.canFill(demand, Long.MAX_VALUE);
+        round.progress |= enough;
+        return cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now);
+      }).value();
+      read(topic, round, admission);
+      finish(topic, round, admission);
+    } catch (OttlaException e) {
+      LOG.debug("event=queue_round_ended queue={} reason=\"{}\"", store.definition().name(), e.getMessage());
+    }
+  }
+
+  private void finish(TopicImage topic, Round round, ReadAhead.Plan admission) {
+    boolean[] waiting = {false};
+    respond(store.run((state, now) -> {
+      List<Served> served = new ArrayList<>();
+      serve(state, now, true, served);
+      cacheMemory.holdAnyway(cache.heapBytes());
+      if (!round.progress && !round.unavailable) {
+        exhaustedRound = round.number;
+      }
+      endWaits(now, services.view().image(), served);
+      waiting[0] = !waiters.isEmpty();
+      retryAtMs = now.monotonicMs() + (round.unavailable || admission.blocked() ? RETRY_MS : IDLE_WAIT_MS);
+      return served;
+    }));
+    if (waiting[0] && round.progress) {
+      rounds.request();
+    } else if (waiting[0] && !round.unavailable && !admission.offsets().isEmpty() && !services.records().pollsEnded()) {
+      CompletableFuture<Object> wait = services.records().awaitRecords(command(topic, admission), IDLE_WAIT_MS);
+      newRecords = wait;
+      wait.thenAccept(result -> {
+        if (!Boolean.FALSE.equals(result)) { // false means that the next round has ended the wait
+          wake();
+        }
+      });
+    } else if (waiting[0]) {
+      store.change((_, now) -> retryAtMs = now.monotonicMs() + RETRY_MS);
+    }
+  }
+
+  private static TopicReadCommand command(TopicImage topic, ReadAhead.Plan plan) {
+    List<ReadPosition> positions = plan.offsets().entrySet().stream()
+        .map(one -> new ReadPosition(one.getKey(), new OffsetSpec.At(one.getValue()))).toList();
+    // A timeout above 0 makes the read skip a slow leader early. This read never waits for records.
+    return new TopicReadCommand(topic.name(), positions, OffsetSpec.earliest(), plan.maxBytes(), 1, plan.maxRecords(),
+        1,
+        topic.id(), AccessCheck.NONE, 2L * plan.maxBytes());
+  }
+
+  private void read(TopicImage topic, Round round, ReadAhead.Plan plan) {
+    if (plan.offsets().isEmpty()) {
+      return;
+    }
+    try (HeldMemory held = services.openRead()) {
+      TopicReadResult result;
+      try {
+        result = services.records().readNow(command(topic, plan), held);
+      } catch (OttlaException e) {
+        round.unavailable = true;
+        return;
+      }
+      round.unavailable |= !result.unavailable().isEmpty();
+      Map<Integer, List<Record>> found = new HashMap<>();
+      result.records()
+          .forEach(part -> found.computeIfAbsent(part.partition(), _ -> new ArrayList<>()).addAll(part.records()));
+      store.change((state, now) -> {
+        for (ReadPosition position : result.next()) {
+          int number = position.partition();
+          long next = ((OffsetSpec.At) position.from()).offset();
+          round.progress |= result.lost() == null
+              ? cache.apply(plan, number, found.getOrDefault(number, List.of()), next, now)
+              : moveIntoRange(state, plan, number, next);
+        }
+      });
+    }
+  }
+
+  /** Follows a read that has moved a position which was outside its partition's log. */
+  private boolean moveIntoRange(QueueState state, ReadAhead.Plan plan, int number, long next) {
+    long planned = Objects.requireNonNull(plan.offsets().get(number));
+    if (plan.generation() == state.definition().generation() && next > planned) {
+      services.lostRecords().add(state.partition(number).trim(next));
+    } else if (plan.generation() == state.definition().generation() && next < planned) {
+      state.partition(number).truncate(next);
+    }
+    return true;
+  }
+
+  /** Fails all open requests. The store must be closed. */
+  void close() {
+    newRecords.complete(false);
+    cacheMemory.close();
+    // A request may have leased records whose commit is still pending.
+    open.values().forEach(response -> response
+        .completeExceptionally(ErrorCode.INDETERMINATE.exception("The queue's coordinator has stopped.")));
+  }
+}

@@ -1,0 +1,37 @@
+package io.ottla.broker.queue.core;
+
+/** The state of one unsettled record. Only its {@link QueuePartition} changes it. */
+final class Entry {
+  static final long NO_HOLDER = 0;
+  /** The estimated heap size of an entry with its index nodes. */
+  private static final int HEAP_BYTES = 200;
+
+  enum State {
+    AVAILABLE,
+    DELAYED,
+    LEASED,
+    /** The record is dead, and its copy in the dead-letter topic is not yet acknowledged. */
+    DYING
+  }
+
+  final long offset;
+  State state = State.AVAILABLE;
+  int deliveries;
+  /** The holder of the last lease. It stays valid after the lease has expired, until the next delivery. */
+  long holder = NO_HOLDER;
+  /** The wall-clock time at which the delay or the lease ends. */
+  long untilMs;
+  int leaseMs;
+  /** The monotonic time at which the lease ends. It is not stored. */
+  long expiryMs;
+  boolean rejected;
+  String reason = "";
+
+  Entry(long offset) {
+    this.offset = offset;
+  }
+
+  long heapBytes() {
+    return HEAP_BYTES + 2L * reason.length();
+  }
+}

@@ -1,0 +1,11 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.common.record.Record;
+
+/**
+ * A leased record.
+ *
+ * @param deliveryCount the number of this delivery, counted from 1
+ * @param leaseExpiresAtMs the earliest time at which the lease ends, in milliseconds since the epoch
+ */
+public record Message(Lease lease, Record record, int deliveryCount, long leaseExpiresAtMs) {}

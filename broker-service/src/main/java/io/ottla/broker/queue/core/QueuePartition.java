@@ -1,0 +1,372 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.RecordReader;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.record.Record;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The state machine of one partition of a queue. The queue has not yet looked at the offsets from {@link #next} on.
+ * Below that offset, each unsettled record has an {@link Entry}, and every other offset is settled.
+ *
+ * <pre>
+ *  admit --> DELAYED --due--> AVAILABLE --lease--> LEASED --ack--> settled
+ *               ^                 ^                 |  |
+ *               +-----------------+-release, expiry-+  +--reject, last delivery--> DYING --copied--> settled
+ * </pre>
+ */
+public final class QueuePartition {
+  /** The result of {@link #settle} for a holder that no longer holds the record. */
+  public static final long LOST = -1;
+  /** With this many waiting records, the partition stops admitting more. */
+  public static final int MAX_WAITING = 100_000;
+
+  private static final Comparator<Entry> BY_OFFSET = Comparator.comparingLong(entry -> entry.offset);
+  private static final Comparator<Entry> BY_END =
+      Comparator.<Entry>comparingLong(entry -> entry.untilMs).thenComparing(BY_OFFSET);
+  private static final Comparator<Entry> BY_EXPIRY =
+      Comparator.<Entry>comparingLong(entry -> entry.expiryMs).thenComparing(BY_OFFSET);
+
+  private final QueueState queue;
+  private final int number;
+  private final Pages pages;
+  private final NavigableMap<Long, Entry> entries = new TreeMap<>();
+  private final NavigableSet<Entry> available = new TreeSet<>(BY_OFFSET);
+  private final NavigableSet<Entry> delayed = new TreeSet<>(BY_END);
+  private final NavigableSet<Entry> leased = new TreeSet<>(BY_EXPIRY);
+  private final NavigableSet<Entry> dying = new TreeSet<>(BY_OFFSET);
+  private long next;
+  private long dead;
+  private boolean headerChanged;
+
+  QueuePartition(QueueState queue, int number) {
+    this.queue = queue;
+    this.number = number;
+    this.pages = new Pages(queue.definition().queueId(), number);
+    this.next = queue.definition().startOffset(number);
+  }
+
+  // ---- queries
+
+  int number() {
+    return number;
+  }
+
+  /** Returns the first offset that the queue has not looked at. */
+  long next() {
+    return next;
+  }
+
+  /** Returns the lowest offset that is not settled. */
+  long start() {
+    return entries.isEmpty() ? next : entries.firstKey();
+  }
+
+  /** Returns the lowest offset that is available or leased, or else {@link #next}. */
+  long oldestDue() {
+    return leased.stream().mapToLong(entry -> entry.offset)
+        .reduce(available.isEmpty() ? next : available.first().offset, Math::min);
+  }
+
+  /** Returns the counts of this partition, given its high watermark. */
+  QueueCounts counts(long endOffset) {
+    return new QueueCounts(available.size() + Math.max(0, endOffset - next), leased.size(), delayed.size(), dead,
+        dying.size());
+  }
+
+  /** Returns how many more records may be leased. A dead record counts until it is copied. */
+  int freeLeases() {
+    return Math.max(0, queue.definition().settings().maxInFlight() - leased.size() - dying.size());
+  }
+
+  boolean canAdmit() {
+    return available.size() + delayed.size() < MAX_WAITING && queue.mayGrow();
+  }
+
+  boolean hasEntries() {
+    return !entries.isEmpty();
+  }
+
+  /** Returns the available records in offset order. */
+  NavigableSet<Entry> available() {
+    return available;
+  }
+
+  Stream<DeadRecord> dying() {
+    return dying.stream().map(entry -> new DeadRecord(leaseOf(entry), entry.deliveries, entry.rejected, entry.reason));
+  }
+
+  private Lease leaseOf(Entry entry) {
+    return new Lease(queue.definition().generation(), number, entry.offset, entry.holder);
+  }
+
+  // ---- following the topic
+
+  /** Starts to track the next record of the partition. The offsets between {@link #next} and it have no records. */
+  Entry admit(long offset, long deliverAtMs, Now now) {
+    if (offset < next) {
+      throw new IllegalStateException("offset " + offset + " was admitted before; the next offset is " + next);
+    }
+    advanceTo(offset + 1);
+    Entry entry = new Entry(offset);
+    entry.untilMs = deliverAtMs;
+    link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
+    return entry;
+  }
+
+  /** Settles the offsets from {@link #next} up to this one, which have no records. */
+  void advanceTo(long offset) {
+    if (offset > next) {
+      moveNext(offset);
+    }
+  }
+
+  private void moveNext(long offset) {
+    next = offset;
+    headerChanged = true;
+    queue.changed(this);
+  }
+
+  /** Settles the waiting records in a range that no longer has records, and returns their number. */
+  int forget(long from, long to) {
+    List<Entry> gone = entries.subMap(from, Math.max(from, to)).values().stream()
+        .filter(entry -> entry.state == Entry.State.AVAILABLE || entry.state == Entry.State.DELAYED).toList();
+    gone.forEach(this::unlink);
+    return gone.size();
+  }
+
+  /** Follows the log start offset, and returns the number of unsettled offsets that retention has removed. */
+  public long trim(long logStartOffset) {
+    long lost = forget(0, logStartOffset) + Math.max(0, logStartOffset - next);
+    advanceTo(logStartOffset);
+    return lost;
+  }
+
+  /** Follows a log that an unclean election has shortened, so that new records at the lost offsets are delivered. */
+  public void truncate(long endOffset) {
+    if (endOffset < next) {
+      List.copyOf(entries.tailMap(endOffset).values()).forEach(this::unlink);
+      moveNext(endOffset);
+    }
+  }
+
+  /** Makes a dead record available again, with a delivery count of zero. Does nothing if the record is not dead. */
+  public void reopen(long offset) {
+    Entry entry = entries.get(offset);
+    if (offset < next && (entry == null || entry.state == Entry.State.DYING)) {
+      if (entry != null) {
+        unlink(entry);
+      }
+      link(new Entry(offset), Entry.State.AVAILABLE);
+      queue.markDeliverable();
+    }
+  }
+
+  // ---- deliveries
+
+  Message lease(Entry entry, Record record, long holder, int leaseMs, Now now) {
+    if (entry.state != Entry.State.AVAILABLE || entry.offset != record.offset()) {
+      throw new IllegalStateException("offset " + record.offset() + " is not available, but " + entry.state);
+    }
+    unlink(entry);
+    entry.deliveries++;
+    entry.holder = holder;
+    startLease(entry, leaseMs, now);
+    return new Message(leaseOf(entry), record, entry.deliveries, entry.untilMs);
+  }
+
+  private void startLease(Entry entry, int leaseMs, Now now) {
+    entry.leaseMs = leaseMs;
+    entry.untilMs = now.epochMs() + leaseMs;
+    entry.expiryMs = now.monotonicMs() + leaseMs;
+    link(entry, Entry.State.LEASED);
+  }
+
+  /** Returns the new end of the lease for an extension, 0 for any other success, or {@link #LOST}. */
+  long settle(long offset, long holder, Settlement how, Now now) {
+    Entry entry = entries.get(offset);
+    if (entry == null || entry.state == Entry.State.DYING) {
+      boolean repeatable = how.action() == Settlement.Action.ACK || how.action() == Settlement.Action.REJECT;
+      return repeatable && offset < next ? 0 : LOST;
+    }
+    if (!queue.rules().isHolder(entry, holder)) {
+      return LOST;
+    }
+    unlink(entry);
+    switch (how.action()) {
+      case ACK -> {
+        // A record without an entry is settled.
+      }
+      case EXTEND -> {
+        startLease(entry,
+            how.millis() == Settlement.DEFAULT ? queue.definition().settings().leaseMs() : (int) how.millis(), now);
+        return entry.untilMs;
+      }
+      case REJECT -> die(entry, true, how.reason());
+      case RELEASE -> fail(entry, Entry.NO_HOLDER, how.millis(), how.reason(), now);
+      case RETURN -> {
+        entry.deliveries--;
+        retry(entry, Entry.NO_HOLDER, 0, now);
+      }
+    }
+    return 0;
+  }
+
+  /** Returns all records of a holder that never received them. */
+  void abandon(long holder, Now now) {
+    leased.stream().filter(entry -> entry.holder == holder).toList()
+        .forEach(entry -> settle(entry.offset, holder, Settlement.RETURN, now));
+  }
+
+  /** Ends the leases and the delays that are due. */
+  void expire(Now now) {
+    while (!leased.isEmpty() && leased.first().expiryMs < now.monotonicMs()) {
+      Entry entry = leased.first();
+      unlink(entry);
+      fail(entry, entry.holder, Settlement.DEFAULT, "The lease expired.", now);
+    }
+    while (!delayed.isEmpty() && queue.rules().isDue(delayed.first().untilMs, now)) {
+      // The stored time already implies this change, so the page is not written again.
+      Entry entry = Objects.requireNonNull(delayed.pollFirst());
+      entry.state = Entry.State.AVAILABLE;
+      available.add(entry);
+      queue.markDeliverable();
+    }
+  }
+
+  private void fail(Entry entry, long remainingHolder, long delayMs, String reason, Now now) {
+    QueueSettings settings = queue.definition().settings();
+    if (queue.rules().isExhausted(entry, settings)) {
+      die(entry, false, reason);
+    } else {
+      retry(entry, remainingHolder, delayMs == Settlement.DEFAULT ? settings.retryDelayMs(entry.deliveries) : delayMs,
+          now);
+    }
+  }
+
+  private void retry(Entry entry, long remainingHolder, long delayMs, Now now) {
+    entry.holder = remainingHolder;
+    entry.untilMs = now.epochMs() + delayMs;
+    link(entry, delayMs > 0 ? Entry.State.DELAYED : Entry.State.AVAILABLE);
+    if (delayMs == 0) {
+      queue.markDeliverable();
+    }
+  }
+
+  private void die(Entry entry, boolean rejected, String reason) {
+    dead++;
+    headerChanged = true;
+    if (queue.definition().settings().deadLetterTopic() != null) {
+      entry.rejected = rejected;
+      entry.reason = reason;
+      link(entry, Entry.State.DYING);
+    }
+  }
+
+  /** Settles a dead record whose copy is acknowledged. */
+  void copied(long offset, long holder) {
+    Entry entry = entries.get(offset);
+    if (entry != null && entry.state == Entry.State.DYING && entry.holder == holder) {
+      unlink(entry);
+    }
+  }
+
+  // ---- indexes: an entry is changed only between unlink and link
+
+  private void link(Entry entry, Entry.State state) {
+    entry.state = state;
+    add(entry);
+    pages.markChanged(entry.offset);
+    queue.changed(this);
+  }
+
+  private void add(Entry entry) {
+    if (entries.put(entry.offset, entry) != null) {
+      throw new IllegalStateException("offset " + entry.offset + " of partition " + number + " has two entries");
+    }
+    index(entry.state).add(entry);
+    queue.account(entry, 1);
+  }
+
+  private void unlink(Entry entry) {
+    boolean wasFull = freeLeases() == 0;
+    entries.remove(entry.offset);
+    index(entry.state).remove(entry);
+    queue.account(entry, -1);
+    pages.markChanged(entry.offset);
+    queue.changed(this);
+    if (wasFull) {
+      queue.markDeliverable();
+    }
+  }
+
+  private NavigableSet<Entry> index(Entry.State state) {
+    return switch (state) {
+      case AVAILABLE -> available;
+      case DELAYED -> delayed;
+      case LEASED -> leased;
+      case DYING -> dying;
+    };
+  }
+
+  // ---- storage
+
+  /** Begins the definition's generation. Nothing is written, because stored records carry their generation. */
+  void reset() {
+    List.copyOf(entries.values()).forEach(this::unlink);
+    pages.clear();
+    next = queue.definition().startOffset(number);
+  }
+
+  /**
+   * Adds the records for all changes. The header comes last: if a failover loses a suffix of the records, the next
+   * offset has not passed a record whose entry is lost.
+   */
+  void writeChanges(List<StateRecord> out) {
+    int generation = queue.definition().generation();
+    pages.writeChanged(generation, entries, out);
+    if (headerChanged) {
+      out.add(
+          new StateRecord(headerKey(), QueueRecordFormat.value().number(generation).number(next).number(dead).bytes()));
+      headerChanged = false;
+    }
+  }
+
+  void writeTombstones(List<StateRecord> out) {
+    pages.writeTombstones(out);
+    out.add(new StateRecord(headerKey(), null));
+  }
+
+  private byte[] headerKey() {
+    return QueueRecordFormat.key(QueueRecordFormat.PARTITION, queue.definition().queueId()).number(number).bytes();
+  }
+
+  void restoreHeader(RecordReader in) {
+    boolean current = in.natural() == queue.definition().generation();
+    long stored = in.number();
+    next = current ? stored : next;
+    dead = in.number();
+  }
+
+  /** Restores a page after the header. If the header's last change was lost, the entries advance the next offset. */
+  void restorePage(int slot, RecordReader in, Now now) {
+    boolean current = in.natural() == queue.definition().generation();
+    long first = in.number();
+    List<Entry> stored = QueueRecordFormat.entries(in, first);
+    pages.restore(slot, first, current && !stored.isEmpty());
+    for (Entry entry : current ? stored : List.<Entry>of()) {
+      entry.expiryMs = now.monotonicMs() + queue.rules().restoredLeaseMs(entry, now);
+      add(entry);
+      advanceTo(entry.offset + 1);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.broker.coordinator.core.RecordReader;
+import io.ottla.broker.coordinator.core.RecordWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * The binary format of the records in the queue state topic. A key starts with a type byte and the queue's id, and a
+ * value with a version byte. The fields are encoded by {@link RecordWriter}.
+ *
+ * <pre>
+ *  type         key                     value, version 1
+ *  -----------  ----------------------  ---------------------------------------------------------------------
+ *  1 partition  queue, partition        generation, next offset, dead records
+ *  2 page       queue, partition, slot  generation, first offset, list of entries
+ *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
+ *  4 failure    queue                   time, status or -1, error
+ *
+ *  entry        offset - first offset, deliveries, holder, and one of:
+ *               0 (available) | 1 (delayed), until | 2 (leased), until, length | 3 (dying), rejected, reason
+ *  reason       optional text; absent if it equals the page's previous reason
+ * </pre>
+ */
+public final class QueueRecordFormat {
+  static final int PARTITION = 1;
+  static final int PAGE = 2;
+  static final int REDRIVE = 3;
+  static final int FAILURE = 4;
+  private static final int VERSION = 1;
+
+  private QueueRecordFormat() {
+  }
+
+  /** Returns the id of the queue that a record belongs to. */
+  public static UUID queueId(byte[] key) {
+    RecordReader in = new RecordReader(key);
+    in.type();
+    return in.id();
+  }
+
+  static RecordWriter key(int type, UUID queueId) {
+    return new RecordWriter(type).id(queueId);
+  }
+
+  static RecordWriter value() {
+    return new RecordWriter(VERSION);
+  }
+
+  static RecordReader value(byte[] bytes) {
+    RecordReader in = new RecordReader(bytes);
+    int version = in.type();
+    if (version != VERSION) {
+      throw new RecordReader.MalformedStateException("unknown record version " + version);
+    }
+    return in;
+  }
+
+  static byte[] page(int generation, long first, Collection<Entry> entries) {
+    RecordWriter out = value().number(generation).number(first).number(entries.size());
+    String reason = "";
+    for (Entry entry : entries) {
+      out.number(entry.offset - first).number(entry.deliveries).number(entry.holder);
+      switch (entry.state) {
+        case AVAILABLE -> out.number(0);
+        case DELAYED -> out.number(1).number(entry.untilMs);
+        case LEASED -> out.number(2).number(entry.untilMs).number(entry.leaseMs);
+        case DYING -> {
+          out.number(3).flag(entry.rejected).optionalText(entry.reason.equals(reason) ? null : entry.reason);
+          reason = entry.reason;
+        }
+      }
+    }
+    return out.bytes();
+  }
+
+  /** Reads the entries of a page, which follow its generation and first offset. */
+  static List<Entry> entries(RecordReader in, long first) {
+    List<Entry> entries = new ArrayList<>();
+    String reason = "";
+    for (int left = in.natural(); left > 0; left--) {
+      Entry entry = new Entry(first + in.natural());
+      entry.deliveries = in.natural();
+      entry.holder = in.number();
+      int state = in.integer();
+      switch (state) {
+        case 0 -> entry.state = Entry.State.AVAILABLE;
+        case 1 -> {
+          entry.state = Entry.State.DELAYED;
+          entry.untilMs = in.number();
+        }
+        case 2 -> {
+          entry.state = Entry.State.LEASED;
+          entry.untilMs = in.number();
+          entry.leaseMs = in.natural();
+        }
+        case 3 -> {
+          entry.state = Entry.State.DYING;
+          entry.rejected = in.flag();
+          reason = Objects.requireNonNullElse(in.optionalText(), reason);
+          entry.reason = reason;
+        }
+        default -> throw new RecordReader.MalformedStateException("unknown record state " + state);
+      }
+      entries.add(entry);
+    }
+    return entries;
+  }
+
+  static byte[] redrive(RedriveCursor cursor) {
+    RecordWriter out = value().id(cursor.topicId());
+    return out.list(cursor.offsets(), out::number).number(cursor.requestId()).number(cursor.redriven())
+        .number(cursor.missing()).flag(cursor.more()).bytes();
+  }
+
+  static RedriveCursor redrive(RecordReader in) {
+    return new RedriveCursor(in.id(), in.list(in::number), in.number(), in.natural(), in.natural(), in.flag());
+  }
+
+  static byte[] failure(PushFailure failure) {
+    return value().number(failure.atMs()).number(Objects.requireNonNullElse(failure.status(), -1))
+        .text(failure.error()).bytes();
+  }
+
+  static PushFailure failure(RecordReader in) {
+    long atMs = in.number();
+    int status = in.integer();
+    return new PushFailure(atMs, status < 0 ? null : status, in.text());
+  }
+}

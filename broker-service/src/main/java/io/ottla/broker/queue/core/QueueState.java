@@ -1,0 +1,262 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.RecordReader;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one queue at its coordinator. Operations change the state immediately. The caller must then append
+ * {@link #takeChanges} to the log, must not reveal a result before those records are committed, and must discard the
+ * state if the append fails. Not thread-safe.
+ */
+public final class QueueState {
+  private static final int PARTITION_HEAP_BYTES = 600;
+
+  private final QueueMemory memory;
+  private final QueueRules rules;
+  private final Map<Integer, QueuePartition> partitions = new TreeMap<>();
+  /** The partitions that may have entries. */
+  private final NavigableMap<Integer, QueuePartition> active = new TreeMap<>();
+  private final Set<QueuePartition> changed = new LinkedHashSet<>();
+  /** Changes of the queue as a whole, which are written after those of the partitions. */
+  private final List<StateRecord> trailing = new ArrayList<>();
+  private QueueDefinition definition;
+  private RedriveCursor redriveCursor = RedriveCursor.NONE;
+  private @Nullable PushFailure lastFailure;
+  private long heapBytes;
+  private int dying;
+  private boolean deliverable;
+
+  public QueueState(QueueDefinition definition, QueueMemory memory) {
+    this(definition, memory, new QueueRules());
+  }
+
+  QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules) {
+    this.definition = definition;
+    this.memory = memory;
+    this.rules = rules;
+  }
+
+  /**
+   * Restores the state from the latest record of each of the queue's keys.
+   *
+   * @throws RecordReader.MalformedStateException if this version cannot read a record
+   */
+  public void restore(Collection<StateRecord> records, Now now) {
+    // The type is the first byte of a key, so each header precedes its pages.
+    for (StateRecord record : records.stream().sorted(Comparator.comparingInt(one -> one.key()[0])).toList()) {
+      RecordReader key = new RecordReader(record.key());
+      RecordReader value = QueueRecordFormat.value(Objects.requireNonNull(record.value()));
+      int type = key.type();
+      key.id();
+      switch (type) {
+        case QueueRecordFormat.PARTITION -> partition(key.natural()).restoreHeader(value);
+        case QueueRecordFormat.PAGE -> partition(key.natural()).restorePage(key.natural(), value, now);
+        case QueueRecordFormat.REDRIVE -> redriveCursor = QueueRecordFormat.redrive(value);
+        case QueueRecordFormat.FAILURE -> lastFailure = QueueRecordFormat.failure(value);
+        default -> throw new RecordReader.MalformedStateException("unknown record type " + type);
+      }
+      value.end();
+    }
+    active.putAll(partitions);
+  }
+
+  public QueueDefinition definition() {
+    return definition;
+  }
+
+  /** Applies a later revision of the definition. A new generation discards the state of all records. */
+  public void update(QueueDefinition next) {
+    if (next.revision() > definition.revision()) {
+      boolean sought = next.generation() != definition.generation();
+      definition = next;
+      if (sought) {
+        partitions.values().forEach(QueuePartition::reset);
+      }
+      markDeliverable();
+    }
+  }
+
+  public QueuePartition partition(int number) {
+    return partitions.computeIfAbsent(number, _ -> {
+      charge(PARTITION_HEAP_BYTES);
+      return new QueuePartition(this, number);
+    });
+  }
+
+  /** Returns a partition's state without allocating it, or null if the queue has not touched the partition. */
+  @Nullable
+  QueuePartition existing(int number) {
+    return partitions.get(number);
+  }
+
+  /** Returns the first offset of a partition that the queue has not looked at. */
+  public long next(int number) {
+    QueuePartition partition = partitions.get(number);
+    return partition == null ? definition.startOffset(number) : partition.next();
+  }
+
+  /** Returns the lowest offset of a partition that is not settled. */
+  public long start(int number) {
+    QueuePartition partition = partitions.get(number);
+    return partition == null ? next(number) : partition.start();
+  }
+
+  /** Returns the lowest offset of a partition that is available or leased, or else {@link #next}. */
+  public long oldestDue(int number) {
+    QueuePartition partition = partitions.get(number);
+    return partition == null ? next(number) : partition.oldestDue();
+  }
+
+  /** Returns the counts of a partition, given its high watermark. */
+  public QueueCounts counts(int number, long endOffset) {
+    QueuePartition partition = partitions.get(number);
+    return partition == null ? new QueueCounts(Math.max(0, endOffset - next(number)), 0, 0, 0, 0)
+        : partition.counts(endOffset);
+  }
+
+  /** Returns whether a partition or the memory budget has reached its limit for waiting records. */
+  public boolean isFull() {
+    return !mayGrow() || active.values().stream().anyMatch(partition -> !partition.canAdmit());
+  }
+
+  /** Returns the new end of the lease for an extension, 0 for any other success, or {@link QueuePartition#LOST}. */
+  public long settle(Lease lease, Settlement how, Now now) {
+    QueuePartition partition = of(lease);
+    return partition == null ? QueuePartition.LOST : partition.settle(lease.offset(), lease.holder(), how, now);
+  }
+
+  private @Nullable QueuePartition of(Lease lease) {
+    return lease.generation() == definition.generation() ? partitions.get(lease.partition()) : null;
+  }
+
+  /** Makes the records of a holder that never received them available again. Their deliveries do not count. */
+  public void abandon(long holder, Now now) {
+    List.copyOf(active.values()).forEach(partition -> partition.abandon(holder, now));
+  }
+
+  /** Ends the leases and the delays that are due. */
+  public void expire(Now now) {
+    active.values().removeIf(partition -> !partition.hasEntries());
+    List.copyOf(active.values()).forEach(partition -> partition.expire(now));
+  }
+
+  public boolean hasDying() {
+    return dying > 0;
+  }
+
+  /** Returns dead records to copy. The caller may copy them only after the current state is committed. */
+  public List<DeadRecord> dying(int max) {
+    return active.values().stream().flatMap(QueuePartition::dying).limit(max).toList();
+  }
+
+  /** Settles a dead record whose copy is acknowledged. */
+  public void copied(Lease lease) {
+    QueuePartition partition = of(lease);
+    if (partition != null) {
+      partition.copied(lease.offset(), lease.holder());
+    }
+  }
+
+  public RedriveCursor redriveCursor() {
+    return redriveCursor;
+  }
+
+  public void setRedriveCursor(RedriveCursor cursor) {
+    redriveCursor = cursor;
+    trailing.add(new StateRecord(key(QueueRecordFormat.REDRIVE), QueueRecordFormat.redrive(cursor)));
+  }
+
+  public @Nullable PushFailure lastFailure() {
+    return lastFailure;
+  }
+
+  public void setLastFailure(PushFailure failure) {
+    lastFailure = failure;
+    trailing.add(new StateRecord(key(QueueRecordFormat.FAILURE), QueueRecordFormat.failure(failure)));
+  }
+
+  private byte[] key(int type) {
+    return QueueRecordFormat.key(type, definition.queueId()).bytes();
+  }
+
+  /** Returns whether a tracked record may have become deliverable since the last call. */
+  public boolean takeDeliverable() {
+    boolean result = deliverable;
+    deliverable = false;
+    return result;
+  }
+
+  /** Returns the records for all changes since the last call. Losing a suffix of them leaves a valid state. */
+  public List<StateRecord> takeChanges() {
+    if (changed.isEmpty() && trailing.isEmpty()) {
+      return List.of();
+    }
+    List<StateRecord> records = new ArrayList<>();
+    changed.forEach(partition -> partition.writeChanges(records));
+    records.addAll(trailing);
+    changed.clear();
+    trailing.clear();
+    return records;
+  }
+
+  /** Returns the tombstones for all keys of a deleted queue. */
+  public List<StateRecord> tombstones() {
+    List<StateRecord> records = new ArrayList<>();
+    partitions.values().forEach(partition -> partition.writeTombstones(records));
+    records.add(new StateRecord(key(QueueRecordFormat.REDRIVE), null));
+    records.add(new StateRecord(key(QueueRecordFormat.FAILURE), null));
+    return records;
+  }
+
+  /** Returns the state's memory to the budget. The state must not be used afterwards. */
+  public void close() {
+    charge(-heapBytes);
+  }
+
+  // ---- for the other classes of this package
+
+  QueueRules rules() {
+    return rules;
+  }
+
+  NavigableMap<Integer, QueuePartition> active() {
+    return active;
+  }
+
+  boolean mayGrow() {
+    return memory.allowsGrowth(heapBytes);
+  }
+
+  void changed(QueuePartition partition) {
+    changed.add(partition);
+    active.putIfAbsent(partition.number(), partition);
+  }
+
+  void markDeliverable() {
+    deliverable = true;
+  }
+
+  /** @param sign 1 for an entry that was added, -1 for one that was removed */
+  void account(Entry entry, int sign) {
+    charge(sign * entry.heapBytes());
+    dying += entry.state == Entry.State.DYING ? sign : 0;
+  }
+
+  private void charge(long bytes) {
+    heapBytes += bytes;
+    memory.add(bytes);
+  }
+}

@@ -1,0 +1,229 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.common.record.ObjectSize;
+import io.ottla.common.record.Record;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+
+/**
+ * A short-lived cache of a queue's available records, which plans the reads of the topic and leases the cached records.
+ * Without it, a worker that receives one record at a time would make the coordinator fetch a whole batch for each. Not
+ * thread-safe.
+ */
+public final class ReadAhead {
+  public static final int MAX_RECORDS = 4096;
+  /** The cache is cleared at this age, so that a record is not delivered long after it was deleted from the topic. */
+  static final long MAX_AGE_MS = 1_000;
+  private static final int MIN_RECORDS = 64;
+  private static final int MIN_READ_BYTES = 64 * 1024;
+  private static final int MAX_READ_BYTES = 2 * 1024 * 1024;
+  private static final long MAX_CACHED_BYTES = 2L * MAX_READ_BYTES;
+
+  private final QueueState queue;
+  private final Map<Entry, Record> records = new HashMap<>();
+  private long heapBytes;
+  private long filledMs;
+  private long bytesPerRecord = MAX_READ_BYTES;
+  /** The size of the next read in records. It doubles with each read, and halves while no read is needed. */
+  private int window = MIN_RECORDS;
+  private long readMs;
+  private int firstToRead;
+  private int lastServed = -1;
+
+  /**
+   * A read of the topic, which the caller must execute and pass to {@link #apply}.
+   *
+   * @param offsets the start offset by partition, in the order in which to read the partitions
+   * @param admits whether the read looks at new records; otherwise it fetches available records again
+   * @param blocked whether a limit excludes a partition, which the caller must therefore check again later
+   */
+  public record Plan(int generation, SequencedMap<Integer, Long> offsets, int maxRecords, int maxBytes, boolean admits,
+      boolean blocked) {}
+
+  public ReadAhead(QueueState queue) {
+    this.queue = queue;
+  }
+
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Clears the cache if it is too old or too large. */
+  public void evict(Now now) {
+    if (now.monotonicMs() - filledMs > MAX_AGE_MS || heapBytes > MAX_CACHED_BYTES) {
+      records.clear();
+      heapBytes = 0;
+    }
+  }
+
+  /** Returns whether {@link #take} would reach one of these limits. */
+  public boolean canFill(int maxRecords, long maxBytes) {
+    int count = 0;
+    long bytes = 0;
+    for (QueuePartition partition : queue.active().values()) {
+      Iterator<Entry> entries = partition.available().iterator();
+      for (int free = partition.freeLeases(); free > 0 && entries.hasNext(); free--) {
+        Record record = records.get(entries.next());
+        if (record == null) {
+          break;
+        }
+        bytes += payloadBytes(record);
+        if (++count >= maxRecords || bytes >= maxBytes) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Leases cached records, the lowest offsets of each partition first. Successive calls start at successive partitions.
+   *
+   * @param maxBytes the limit for keys and values, which the first record may exceed
+   */
+  public List<Message> take(long holder, int maxRecords, int maxBytes, int leaseMs, Now now) {
+    List<QueuePartition> order = new ArrayList<>(queue.active().tailMap(lastServed, false).values());
+    order.addAll(queue.active().headMap(lastServed, true).values());
+    List<Message> messages = new ArrayList<>();
+    long bytes = 0;
+    for (QueuePartition partition : order) {
+      while (partition.freeLeases() > 0 && !partition.available().isEmpty()) {
+        Entry entry = partition.available().first();
+        Record record = records.get(entry);
+        if (record == null) {
+          break;
+        }
+        bytes += payloadBytes(record);
+        if (messages.size() == maxRecords || (bytes > maxBytes && !messages.isEmpty())) {
+          return messages;
+        }
+        records.remove(entry);
+        heapBytes -= heapBytes(record);
+        messages.add(partition.lease(entry, record, holder, leaseMs, now));
+        lastServed = partition.number();
+      }
+    }
+    return messages;
+  }
+
+  /** Plans a read of the available records that are not cached, for receivers that want this many records. */
+  public Plan planReread(int demand) {
+    SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
+    long span = 0;
+    for (QueuePartition partition : queue.active().values()) {
+      List<Entry> missing = partition.available().stream().limit(Math.min(partition.freeLeases(), demand))
+          .filter(entry -> !records.containsKey(entry)).toList();
+      if (!missing.isEmpty()) {
+        long first = missing.getFirst().offset;
+        offsets.put(partition.number(), first);
+        span += partition.available().tailSet(missing.getFirst()).stream().limit(Math.max(window, demand))
+            .mapToLong(entry -> entry.offset - first + 1).filter(length -> length <= MAX_RECORDS).max().orElse(1);
+      }
+    }
+    return plan(offsets, (int) Math.min(span, MAX_RECORDS), false, false);
+  }
+
+  /** Plans a read of new records from the partitions that have too few available ones. */
+  public Plan planAdmission(int partitions, int demand, Now now) {
+    window =
+        Math.max(MIN_RECORDS, window >> Math.min(Integer.SIZE - 1, (now.monotonicMs() - readMs) / (MAX_AGE_MS / 4)));
+    SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
+    boolean blocked = false;
+    for (int i = 0; i < partitions; i++) {
+      int number = (firstToRead + i) % partitions;
+      QueuePartition partition = queue.existing(number);
+      if (partition == null ? queue.mayGrow()
+          : partition.canAdmit() && partition.available().size() < Math.min(partition.freeLeases(), demand)) {
+        offsets.put(number, queue.next(number));
+      } else {
+        blocked = true;
+      }
+    }
+    return plan(offsets, Math.max(window, demand), true, blocked);
+  }
+
+  private Plan plan(SequencedMap<Integer, Long> offsets, int maxRecords, boolean admits, boolean blocked) {
+    return new Plan(queue.definition().generation(), offsets, maxRecords,
+        Math.clamp(2 * bytesPerRecord * maxRecords, MIN_READ_BYTES, MAX_READ_BYTES), admits, blocked);
+  }
+
+  /**
+   * Applies one partition's part of a read, and returns whether the read has made progress.
+   *
+   * @param found all records from the planned offset up to {@code next}, in offset order
+   */
+  public boolean apply(Plan plan, int number, List<Record> found, long next, Now now) {
+    long from = Objects.requireNonNull(plan.offsets().get(number));
+    if (next <= from || plan.generation() != queue.definition().generation()) {
+      return false;
+    }
+    if (records.isEmpty()) {
+      filledMs = now.monotonicMs();
+    }
+    if (!found.isEmpty()) {
+      bytesPerRecord = found.stream().mapToLong(ReadAhead::heapBytes).sum() / found.size();
+    }
+    QueuePartition partition = queue.partition(number);
+    if (plan.admits()) {
+      admit(partition, found, next, now);
+    } else {
+      refill(partition, found, from, next);
+    }
+    return true;
+  }
+
+  private void admit(QueuePartition partition, List<Record> found, long next, Now now) {
+    firstToRead = partition.number() + 1;
+    readMs = now.monotonicMs();
+    window = Math.min(MAX_RECORDS, window + found.size());
+    for (Record record : found) {
+      if (!partition.canAdmit()) {
+        return;
+      }
+      if (record.offset() >= partition.next()) {
+        Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), now);
+        if (entry.state == Entry.State.AVAILABLE) {
+          cache(entry, record);
+        }
+      }
+    }
+    partition.advanceTo(next);
+  }
+
+  private void refill(QueuePartition partition, List<Record> found, long from, long next) {
+    long gap = from;
+    for (Record record : found) {
+      partition.forget(gap, record.offset()); // removed by compaction
+      gap = record.offset() + 1;
+      Entry entry = partition.available().ceiling(new Entry(record.offset()));
+      if (entry != null && entry.offset == record.offset()) {
+        cache(entry, record);
+      }
+    }
+    partition.forget(gap, next);
+  }
+
+  private void cache(Entry entry, Record record) {
+    if (records.putIfAbsent(entry, record) == null) {
+      heapBytes += heapBytes(record);
+    }
+  }
+
+  /** Returns the estimated heap size of a record. */
+  public static long heapBytes(Record record) {
+    return ObjectSize.of(payloadBytes(record), record.headers());
+  }
+
+  private static long payloadBytes(Record record) {
+    byte[] key = record.key();
+    byte[] value = record.value();
+    return (key == null ? 0L : key.length) + (value == null ? 0 : value.length);
+  }
+}

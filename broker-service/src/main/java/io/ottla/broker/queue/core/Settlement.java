@@ -1,0 +1,22 @@
+package io.ottla.broker.queue.core;
+
+/**
+ * What a holder does with a leased record.
+ *
+ * @param millis the delay of a release or the new length of a lease, or {@link #DEFAULT} for the queue's setting
+ * @param reason the message for the dead letter, if the record dies
+ */
+public record Settlement(Action action, long millis, String reason) {
+  public static final long DEFAULT = -1;
+  public static final Settlement ACK = new Settlement(Action.ACK, DEFAULT, "");
+  public static final Settlement RETURN = new Settlement(Action.RETURN, DEFAULT, "");
+
+  public enum Action {
+    ACK,
+    RELEASE,
+    EXTEND,
+    REJECT,
+    /** Releases a record that was never processed, so the delivery does not count. */
+    RETURN
+  }
+}

@@ -1,0 +1,13 @@
+package io.ottla.broker.records.direct;
+
+import io.ottla.broker.partition.FetchPosition;
+import java.util.List;
+
+/**
+ * A consumer's fetch from partitions of any topics.
+ *
+ * @param positions the partitions, in the order in which they fill the response
+ * @param maxBytes the size limit for all partitions together
+ * @param minBytes the fetch waits until this many bytes are available in all partitions together
+ */
+public record FetchCommand(List<FetchPosition> positions, int maxBytes, int minBytes, int maxWaitMs) {}

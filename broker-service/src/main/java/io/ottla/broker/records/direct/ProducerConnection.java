@@ -1,0 +1,31 @@
+package io.ottla.broker.records.direct;
+
+/** The network connection whose requests a {@link ProduceQueue} appends. Thread-safe; no method blocks. */
+public interface ProducerConnection {
+  /** The most requests of one connection that the listener has in progress. */
+  int MAX_REQUESTS = 64;
+
+  /**
+   * Returns the total time for which the connection has waited for a request while it had none in progress. A pause of
+   * the broker's process does not count, because requests may have arrived in the meantime.
+   */
+  long idleMs();
+
+  /** Returns whether the client's library is known to retry each batch unchanged, and never to rebuild it. */
+  boolean retriesUnchanged();
+
+  /** Sets the memory that the connection keeps for rejected batches. Returns false if an increase does not fit. */
+  boolean tryRetain(long bytes);
+
+  /** Logs that a limit of the broker may let the client's batches be written out of order. */
+  void warnOrderAtRisk(String detail);
+
+  /** Returns whether the client can no longer receive responses, so that it may retry on another connection. */
+  boolean isClientGone();
+
+  /** Returns whether the broker is waiting for the connection's requests in order to shut down. */
+  boolean isStopping();
+
+  /** Sends the responses to the requests in progress, discards all later requests, and closes the connection. */
+  void closeAfterResponses();
+}

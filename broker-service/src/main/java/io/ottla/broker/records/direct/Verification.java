@@ -1,0 +1,116 @@
+package io.ottla.broker.records.direct;
+
+import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.log.producer.ProducerHeader;
+import io.ottla.broker.partition.VerificationGuard;
+import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.core.Participants;
+import io.ottla.broker.transaction.core.Producer;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The verification of one produce request, as in KIP-890: the transaction coordinator confirms that the partitions in
+ * which the request starts a transaction take part in that transaction. Without it, a delayed batch would open a
+ * transaction that no marker ends. One thread at a time may use it.
+ */
+final class Verification {
+  private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
+
+  private final ProduceTransaction transaction;
+  private final TransactionVerifier verifier;
+  /** The guards of the batches that the coordinator's response applies to, by index. */
+  private final Map<Integer, VerificationGuard> guards = new HashMap<>();
+  private final List<TopicIdPartition> partitions = new ArrayList<>();
+  private @Nullable Producer producer;
+  private long serial;
+  private @Nullable OttlaException failure;
+
+  Verification(ProduceTransaction transaction, TransactionVerifier verifier) {
+    this.transaction = transaction;
+    this.verifier = verifier;
+  }
+
+  /** Includes a batch in the request to the coordinator. */
+  void add(int index, TopicIdPartition partition, ProducerHeader header, VerificationGuard guard) {
+    Producer sender = new Producer(header.producerId(), header.epoch());
+    if (producer != null && !producer.equals(sender)) {
+      throw ErrorCode.INVALID_PRODUCER_ID_MAPPING
+          .exception("The transactional batches of a request must have the same producer id and epoch.");
+    }
+    producer = sender;
+    guards.put(index, guard);
+    partitions.add(partition);
+  }
+
+  /** Sends the request, and returns a future that never fails. Returns null if no batch needs verification. */
+  @Nullable
+  CompletableFuture<?> send() {
+    if (producer == null) {
+      return null;
+    }
+    CompletableFuture<Long> response;
+    try {
+      response = verifier.join(new TransactionCall.Join(transaction.id(), producer,
+          Participants.of(partitions, List.of()), transaction.addsPartitions()));
+    } catch (RuntimeException e) {
+      response = CompletableFuture.failedFuture(e);
+    }
+    return response.handle((verified, error) -> {
+      if (error == null) {
+        serial = verified;
+      } else {
+        failure =
+            rejection(error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+      }
+      return true;
+    });
+  }
+
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  /**
+   * Returns the verified guard of a batch, or null if the batch was not included.
+   *
+   * @throws OttlaException if the batch must not be appended
+   */
+  @Nullable
+  VerificationGuard guard(int index) {
+    VerificationGuard guard = guards.get(index);
+    if (guard == null) {
+      return null;
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return guard.verified(serial);
+  }
+
+  /**
+   * The batches are not appended, whatever the coordinator has done. Like Kafka, the broker reports a temporary failure
+   * as NOT_ENOUGH_REPLICAS, which every producer retries without a metadata refresh.
+   */
+  private static OttlaException rejection(Throwable error) {
+    if (!(error instanceof OttlaException e)) {
+      LOG.error("event=transaction_verification_failed", error);
+      return ErrorCode.NOT_ENOUGH_REPLICAS.exception("Cannot verify the transaction because of an internal error.");
+    }
+    if (e.code().retriable() || e.code().outcome() == Outcome.UNKNOWN) {
+      return ErrorCode.NOT_ENOUGH_REPLICAS.exception("Cannot verify the transaction: " + e.getMessage());
+    }
+    return e.code() == ErrorCode.PRODUCER_FENCED ? ErrorCode.INVALID_PRODUCER_EPOCH.exception(e.getMessage()) : e;
+  }
+}

@@ -1,0 +1,20 @@
+package io.ottla.broker.records.fetch;
+
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.common.error.OttlaException;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of reading several partitions of a topic.
+ *
+ * @param records committed records; a partition can occur more than once, in ascending offset order
+ * @param next the next position of each partition, in the order in which the next read serves them. An unavailable
+ *     partition keeps its position
+ * @param unavailable the partitions that could not be read, usually because they have no leader
+ * @param lost the error if a position is out of range, or null. If set, there are no records, and {@code next} has
+ *     moved that position into the log's range
+ */
+public record TopicReadResult(UUID topicId, List<PartitionRecords> records, List<ReadPosition> next,
+    List<Integer> unavailable, @Nullable OttlaException lost) {}

@@ -1,0 +1,90 @@
+package io.ottla.broker.records.filter;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/** A term without its field: a path, an operator and a literal. It tests one key, value or header value. */
+final class Condition {
+  private static final Bytes NULL = Bytes.of("null".getBytes(StandardCharsets.US_ASCII));
+
+  private final List<JsonText.Step> path;
+  private final Operator operator;
+  private final boolean isString;
+  /** The content of a string literal, or any other literal as it was written. */
+  private final Bytes text;
+  private final @Nullable Decimal number;
+  private final Substring substring;
+
+  /** @param isString false if the text is a JSON number, {@code true}, {@code false} or {@code null} */
+  Condition(List<JsonText.Step> path, Operator operator, Bytes text, boolean isString) {
+    this.path = path;
+    this.operator = operator;
+    this.isString = isString;
+    this.text = text;
+    this.number = !isString && isNumber(text) ? Decimal.of(text) : null;
+    this.substring = new Substring(text);
+  }
+
+  private static boolean isNumber(Bytes json) {
+    return json.at(0) == '-' || (json.at(0) >= '0' && json.at(0) <= '9');
+  }
+
+  /** @param stored the bytes, or null for a null key, value or header value */
+  boolean test(@Nullable Bytes stored) {
+    if (stored == null) {
+      return path.isEmpty() && operator != Operator.CONTAINS && test(null, NULL);
+    }
+    if (path.isEmpty()) {
+      return operator == Operator.CONTAINS ? contains(stored) : test(stored, JsonText.root(stored));
+    }
+    Bytes value = JsonText.find(stored, path);
+    if (value == null) {
+      return false;
+    }
+    if (operator == Operator.CONTAINS) {
+      return value.at(0) == '"' ? substring.occursIn(JsonText.content(value)) : contains(value);
+    }
+    return test(null, value);
+  }
+
+  /**
+   * Searches the bytes as they are, and JSON also as a reader sees it, because many producers escape non-ASCII text.
+   */
+  private boolean contains(Bytes stored) {
+    return substring.occursIn(stored)
+        || (JsonText.hasEscapes(stored) && JsonText.root(stored) != null
+            && substring.occursIn(JsonText.unescaped(stored)));
+  }
+
+  /**
+   * @param raw the operand as plain text, or null if it is a value within a JSON document
+   * @param json the operand as JSON, or null if it is not JSON
+   */
+  private boolean test(@Nullable Bytes raw, @Nullable Bytes json) {
+    OptionalInt order = compare(raw, json);
+    boolean equal = (order.isPresent() && order.getAsInt() == 0) || (isString && raw != null && raw.compare(text) == 0);
+    return switch (operator) {
+      case EQUAL -> equal;
+      case NOT_EQUAL -> !equal;
+      case LESS -> order.orElse(0) < 0;
+      case GREATER -> order.orElse(0) > 0;
+      case AT_MOST -> order.orElse(1) <= 0;
+      case AT_LEAST -> order.orElse(-1) >= 0;
+      case CONTAINS -> throw new IllegalStateException("~ is not a comparison");
+    };
+  }
+
+  /** Returns the order of the operand relative to the literal, or nothing if their types differ. */
+  private OptionalInt compare(@Nullable Bytes raw, @Nullable Bytes json) {
+    if (isString) {
+      Bytes operand = json != null && json.at(0) == '"' ? JsonText.content(json) : raw;
+      return operand == null ? OptionalInt.empty() : OptionalInt.of(operand.compare(text));
+    }
+    if (json != null && number != null && isNumber(json)) {
+      return OptionalInt.of(Decimal.of(json).compareTo(number));
+    }
+    return json != null && json.compare(text) == 0 ? OptionalInt.of(0) : OptionalInt.empty();
+  }
+}

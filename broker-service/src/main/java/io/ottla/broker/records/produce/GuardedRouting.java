@@ -1,0 +1,53 @@
+package io.ottla.broker.records.produce;
+
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.PartitionCountHistory;
+import io.ottla.common.metadata.TopicImage;
+import java.util.BitSet;
+import java.util.List;
+
+/** Routes the records of a guarded request deterministically, so that every attempt chooses the same partitions. */
+public record GuardedRouting(ProducerRecords records, RequestMarker marker) {
+  /** Covers clock differences between brokers, and writes that used an old count shortly after the topic grew. */
+  private static final long HISTORY_MARGIN_MS = 60 * 60 * 1_000L;
+
+  /** Returns whether any record's partition depends on the number of partitions. */
+  boolean dependsOnCount() {
+    for (int i = 0; i < records.size(); i++) {
+      if (records.partition(i) == ProducerRecords.NONE) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns a record's partition, or {@link PartitionChooser#UNKNOWN}.
+   *
+   * @param count the partition count with which the request is routed
+   * @param existing the current partition count
+   */
+  public int partition(int index, int count, int existing) {
+    long requested = records.partition(index);
+    if (requested != ProducerRecords.NONE) {
+      return requested >= 0 && requested < existing ? (int) requested : PartitionChooser.UNKNOWN;
+    }
+    return records.hasKey(index) ? records.partitionOfKey(index, count) : marker.partitionAmong(count);
+  }
+
+  /** Returns the partitions to which an attempt before a recent growth of the topic may have written. */
+  BitSet earlierPartitions(MetadataImage image, TopicImage topic, long windowMs) {
+    BitSet partitions = new BitSet();
+    List<Integer> counts =
+        PartitionCountHistory.of(image, topic).countsSince(marker.timeMs() - HISTORY_MARGIN_MS - windowMs);
+    for (int count : counts) {
+      for (int i = 0; i < records.size(); i++) {
+        int partition = partition(i, count, topic.partitions().size());
+        if (partition != PartitionChooser.UNKNOWN) {
+          partitions.set(partition);
+        }
+      }
+    }
+    return partitions;
+  }
+}

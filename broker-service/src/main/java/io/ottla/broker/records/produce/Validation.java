@@ -1,0 +1,13 @@
+package io.ottla.broker.records.produce;
+
+/** Specifies whether an invalid record fails only itself or the whole produce request. */
+public enum Validation {
+  /** An invalid record fails, and the other records are written. */
+  EACH_RECORD,
+  /** A value that violates the topic's schema fails the whole request. Any other invalid record fails only itself. */
+  SCHEMA_FIRST,
+  /** Any invalid record that the receiving broker can detect fails the whole request before anything is written. */
+  ALL_FIRST,
+  /** Like {@link #EACH_RECORD}, but the topic's schema does not apply. Used for dead letters. */
+  WITHOUT_SCHEMA
+}

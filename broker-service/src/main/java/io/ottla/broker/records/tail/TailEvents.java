@@ -1,0 +1,37 @@
+package io.ottla.broker.records.tail;
+
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.common.error.OttlaException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The observer of a tail's events. An {@code id} is the position at which a client resumes after the event, or null if
+ * the event has none. A method can end the tail by throwing.
+ */
+public interface TailEvents {
+  void position(List<ReadPosition> id, boolean caughtUp);
+
+  void gap(Gap gap, @Nullable List<ReadPosition> id);
+
+  /** Prepares the record events of one partition, without sending them. */
+  Records encode(String topic, PartitionRecords part);
+
+  /** Reports that the tail has sent everything that the client requested. */
+  void end();
+
+  /** The offsets from {@code from} up to but excluding {@code to}, which were removed before the tail read them. */
+  record Gap(String topic, int partition, long from, long to) {}
+
+  /** Consecutive records of one partition in the client's format. */
+  interface Records {
+    /** Returns the number of leading records that the format can represent. */
+    int encodable();
+
+    /** Returns the error for the first record that the format cannot represent. */
+    OttlaException problem();
+
+    void send(int index, @Nullable List<ReadPosition> id);
+  }
+}

@@ -1,0 +1,206 @@
+package io.ottla.broker.records.tail;
+
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionOffsets;
+import io.ottla.broker.records.fetch.TopicReadCommand;
+import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.broker.runtime.Futures;
+import io.ottla.broker.security.AccessCheck;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.TopicImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The read loop of a partition's or a topic's tail. It reads a page from the leaders, passes it to the
+ * {@link TailCursor}, and waits at the leaders for more. It reads the next page only when the client has taken the
+ * previous one, which is the backpressure on a slow client. Not thread-safe.
+ */
+public final class TopicTail {
+  private static final int PAGE_BYTES = 768 * 1024;
+  /** The limit on a page's heap, which leaves space within 1 MiB for the tail's own objects and buffers. */
+  public static final int PAGE_HEAP_BYTES = 896 * 1024;
+  /** The duration of one wait at a leader. A leader change ends the wait earlier. */
+  private static final long WAIT_MS = 30_000;
+  private static final long TOPIC_LEADER_WAIT_MS = 5_000;
+  private static final long PARTITION_LEADER_WAIT_MS = 10_000;
+  /** Limits the rate of reads if waits keep ending although there are no records. */
+  private static final long MIN_IDLE_ROUND_MS = 20;
+
+  private final TailSession session;
+  private final RecordGateway records;
+  private final String topic;
+  private final boolean wholeTopic;
+  private final TailCursor cursor;
+  private final TailWaits waits;
+
+  /** @param wholeTopic whether the tail also reads the partitions that are added later */
+  public TopicTail(TailSession session, List<ReadPosition> start, boolean wholeTopic) {
+    TopicImage image = session.topics().getFirst();
+    this.session = session;
+    this.records = session.access().records();
+    this.topic = image.name();
+    this.wholeTopic = wholeTopic;
+    this.cursor = new TailCursor(topic, start, session.options());
+    this.waits = new TailWaits(positions -> session.access().awaitRecords(command(session, positions, 1), WAIT_MS));
+  }
+
+  public TailCursor cursor() {
+    return cursor;
+  }
+
+  /**
+   * Resolves the start position, and waits for a failover if necessary.
+   *
+   * @param resumed whether the start is an event id, which needs no leader
+   * @param startMs the wall-clock time of the request, at which a partition without a leader starts
+   * @throws OttlaException LEADER_NOT_AVAILABLE or BUSY
+   */
+  public void locateStart(boolean resumed, long startMs) {
+    long waitMs = resumed ? 0 : wholeTopic ? TOPIC_LEADER_WAIT_MS : PARTITION_LEADER_WAIT_MS;
+    long deadlineMs = session.nowMs() + waitMs;
+    while (true) {
+      session.requireServing();
+      session.holdIdleMemory(cursor.partitions());
+      locate();
+      if (cursor.isLocated() || session.nowMs() >= deadlineMs) {
+        break;
+      }
+      Futures.sleep(session.nextRetryMs());
+    }
+    session.succeeded();
+    ReadPosition first = cursor.position().getFirst();
+    if (!wholeTopic && !(first.from() instanceof OffsetSpec.At)) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("Cannot find the start offset, because the leader of " + topic
+          + "-" + first.partition() + " is unavailable. Retry the request.");
+    }
+    cursor.startUnlocatedAt(startMs);
+  }
+
+  /** Starts to stream the events on another thread. */
+  public void start(TailOutput output) {
+    session.start(wholeTopic ? Tails.Kind.TOPIC : Tails.Kind.PARTITION, output,
+        () -> run(new PacedEvents(output, session)), waits::clear);
+  }
+
+  private void run(TailEvents events) {
+    cursor.begin(events);
+    int idleRounds = 0;
+    while (true) {
+      List<TopicImage> known = session.topics();
+      session.refresh();
+      if (wholeTopic) {
+        cursor.grow(session.topics().getFirst().partitions().size());
+      }
+      long beganMs = session.nowMs();
+      Round round = round(events);
+      session.flush();
+      if (cursor.hasEnded()) {
+        return;
+      }
+      session.holdIdleMemory(cursor.partitions());
+      if (!round.advanced() || !known.equals(session.topics())) {
+        waits.clear(); // a long poll may be waiting at a former leader
+      }
+      if (round.failure() != null) {
+        session.retryAfter(round.failure());
+        continue;
+      }
+      boolean healthy = round.unavailable().isEmpty() && cursor.isLocated();
+      if (healthy) {
+        session.succeeded();
+      }
+      if (!round.advanced() || cursor.isCaughtUp()) {
+        awaitRecords(round.unavailable(), healthy ? WAIT_MS : session.nextRetryMs());
+      }
+      idleRounds = round.advanced() || session.nowMs() - beganMs >= MIN_IDLE_ROUND_MS ? 0 : idleRounds + 1;
+      if (idleRounds > 2) {
+        session.pause(MIN_IDLE_ROUND_MS);
+      }
+    }
+  }
+
+  private record Round(boolean advanced, List<Integer> unavailable, @Nullable OttlaException failure) {}
+
+  /** Reads and sends one page. The records are garbage when this method returns, so an idle tail holds none. */
+  private Round round(TailEvents events) {
+    locate();
+    cursor.advance(events);
+    session.flush();
+    List<ReadPosition> positions = cursor.hasEnded() ? List.of() : cursor.nextRead();
+    if (positions.isEmpty()) {
+      return new Round(false, List.of(), null);
+    }
+    TopicReadResult result;
+    try {
+      result = records.readNow(command(session, positions, cursor.recordsLeft()), session.memory());
+    } catch (OttlaException e) {
+      return new Round(false, List.of(), e);
+    }
+    session.check();
+    return new Round(cursor.deliver(result, events), result.unavailable(), null);
+  }
+
+  private void awaitRecords(List<Integer> unavailable, long maxWaitMs) {
+    TopicImage image = session.topics().getFirst();
+    CompletableFuture<Object> wait;
+    try {
+      wait = waits.any(cursor.waitPositions(unavailable).stream()
+          .collect(Collectors.groupingBy(at -> image.partitions().get(at.partition()).leader())).values());
+    } catch (OttlaException e) {
+      session.retryAfter(e);
+      return;
+    }
+    session.await(wait, maxWaitMs);
+  }
+
+  /** Queries the leaders for the offsets that the cursor lacks. A partition without a leader stays unlocated. */
+  private void locate() {
+    List<Integer> unlocated = cursor.unlocated();
+    long before = session.memory().bytes();
+    if (!unlocated.isEmpty()) {
+      Map<Integer, PartitionOffsets> ranges = records.ranges(topic, unlocated, session.memory());
+      session.currentTopics(); // the ranges may be those of a new topic with the same name
+      cursor.locate(ranges);
+    }
+    for (List<ReadPosition> times = cursor.timestamps(); !times.isEmpty(); times = cursor.timestamps()) {
+      Map<Integer, Long> offsets = offsetsAt(session, times);
+      session.memory().hold(before);
+      if (offsets.isEmpty()) {
+        break;
+      }
+      cursor.resolve(offsets);
+    }
+  }
+
+  /** Resolves timestamps to offsets. A partition whose leader does not respond is left out. */
+  public static Map<Integer, Long> offsetsAt(TailSession session, List<ReadPosition> times) {
+    Map<Integer, Long> offsets = new HashMap<>();
+    try {
+      // One record is enough, because the result also has the offsets of the other partitions.
+      TopicReadResult result = session.access().records().readNow(command(session, times, 1), session.memory());
+      for (ReadPosition at : result.next()) {
+        if (result.lost() == null && at.from() instanceof OffsetSpec.At(long offset)) {
+          offsets.put(at.partition(), offset);
+        }
+      }
+      result.records().forEach(part -> offsets.put(part.partition(), part.records().offset(0)));
+    } catch (OttlaException e) {
+      // No leader is available. The next round retries.
+    }
+    return offsets;
+  }
+
+  private static TopicReadCommand command(TailSession session, List<ReadPosition> positions, int maxRecords) {
+    TopicImage image = session.topics().getFirst();
+    return new TopicReadCommand(image.name(), positions, OffsetSpec.latest(), PAGE_BYTES, 1, maxRecords, 1, image.id(),
+        AccessCheck.NONE, PAGE_HEAP_BYTES, session.options().isolation());
+  }
+}

@@ -1,0 +1,48 @@
+package io.ottla.broker.runtime;
+
+import io.ottla.common.metadata.MetadataImage;
+import java.time.Duration;
+
+/**
+ * Exponential back-off between the attempts of one request to a leader. A metadata change ends the current wait and
+ * resets the back-off, because a new leader may learn of its role slightly later than this broker does. Not
+ * thread-safe.
+ */
+public final class RetryBackoff {
+  private static final long FIRST_MS = 5;
+  private static final long MAX_MS = 50;
+  /** A stopped broker learns of no new leader, and each request that it still retries delays its exit. */
+  private static final long STOPPED_RETRY_MS = 1_000;
+
+  private final BrokerView view;
+  private long index = -1;
+  private long waitMs = FIRST_MS;
+  private long stoppedMs;
+
+  public RetryBackoff(BrokerView view) {
+    this.view = view;
+  }
+
+  /**
+   * Waits until the metadata is newer than that of the last attempt, or until the back-off has elapsed. Returns false
+   * if no time is left for a retry or the thread is interrupted.
+   */
+  public boolean await(MetadataImage attemptImage, long leftMs) {
+    if (leftMs <= 0) {
+      return false;
+    }
+    waitMs = attemptImage.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
+    index = attemptImage.index();
+    try {
+      // Retry even if the metadata has not changed, because the leader may still respond differently.
+      view.pauseUntilChanged(attemptImage, Duration.ofMillis(Math.min(leftMs, waitMs)));
+      if (view.stopped()) {
+        stoppedMs += waitMs;
+      }
+      return stoppedMs <= STOPPED_RETRY_MS;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

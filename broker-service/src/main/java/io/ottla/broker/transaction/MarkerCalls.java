@@ -1,0 +1,30 @@
+package io.ottla.broker.transaction;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.record.TransactionMarker;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes transaction markers to the partitions that one broker leads. Thread-safe; the calling thread may block
+ * briefly.
+ */
+@FunctionalInterface
+public interface MarkerCalls {
+  /**
+   * Returns the partitions in which the marker is committed, without retries. The future fails only with an
+   * {@link io.ottla.common.error.OttlaException}.
+   *
+   * @param id the transactional id, with which a leader can confirm the marker; null if an older broker has sent it
+   */
+  CompletableFuture<Written> write(@Nullable String id, TransactionMarker marker, List<TopicIdPartition> partitions,
+      long timeoutMs);
+
+  /** The body of a request to another broker. */
+  record Request(String clusterId, TransactionMarker marker, List<TopicIdPartition> partitions, long timeoutMs,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String id) {}
+
+  record Written(List<TopicIdPartition> partitions) {}
+}

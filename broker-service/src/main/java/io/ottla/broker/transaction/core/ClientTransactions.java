@@ -1,0 +1,156 @@
+package io.ottla.broker.transaction.core;
+
+import static io.ottla.broker.transaction.core.TransactionContext.concurrent;
+import static io.ottla.broker.transaction.core.TransactionContext.fenced;
+
+import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import org.jspecify.annotations.Nullable;
+
+/** The operations of Kafka clients on a {@link TransactionCoordinator}, whose threading and lifecycle rules apply. */
+public final class ClientTransactions {
+  private final TransactionContext context;
+  private final TransactionStore store;
+
+  ClientTransactions(TransactionContext context) {
+    this.context = context;
+    this.store = context.store();
+  }
+
+  /**
+   * Fences the id's earlier producers and returns the new one. If a transaction is ongoing, the operation aborts it and
+   * is rejected with CONCURRENT_TRANSACTIONS until the markers are written.
+   *
+   * @param expected the caller's current producer, or null for a new instance
+   */
+  public CoordinatorResult<Producer> init(String id, String user, int timeoutMs, @Nullable Producer expected, Now now) {
+    return context.execute(id, () -> {
+      checkId(id);
+      context.checkTimeout(timeoutMs);
+      Transaction value = store.get(id);
+      if (value == null) {
+        return start(Transaction.empty(id, user, context.newProducer(false), expected, timeoutMs, 0, now.epochMs()),
+            now);
+      }
+      boolean recovers = expected != null && expected.equals(value.previous());
+      if (expected != null && !recovers && !expected.equals(value.producer())) {
+        throw fenced();
+      }
+      if (value.state() == TransactionState.ONGOING) {
+        value = context.abort(value, expected != null, now);
+      }
+      if (value.state().isPrepared()) {
+        throw concurrent();
+      }
+      return recovers ? value.producer()
+          : start(
+              Transaction.empty(id, user, context.successor(value), expected, timeoutMs, value.serial(), now.epochMs()),
+              now);
+    });
+  }
+
+  private Producer start(Transaction empty, Now now) {
+    store.put(empty, now);
+    return empty.producer();
+  }
+
+  /** Adds participants to the producer's transaction, which starts if none is ongoing. Returns its serial number. */
+  public CoordinatorResult<Long> add(String id, Producer producer, Participants participants, Now now) {
+    return context.executeConfirmedIfAccepted(id, () -> {
+      checkId(id);
+      Transaction value = current(id, producer);
+      if (value.state().isPrepared()) {
+        throw concurrent();
+      }
+      boolean ongoing = value.state() == TransactionState.ONGOING;
+      if (!ongoing || !value.participants().containsAll(participants)) {
+        value = ongoing ? value.joinedBy(participants, now.epochMs()) : value.begun(participants, null, now.epochMs());
+        TransactionContext.checkSize(value.participants());
+        store.put(value, now);
+      }
+      return value.serial();
+    });
+  }
+
+  /** Returns the serial number of the producer's ongoing transaction, provided that it has these participants. */
+  public CoordinatorResult<Long> verify(String id, Producer producer, Participants participants) {
+    return context.executeConfirmedIfAccepted(id, () -> {
+      Transaction value = current(id, producer);
+      if (value.state() != TransactionState.ONGOING || !value.participants().containsAll(participants)) {
+        throw ErrorCode.INVALID_TXN_STATE.exception("The partition or group is not part of an ongoing transaction.");
+      }
+      return value.serial();
+    });
+  }
+
+  /**
+   * Decides the ongoing transaction, and returns the producer of the next one. A repeated request gets the same result.
+   *
+   * @param newEpoch whether the end raises the epoch, so that no delayed request can affect the next transaction
+   */
+  public CoordinatorResult<Producer> end(String id, Producer producer, boolean commit, boolean newEpoch, Now now) {
+    return context.executeConfirmed(id, () -> {
+      checkId(id);
+      Transaction value = context.require(id, producer);
+      if (newEpoch && producer.equals(value.previous())) {
+        if (value.state() == TransactionState.EMPTY || (commit && value.state().isAborted())) {
+          throw fenced();
+        }
+        return repeated(value, commit);
+      }
+      if (!producer.equals(value.producer())) {
+        throw fenced();
+      }
+      if (value.state() == TransactionState.ONGOING) {
+        Transaction prepared = value.prepared(commit, null, now.epochMs());
+        return context.decide(newEpoch ? prepared.fencing(context.successor(value), true) : prepared, now).producer();
+      }
+      return newEpoch ? endUnknown(value, commit, now) : repeated(value, commit);
+    });
+  }
+
+  private static Producer repeated(Transaction value, boolean commit) {
+    if (!(commit ? value.state().isCommitted() : value.state().isAborted())) {
+      throw invalidEnd(value, commit);
+    }
+    return value.producer();
+  }
+
+  /**
+   * Ends a transaction of which no request has arrived. Its requests may still be in flight, so an abort must raise the
+   * epoch.
+   */
+  private Producer endUnknown(Transaction value, boolean commit, Now now) {
+    if (value.state().isPrepared()) {
+      throw concurrent();
+    }
+    if (commit) {
+      throw invalidEnd(value, true);
+    }
+    return start(
+        value.prepared(false, null, now.epochMs()).fencing(context.successor(value), true).completed(now.epochMs()),
+        now);
+  }
+
+  private static OttlaException invalidEnd(Transaction value, boolean commit) {
+    return ErrorCode.INVALID_TXN_STATE.exception("Cannot " + (commit ? "commit" : "abort")
+        + " the transaction, because its state is " + value.state().label() + ".");
+  }
+
+  private Transaction current(String id, Producer producer) {
+    Transaction value = context.require(id, producer);
+    if (!producer.equals(value.producer())) {
+      throw fenced();
+    }
+    return value;
+  }
+
+  private static void checkId(String id) {
+    if (id.isEmpty() || id.length() > TransactionContext.MAX_NAME_LENGTH || id.startsWith(AtomicWrite.ID_PREFIX)) {
+      throw ErrorCode.INVALID_REQUEST.exception("A transactional id must have 1 to "
+          + TransactionContext.MAX_NAME_LENGTH + " characters, and must not start with " + AtomicWrite.ID_PREFIX + ".");
+    }
+  }
+}

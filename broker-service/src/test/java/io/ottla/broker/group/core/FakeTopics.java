@@ -1,0 +1,53 @@
+package io.ottla.broker.group.core;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Topics as a test wants them; every change makes new ones, as every change of the metadata does. */
+record FakeTopics(SortedMap<String, Topic> byName, Map<String, Map<String, String>> byGroup) implements Topics {
+  static final FakeTopics NONE = new FakeTopics(new TreeMap<>());
+
+  FakeTopics(SortedMap<String, Topic> byName) {
+    this(byName, Map.of());
+  }
+
+  FakeTopics with(String name, long id, int partitions) {
+    SortedMap<String, Topic> next = new TreeMap<>(byName);
+    next.put(name, new Topic(new UUID(0, id), name, partitions));
+    return new FakeTopics(next, byGroup);
+  }
+
+  FakeTopics without(String name) {
+    SortedMap<String, Topic> next = new TreeMap<>(byName);
+    next.remove(name);
+    return new FakeTopics(next, byGroup);
+  }
+
+  @Override
+  public Optional<Topic> topic(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  @Override
+  public Optional<Topic> topic(UUID id) {
+    return byName.values().stream().filter(topic -> topic.id().equals(id)).findFirst();
+  }
+
+  @Override
+  public Iterable<String> names(MemberSettings member) {
+    return byName.keySet();
+  }
+
+  @Override
+  public Map<String, String> groupConfigs(String group) {
+    return byGroup.getOrDefault(group, Map.of());
+  }
+
+  @Override
+  public Iterable<String> allNames() {
+    return byName.keySet();
+  }
+}

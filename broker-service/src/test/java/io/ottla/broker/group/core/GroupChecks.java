@@ -1,0 +1,164 @@
+package io.ottla.broker.group.core;
+
+import io.ottla.common.id.TopicIdPartition;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** I45 to I48, judged by what the consumers of a simulation are told. */
+final class GroupChecks {
+  /** A member works on what it got of a partition, until it says so or is silent for a session. */
+  private record Claim(String member, long untilMs) {}
+
+  /** Who read last, and the newest coordinator that gave it to this member. */
+  private record Reader(String member, int leaderEpoch, long atMs) {}
+
+  private final GroupSim sim;
+  private final Map<TopicIdPartition, BitSet> processed = new HashMap<>();
+  private final Map<TopicIdPartition, Claim> claims = new HashMap<>();
+  private final Map<TopicIdPartition, Long> floors = new HashMap<>();
+  private final Map<TopicIdPartition, Reader> readers = new HashMap<>();
+  /** Where the group was first told to read; from there on it may miss nothing. */
+  private final Map<TopicIdPartition, Long> begins = new HashMap<>();
+  private final Map<TopicIdPartition, Set<Long>> starts = new HashMap<>();
+  private final Map<TopicIdPartition, String> committers = new HashMap<>();
+  private int acceptedCommits;
+  private int refusedCommits;
+
+  GroupChecks(GroupSim sim) {
+    this.sim = sim;
+  }
+
+  int acceptedCommits() {
+    return acceptedCommits;
+  }
+
+  int refusedCommits() {
+    return refusedCommits;
+  }
+
+  /** The reset policy told a consumer to begin here. */
+  void onStart(TopicIdPartition partition, long offset) {
+    starts.computeIfAbsent(partition, _ -> new HashSet<>()).add(offset);
+  }
+
+  void process(TopicIdPartition partition, long from, long next) {
+    processed.computeIfAbsent(partition, _ -> new BitSet()).set((int) from, (int) next);
+  }
+
+  /** I45, I46: a member is told what it reads, and from where. */
+  void onAssignment(String member, Assignment assignment, long calledAtMs, GroupSim.Leadership at) {
+    for (Assignment.Part part : assignment.parts()) {
+      if (isClaimedByOther(part.id(), member)) {
+        throw sim.violation("I45: " + part.id() + " is given to " + member + " while another works on it");
+      }
+      Position position = part.position();
+      Reader before = readers.get(part.id());
+      long floor = floors.getOrDefault(part.id(), 0L);
+      int newest = before != null && before.member().equals(member) ? before.leaderEpoch() : 0;
+      boolean isNew = newest < at.epoch();
+      readers.put(part.id(), new Reader(member, Math.max(newest, at.epoch()), sim.nowMs()));
+      if (position != null && begins.putIfAbsent(part.id(), position.offset()) == null
+          && !(position.offset() == 0 && sim.isNew(part.id()))
+          && !starts.getOrDefault(part.id(), Set.of()).contains(position.offset())) {
+        throw sim.violation("I48: " + member + " is the first in " + part.id() + " and begins at " + position.offset());
+      }
+      if (isNew && position != null && position.offset() < floor && sim.topicName(part.id()).isPresent()) {
+        throw sim.violation("I46: " + member + " begins in " + part.id() + " at " + position.offset() + ", but " + floor
+            + " was committed");
+      }
+      claims.put(part.id(), new Claim(member, calledAtMs + GroupSim.SESSION_MS));
+      if (isNew) {
+        sim.log(member + " begins with " + part.topic() + "-" + part.id().partition() + " at " + position);
+      }
+    }
+  }
+
+  /** I45: a Kafka consumer owns a partition, and its session lasts at least until the given time. */
+  void onOwns(String member, TopicIdPartition partition, long untilMs) {
+    if (isClaimedByOther(partition, member)) {
+      throw sim.violation("I45: " + member + " owns " + partition + " together with " + claims.get(partition));
+    }
+    claims.put(partition, new Claim(member, untilMs));
+    readers.put(partition, new Reader(member, 0, sim.nowMs()));
+  }
+
+  void onRelease(String member, TopicIdPartition partition) {
+    claims.computeIfPresent(partition, (_, claim) -> claim.member().equals(member) ? null : claim);
+  }
+
+  /** I46: a Kafka consumer has fetched the offset at which it starts to read a partition. */
+  void onFetchedOffset(String member, TopicIdPartition partition, long offset) {
+    begins.putIfAbsent(partition, 0L);
+    long floor = floors.getOrDefault(partition, 0L);
+    if (offset < floor) {
+      throw sim.violation("I46: " + member + " starts " + partition + " at " + offset + ", below the commit " + floor);
+    }
+  }
+
+  /** I46, I47: like {@link #onCommit}, and a Kafka consumer never moves back another member's commit. */
+  void onKafkaCommit(String member, TopicIdPartition partition, long offset, @Nullable Boolean accepted) {
+    long floor = floors.getOrDefault(partition, 0L);
+    if (Boolean.TRUE.equals(accepted) && offset < floor && !member.equals(committers.get(partition))) {
+      throw sim.violation("I46: " + member + " moves the commit of " + partition + " from " + floor + " to " + offset);
+    }
+    onCommit(member, partition, offset, accepted);
+  }
+
+  private boolean isClaimedByOther(TopicIdPartition partition, String member) {
+    Claim claim = claims.get(partition);
+    return claim != null && !claim.member().equals(member) && claim.untilMs() >= sim.nowMs();
+  }
+
+  /** Whether a member has not been silent for so long that a partition may have been taken from it. */
+  boolean isClaimedBy(TopicIdPartition partition, String member) {
+    Claim claim = claims.get(partition);
+    return claim != null && claim.member().equals(member) && claim.untilMs() >= sim.nowMs();
+  }
+
+  /** A call of a member by which it says that it has worked through all it got. */
+  void onWorkedThrough(String member) {
+    claims.values().removeIf(claim -> claim.member().equals(member));
+  }
+
+  /** I47: a commit was answered, or null when its fate is unknown. */
+  void onCommit(String member, TopicIdPartition partition, long offset, @Nullable Boolean accepted) {
+    if (accepted == null) {
+      floors.computeIfPresent(partition, (_, floor) -> Math.min(floor, offset));
+    } else if (accepted) {
+      acceptedCommits++;
+      if (isClaimedByOther(partition, member)) {
+        throw sim.violation("I47: a commit of " + member + " counts for " + partition + ", on which another works");
+      }
+      floors.put(partition, offset);
+      committers.put(partition, member);
+    } else {
+      refusedCommits++;
+    }
+  }
+
+  /** I48: every partition has an owner, and every record since the group's beginning was processed by some member. */
+  int delivered(FakeTopics topics, long readSinceMs) {
+    int records = 0;
+    for (Topics.Topic topic : topics.byName().values()) {
+      for (int number = 0; number < topic.partitions(); number++) {
+        TopicIdPartition partition = new TopicIdPartition(topic.id(), number);
+        Reader reader = readers.get(partition);
+        Long begin = begins.get(partition);
+        if (begin == null || reader == null || reader.atMs() < readSinceMs) {
+          throw sim.violation("I48: nobody reads " + partition);
+        }
+        int missing = processed.getOrDefault(partition, new BitSet()).nextClearBit(begin.intValue());
+        if (missing < sim.end(partition)) {
+          throw sim.violation(
+              "I48: nobody got record " + missing + " of " + partition + ", which ends at " + sim.end(partition));
+        }
+        records += missing - begin.intValue();
+      }
+    }
+    return records;
+  }
+}

@@ -1,0 +1,122 @@
+package io.ottla.broker.queue.core;
+
+import static io.ottla.broker.golden.SampleValues.TIME_MS;
+import static io.ottla.broker.golden.SampleValues.TOPIC_ID;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.RecordReader;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.golden.GoldenFile;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.record.Record;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+
+/** Released builds wrote the stored records to {@code __queue_state}, and must read what this build writes. */
+class QueueRecordGoldenTest {
+  private static final Now NOW = new Now(1_000, TIME_MS);
+  private static final int NUMBER = 7;
+  private static final QueueDefinition QUEUE = new QueueDefinition("jobs", new UUID(3, 4), 5, TOPIC_ID, TIME_MS,
+      "earliest", 6, List.of(), new QueueSettings(30_000, 1, List.of(), "dead-jobs", 100), null);
+
+  @Test
+  void everyRecordHasItsReleasedForm() throws IOException {
+    GoldenFile golden = GoldenFile.open("queue-state.txt");
+    QueueState sample = sample();
+    QueueState restored = restore(stored(golden, "", sample.takeChanges()));
+    assertThat(view(restored)).isEqualTo(view(sample));
+    assertThat(restored.tombstones()).isEqualTo(stored(golden, "tombstone ", sample.tombstones()));
+
+    // A change rewrites its whole page, which shows the restored fields that have no accessor.
+    for (QueueState state : List.of(sample, restored)) {
+      state.partition(NUMBER).forget(33, 34);
+      state.partition(NUMBER).reopen(64);
+    }
+    assertThat(restored.takeChanges()).isEqualTo(stored(golden, "rewritten ", sample.takeChanges()));
+
+    BiConsumer<String, PushFailure> failure = (name, value) -> golden.check(name, value, QueueRecordFormat::failure,
+        bytes -> QueueRecordFormat.failure(QueueRecordFormat.value(bytes)));
+    failure.accept("failure", new PushFailure(TIME_MS, 503, "unavailable"));
+    failure.accept("failure without status", new PushFailure(TIME_MS, null, "timeout"));
+    golden.check("redrive cursor", sample.redriveCursor(), QueueRecordFormat::redrive,
+        bytes -> QueueRecordFormat.redrive(QueueRecordFormat.value(bytes)));
+    golden.verify();
+  }
+
+  @Test
+  void theSampleHasEveryRecordTypeAndEveryEntryState() throws IllegalAccessException {
+    Set<Integer> types = new HashSet<>();
+    List<Entry> entries = new ArrayList<>();
+    for (StateRecord record : sample().takeChanges()) {
+      int type = record.key()[0];
+      types.add(type);
+      if (type == QueueRecordFormat.PAGE) {
+        RecordReader page = QueueRecordFormat.value(requireNonNull(record.value()));
+        assertThat(page.natural()).isEqualTo(QUEUE.generation());
+        entries.addAll(QueueRecordFormat.entries(page, page.number()));
+      }
+    }
+    assertThat(entries.stream().map(entry -> entry.state)).contains(Entry.State.values());
+    for (Field type : QueueRecordFormat.class.getDeclaredFields()) {
+      if (!Modifier.isPrivate(type.getModifiers())) {
+        assertThat(types).as("a sample of %s", type.getName()).contains(type.getInt(null));
+      }
+    }
+  }
+
+  private static QueueState sample() {
+    QueueState state = restore(List.of());
+    QueuePartition partition = state.partition(NUMBER);
+    partition.admit(33, 0, NOW);
+    partition.admit(65, TIME_MS + 5_000, NOW);
+    lease(partition, 66);
+    state.settle(lease(partition, 67), new Settlement(Settlement.Action.REJECT, 0, "invalid"), NOW);
+    state.settle(lease(partition, 68), new Settlement(Settlement.Action.REJECT, 0, "invalid"), NOW);
+    state.settle(lease(partition, 69), new Settlement(Settlement.Action.RELEASE, 0, "timeout"), NOW);
+    partition.advanceTo(80);
+    state.setRedriveCursor(new RedriveCursor(TOPIC_ID, List.of(11L, 12L), 13, 14, 15, true));
+    state.setLastFailure(new PushFailure(TIME_MS, 503, "unavailable"));
+    return state;
+  }
+
+  private static Lease lease(QueuePartition partition, long offset) {
+    Record record = new Record(offset, TIME_MS, null, null, List.of());
+    return partition.lease(partition.admit(offset, 0, NOW), record, -77, 20_000, NOW).lease();
+  }
+
+  private static QueueState restore(List<StateRecord> records) {
+    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20));
+    state.restore(records, NOW);
+    return state;
+  }
+
+  private static List<Object> view(QueueState state) {
+    return List.of(state.start(NUMBER), state.next(NUMBER), state.counts(NUMBER, 100), state.dying(100),
+        state.redriveCursor(), requireNonNull(state.lastFailure()));
+  }
+
+  /** Names each record after its type and its position among the records of that type. */
+  private static List<StateRecord> stored(GoldenFile golden, String prefix, List<StateRecord> records) {
+    Map<Integer, Integer> counts = new TreeMap<>();
+    List<StateRecord> stored = new ArrayList<>();
+    for (StateRecord record : records) {
+      int type = record.key()[0];
+      stored.add(golden.encoded(prefix + "type " + type + " record " + counts.merge(type, 1, Integer::sum), record));
+      assertThat(QueueRecordFormat.queueId(stored.getLast().key())).isEqualTo(QUEUE.queueId());
+    }
+    return stored;
+  }
+}

@@ -1,0 +1,46 @@
+package io.ottla.broker.queue.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.seeds.DetectingSeeds;
+import io.ottla.seeds.SeedRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class QueueSimulationTest {
+  private static final SeedRange SEEDS = SeedRange.configured();
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("queue", 100);
+
+  private static @Nullable String violation(long seed, QueueSim.Bug bug) {
+    try {
+      new QueueSim(seed, bug).run();
+      return null;
+    } catch (AssertionError e) {
+      return "seed " + seed + ": " + e.getMessage();
+    }
+  }
+
+  @Tag("simulation")
+  @Test
+  void everyRecordHasOneHolderAtATimeAndIsAcknowledgedOrDeadLetteredOnce() {
+    SEEDS.forEach(seed -> new QueueSim(seed, QueueSim.Bug.NONE).run());
+  }
+
+  @Test
+  void aRunHasAcknowledgementsDeadLettersAndFailovers() {
+    QueueSim.Summary summary = new QueueSim(0, QueueSim.Bug.NONE).run();
+    assertThat(List.of(summary.acknowledged(), summary.deadLetters(), (long) summary.failovers()))
+        .allMatch(count -> count > 10);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  void anInjectedBugIsDetected(QueueSim.Bug bug) {
+    long seed = DETECTING_SEEDS.find(bug.name(), one -> violation(one, bug) != null);
+    assertThat(violation(seed, QueueSim.Bug.NONE)).isNull();
+  }
+}
