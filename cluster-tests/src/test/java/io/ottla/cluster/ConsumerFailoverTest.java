@@ -2,12 +2,12 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.ConsumerPoll;
 import io.ottla.broker.group.ConsumerPoll.TopicRecords;
 import io.ottla.broker.group.ConsumerSettings;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.OffsetReset;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.partition.Isolation;
@@ -119,6 +119,6 @@ class ConsumerFailoverTest {
 
   private static int coordinator(BrokerView view) {
     var topic = view.image().offsetsTopic().orElseThrow();
-    return topic.partitions().get(GroupCoordinator.partitionOf(GROUP, topic.partitions().size())).leader();
+    return topic.partitions().get(StatePartition.partitionOf(GROUP, topic.partitions().size())).leader();
   }
 }

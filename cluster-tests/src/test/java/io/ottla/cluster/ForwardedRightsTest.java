@@ -8,8 +8,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.MemberSettings;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.fetch.ReadCommand;
@@ -149,6 +149,6 @@ class ForwardedRightsTest {
 
   private static int coordinator(MetadataImage image) {
     List<PartitionState> partitions = image.offsetsTopic().orElseThrow().partitions();
-    return partitions.get(GroupCoordinator.partitionOf("ga", partitions.size())).leader();
+    return partitions.get(StatePartition.partitionOf("ga", partitions.size())).leader();
   }
 }

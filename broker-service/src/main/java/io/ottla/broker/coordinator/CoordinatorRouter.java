@@ -1,6 +1,5 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
@@ -113,6 +112,6 @@ public final class CoordinatorRouter<C> {
 
   private Optional<PartitionState> partition(String key, MetadataImage image) {
     return image.topic(topic)
-        .map(found -> found.partitions().get(GroupCoordinator.partitionOf(key, found.partitions().size())));
+        .map(found -> found.partitions().get(StatePartition.partitionOf(key, found.partitions().size())));
   }
 }

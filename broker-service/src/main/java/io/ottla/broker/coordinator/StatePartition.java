@@ -1,18 +1,21 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.record.Murmur2;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A partition of an internal topic, as its coordinator uses it in one leader epoch.
@@ -22,6 +25,11 @@ import java.util.concurrent.CompletableFuture;
 public record StatePartition(TopicIdPartition id, int partitions, int brokerId, Leadership leadership) {
   public static OttlaException notCoordinator() {
     return ErrorCode.NOT_COORDINATOR.exception("The coordinator is starting or has moved. Retry the request.");
+  }
+
+  /** Returns the partition of an internal topic that stores the state of a key. Its leader coordinates the key. */
+  public static int partitionOf(String key, int partitions) {
+    return Murmur2.partition(key.getBytes(StandardCharsets.UTF_8), partitions);
   }
 
   /**
@@ -35,10 +43,43 @@ public record StatePartition(TopicIdPartition id, int partitions, int brokerId, 
 
   /** Returns whether this partition stores the state of a key. */
   public boolean owns(String key) {
-    return GroupCoordinator.partitionOf(key, partitions) == id.partition();
+    return partitionOf(key, partitions) == id.partition();
   }
 
-  /** Replays the log, and returns the latest record of each key that is not deleted. */
+  void replay(Consumer<StateRecord> reader) {
+    leadership.replay(
+        record -> reader
+            .accept(new StateRecord(Objects.requireNonNullElse(record.key(), new byte[0]), record.value())));
+  }
+
+  /**
+   * Reveals a result once the records that it depends on are committed. This is the only way from a state machine to a
+   * response. The future fails only with an {@link OttlaException}, and its callbacks must be short.
+   */
+  public <A> CompletableFuture<A> whenCommitted(CoordinatorResult<A> decided) {
+    CompletableFuture<A> response = new CompletableFuture<>();
+    completeWhenCommitted(decided, response);
+    return response;
+  }
+
+  <A> void completeWhenCommitted(CoordinatorResult<A> decided, CompletableFuture<A> response) {
+    leadership.committed(decided.offset()).thenAccept(committed -> {
+      if (!committed || !(decided.appended() || leadership.isCertain())) {
+        response.completeExceptionally(decided.appended()
+            ? ErrorCode.INDETERMINATE
+                .exception("The coordinator changed before the request was committed, so the outcome is unknown.")
+            : notCoordinator());
+        return;
+      }
+      switch (decided.result()) {
+        case CoordinatorResult.Accepted<A>(A value) -> response.complete(value);
+        case CoordinatorResult.Rejected<A>(ErrorCode error, String message) ->
+            response.completeExceptionally(new OttlaException(error, message));
+      }
+    });
+  }
+
+  /** Deprecated: use {@link LatestRecords}. */
   public Collection<StateRecord> latestRecords() {
     Map<Opaque, StateRecord> latest = new HashMap<>();
     leadership.replay(record -> {
@@ -53,7 +94,7 @@ public record StatePartition(TopicIdPartition id, int partitions, int brokerId, 
   }
 
   /**
-   * Returns a future that completes with a result once the records that the result depends on are committed.
+   * Deprecated: use the method that takes a {@link CoordinatorResult}.
    *
    * @param appended whether the operation itself has appended records
    */

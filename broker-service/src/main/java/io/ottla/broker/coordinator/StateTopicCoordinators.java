@@ -1,7 +1,6 @@
 package io.ottla.broker.coordinator;
 
 import io.ottla.broker.coordinator.core.RecordReader;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.OttlaException;
@@ -152,7 +151,7 @@ public final class StateTopicCoordinators<S extends StateTopicCoordinators.Shard
    */
   public S shardOf(String key) {
     Loaded<S> found = view.image().topic(topic)
-        .map(known -> loaded.get(GroupCoordinator.partitionOf(key, known.partitions().size()))).orElse(null);
+        .map(known -> loaded.get(StatePartition.partitionOf(key, known.partitions().size()))).orElse(null);
     S shard = found == null ? null : found.shard();
     if (shard == null) {
       throw StatePartition.notCoordinator();

@@ -1,7 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.admin.AdminGateway;
-import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.runtime.BrokerView;
@@ -208,7 +208,7 @@ public final class ClusterGroupGateway implements GroupGateway {
       throw new OttlaException(ErrorCode.NOT_COORDINATOR, "The offsets topic is being created. Retry the request.");
     }
     return new TopicIdPartition(topic.get().id(),
-        GroupCoordinator.partitionOf(call.group(), topic.get().partitions().size()));
+        StatePartition.partitionOf(call.group(), topic.get().partitions().size()));
   }
 
   private GroupCalls coordinator(MetadataImage image, TopicIdPartition partition) {

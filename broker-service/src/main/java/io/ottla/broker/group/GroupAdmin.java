@@ -1,8 +1,8 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.OffsetCommit;
@@ -64,7 +64,7 @@ public final class GroupAdmin {
   /** Returns the id of the broker that coordinates a group, if there is one. */
   public Optional<Integer> coordinator(String group) {
     return cluster.image().offsetsTopic()
-        .map(topic -> topic.partitions().get(GroupCoordinator.partitionOf(group, topic.partitions().size())))
+        .map(topic -> topic.partitions().get(StatePartition.partitionOf(group, topic.partitions().size())))
         .filter(PartitionState::hasLeader).map(PartitionState::leader);
   }
 

@@ -2,9 +2,9 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.coordinator.PartitionTasks;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupSettings;
 import io.ottla.broker.group.core.MemberSettings;
@@ -282,7 +282,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
       return (CompletableFuture<A>) list(list, now);
     }
     return (CompletableFuture<A>) now.image().offsetsTopic()
-        .map(topic -> call(call, GroupCoordinator.partitionOf(call.group(), topic.partitions().size()), now,
+        .map(topic -> call(call, StatePartition.partitionOf(call.group(), topic.partitions().size()), now,
             fromClient))
         .orElseGet(GroupCoordinatorService::notCoordinator);
   }

@@ -1,7 +1,7 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.admin.AdminGateway;
-import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.runtime.BrokerView;
@@ -54,7 +54,7 @@ public final class LocalCoordinators {
 
   private int leader(String group) {
     return view.image().offsetsTopic()
-        .map(topic -> topic.partitions().get(GroupCoordinator.partitionOf(group, topic.partitions().size())).leader())
+        .map(topic -> topic.partitions().get(StatePartition.partitionOf(group, topic.partitions().size())).leader())
         .orElse(PartitionState.NO_LEADER);
   }
 

@@ -4,7 +4,7 @@ import static io.ottla.common.security.AclOperation.ALTER;
 import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.WRITE;
 
-import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AuditedChanges;
@@ -95,7 +95,7 @@ public final class AuthorizedTransactions {
     if (withOffsetsPartitions) {
       image.offsetsTopic().ifPresent(topic -> found.participants().groups().forEach(
           group -> ids
-              .add(new TopicIdPartition(topic.id(), GroupCoordinator.partitionOf(group, topic.partitions().size())))));
+              .add(new TopicIdPartition(topic.id(), StatePartition.partitionOf(group, topic.partitions().size())))));
     }
     for (TopicIdPartition one : ids) {
       image.topic(one.topicId())

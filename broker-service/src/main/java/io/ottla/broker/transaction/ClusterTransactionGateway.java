@@ -3,7 +3,6 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.StatePartition;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.runtime.RetryBackoff;
@@ -103,7 +102,7 @@ public final class ClusterTransactionGateway implements TransactionGateway {
 
   private int leaderOf(String id) {
     return view.image().topic(InternalTopic.TRANSACTIONS)
-        .map(topic -> topic.partitions().get(GroupCoordinator.partitionOf(id, topic.partitions().size())).leader())
+        .map(topic -> topic.partitions().get(StatePartition.partitionOf(id, topic.partitions().size())).leader())
         .orElse(PartitionState.NO_LEADER);
   }
 

@@ -8,8 +8,8 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.coordinator.FakeLeadership;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupSettings;
@@ -130,7 +130,7 @@ class GroupCoordinatorServiceTest {
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aPartitionOnAHungDiskDoesNotStopTheOthersFromLoadingAndExpiringSessions() {
-    int hung = (GroupCoordinator.partitionOf("g", 3) + 1) % 3;
+    int hung = (StatePartition.partitionOf("g", 3) + 1) % 3;
     CompletableFuture<Void> recovery = new CompletableFuture<>();
     AtomicInteger hungLookups = new AtomicInteger();
     AtomicLong nowMs = new AtomicLong(1);

@@ -2,7 +2,7 @@ package io.ottla.cluster.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Latency;
@@ -64,7 +64,7 @@ class CoordinatorFailoverIT {
   /** Records come all the time to a partition that the coordinator does not lead. */
   private long pause(GroupMember member) throws InterruptedException {
     Node coordinator = Objects.requireNonNull(
-        cluster.leader("__consumer_offsets", GroupCoordinator.partitionOf(GROUP, 50)));
+        cluster.leader("__consumer_offsets", StatePartition.partitionOf(GROUP, 50)));
     victim = coordinator;
     int partition = 0;
     while (cluster.leader(TOPIC, partition) == coordinator) {

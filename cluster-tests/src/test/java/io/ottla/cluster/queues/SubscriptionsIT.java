@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
-import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.queue.webhook.TestReceiver;
 import io.ottla.broker.queue.webhook.TestReceiver.Request;
 import io.ottla.cluster.kit.ClusterHarness;
@@ -302,7 +302,7 @@ class SubscriptionsIT {
   }
 
   private static int statePartition(String subscription) {
-    return GroupCoordinator.partitionOf(subscription, 12);
+    return StatePartition.partitionOf(subscription, 12);
   }
 
   private static void verify(String secret, Request request) throws Exception {

@@ -16,8 +16,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.record.Murmur2;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -90,11 +88,6 @@ public final class GroupCoordinator {
     this.members = new GroupMembers(context, ownership, offsets, newPartitions, adapter);
     this.polls = new MemberPolls(context, ownership, offsets, newPartitions, sessions);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
-  }
-
-  /** Returns the partition of the offsets topic that stores a group's records; its leader coordinates the group. */
-  public static int partitionOf(String group, int partitions) {
-    return Murmur2.partition(group.getBytes(StandardCharsets.UTF_8), partitions);
   }
 
   /** Throws INVALID_GROUP_ID unless a group or a consumer can have this name. */

@@ -3,6 +3,7 @@ package io.ottla.broker.group.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -99,6 +100,6 @@ class GroupCoordinatorTest extends GroupFixture {
 
   @Test
   void aGroupStaysWithItsPartition() {
-    assertThat(GroupCoordinator.partitionOf("orders-reader", 50)).isEqualTo(32);
+    assertThat(StatePartition.partitionOf("orders-reader", 50)).isEqualTo(32);
   }
 }

@@ -3,7 +3,7 @@ package io.ottla.broker.kafka.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.when;
 
-import io.ottla.broker.group.core.GroupCoordinator;
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.transaction.TransactionApis;
 import io.ottla.broker.transaction.TransactionCall;
@@ -253,6 +253,6 @@ class TransactionApisTest {
 
     broker.acls(ID, TOPIC, allow(AclOperation.DESCRIBE, ResourceType.TOPIC, "__consumer_offsets"));
     assertThat(describedPartitions())
-        .containsExactlyInAnyOrder("t[1]", "__consumer_offsets[" + GroupCoordinator.partitionOf("g", 5) + "]");
+        .containsExactlyInAnyOrder("t[1]", "__consumer_offsets[" + StatePartition.partitionOf("g", 5) + "]");
   }
 }

@@ -1,0 +1,31 @@
+package io.ottla.broker.coordinator;
+
+/**
+ * What a feature supplies to its {@link CoordinatorRuntime}. Implementations are thread-safe.
+ *
+ * @param <C> the coordinator of one partition
+ */
+public interface Feature<C extends Coordinator> {
+  /** Creates a coordinator that has not replayed its partition yet. */
+  C create(StatePartition partition);
+
+  /**
+   * Returns whether the state that is in memory can grow by this many bytes without endangering the heap. This bound is
+   * far above the limit for clients, so only state that a larger heap or an older version has accepted reaches it.
+   */
+  boolean canKeepLoaded(long moreBytes);
+
+  /** Reports that this broker leads {@code count} of the topic's {@code partitions} partitions. */
+  default void onLeading(int count, int partitions) {
+  }
+
+  /** Returns the time between two regular ticks. */
+  default long tickMs() {
+    return 100;
+  }
+
+  /** Returns the start of the names of the log events {@code …_loaded} and {@code …_not_loaded}. */
+  default String eventPrefix() {
+    return "coordinator";
+  }
+}
