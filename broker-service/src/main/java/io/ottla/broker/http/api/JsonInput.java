@@ -3,13 +3,10 @@ package io.ottla.broker.http.api;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.json.DupDetector;
 import com.fasterxml.jackson.core.json.JsonReadContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.json.JsonLimits;
-import io.ottla.formats.json.JsonSyntax;
 import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +16,6 @@ public final class JsonInput {
   /** The number of JSON levels that enclose a record's value in a produce request: object, array, object. */
   private static final int ENVELOPE = 3;
   private static final JsonFactory STRICT = JsonLimits.parsers(ENVELOPE);
-  /** Parses stored record values, with relaxed limits so that any valid JSON can be returned as JSON. */
-  private static final JsonFactory LENIENT = JsonFactory.builder()
-      .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(10_000)
-          .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
-          .build())
-      .streamWriteConstraints(StreamWriteConstraints.defaults()).disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
   private JsonInput() {
   }
@@ -71,23 +62,5 @@ public final class JsonInput {
     // Restore duplicate detection, because the parser reuses this context, possibly for a record's key. A context that
     // was created inside a skipped value has no detector yet.
     level.withDupDetector(detector == null ? DupDetector.rootDetector(parser) : detector);
-  }
-
-  /** Returns whether a range of stored bytes is exactly one JSON value in UTF-8. */
-  public static boolean isJson(byte[] stored, int from, int to) {
-    JsonSyntax syntax = Utf8.invalidAt(stored, from, to) < 0 ? JsonSyntax.of(stored, from, to) : JsonSyntax.OTHER;
-    if (syntax != JsonSyntax.DEEP) {
-      return syntax == JsonSyntax.VALUE;
-    }
-    try (JsonParser parser = LENIENT.createParser(stored, from, to - from)) {
-      if (parser.nextToken() == null) {
-        return false;
-      }
-      parser.skipChildren();
-      parser.finishToken();
-      return parser.nextToken() == null;
-    } catch (IOException | IllegalStateException e) {
-      return false;
-    }
   }
 }

@@ -4,11 +4,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.resolver.NoopAddressResolverGroup;
-import io.ottla.broker.http.api.JsonInput;
-import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.records.read.RawRecordHeaders;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.records.fetch.RawRecordHeaders;
+import io.ottla.broker.records.fetch.StoredJson;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PeerClient;
 import io.ottla.common.metadata.MetadataLevel;
@@ -123,7 +122,7 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
     long nowMs = wallClock.getAsLong();
     long seconds = nowMs / 1000;
     headers.set("Content-Type", stored.contentTypeOr(
-        () -> JsonInput.isJson(body, 0, body.length) ? MediaTypes.JSON : "application/octet-stream"))
+        () -> StoredJson.isJson(body, 0, body.length) ? "application/json" : "application/octet-stream"))
         .set("Content-Length", body.length).set("User-Agent", "Ottla/" + MetadataLevel.VERSION).set("webhook-id", id)
         .set("webhook-timestamp", seconds)
         .set("webhook-signature", WebhookSignature.of(webhook.secretsAt(nowMs), id, seconds, body))

@@ -14,6 +14,7 @@ import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.UnknownNames;
 import io.ottla.broker.http.api.group.ConsumerBody;
+import io.ottla.broker.http.api.records.produce.AtomicFields;
 import io.ottla.broker.http.api.records.produce.ProduceParameters;
 import io.ottla.broker.http.api.records.produce.ProduceParser;
 import io.ottla.broker.http.api.records.produce.RecordDelays;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Parses the body of an atomic write. {@link ProduceParser} parses the records, and passes the fields that a produce
  * request does not have to this class: each record's {@code topic}, and the request's {@code commit}.
  */
-public final class AtomicWriteBody {
+public final class AtomicWriteBody implements AtomicFields {
   private static final List<String> COMMIT_FIELDS = List.of("group", "consumer", "offsets");
   private static final List<String> OFFSET_FIELDS =
       List.of("topic", "partition", "next_offset", "expected_offset", "metadata");
@@ -87,11 +88,12 @@ public final class AtomicWriteBody {
     return new AtomicWriteCommand(fields.topics, records, fields.commit, query.timeoutMs(), identity);
   }
 
+  @Override
   public boolean hasCommit() {
     return commit != null;
   }
 
-  /** Reads the value of the current record's field {@code topic}. */
+  @Override
   public void readTopic(JsonParser json) throws IOException {
     if (json.currentToken() != JsonToken.VALUE_STRING) {
       throw ErrorCode.MALFORMED_BODY
@@ -115,7 +117,7 @@ public final class AtomicWriteBody {
     }
   }
 
-  /** Ends the current record, and returns the delay rules of its topic. */
+  @Override
   public RecordDelays endRecord() {
     String name = topic;
     if (name == null) {
@@ -128,9 +130,8 @@ public final class AtomicWriteBody {
     return new RecordDelays(cluster, name);
   }
 
-  /**
-   * Reads the value of the field {@code commit}. Unknown fields are rejected, because each could be a misspelled fence.
-   */
+  /** Unknown fields are rejected, because each could be a misspelled fence. */
+  @Override
   public void readCommit(JsonParser json) throws IOException {
     if (json.currentToken() == JsonToken.VALUE_NULL) {
       return;

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.records.produce;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.RecordSchemas;
 import io.ottla.broker.http.api.docs.RecordSchemas.ProduceResponse;
+import io.ottla.broker.records.fetch.RawRecordHeaders;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.Parameters;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
@@ -36,11 +37,13 @@ import java.lang.annotation.RetentionPolicy;
     @Parameter(name = "async", in = ParameterIn.QUERY,
         description = "If true, the broker accepts the records and returns 204 without results.",
         schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
-    @Parameter(name = RecordFields.KEY, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
+    @Parameter(name = RawRecordHeaders.KEY, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
         description = "The key of every record, as UTF-8 text."),
-    @Parameter(name = RecordFields.KEY_BASE64, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
+    @Parameter(name = RawRecordHeaders.KEY_BASE64, in = ParameterIn.HEADER,
+        schema = @Schema(implementation = String.class),
         description = "Instead of `Record-Key`: the key of every record, in base64."),
-    @Parameter(name = RecordFields.TIMESTAMP, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
+    @Parameter(name = RawRecordHeaders.TIMESTAMP, in = ParameterIn.HEADER,
+        schema = @Schema(implementation = String.class),
         description = RecordSchemas.TIME + " The default is the time of arrival."),
     @Parameter(name = RecordFields.TOMBSTONE, in = ParameterIn.HEADER, schema = @Schema(implementation = Boolean.class),
         description = "If true, the request produces one record without a value, and the body must be empty."),

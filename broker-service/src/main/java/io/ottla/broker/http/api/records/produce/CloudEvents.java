@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api.records.produce;
 
+import static io.ottla.broker.records.fetch.RawRecordHeaders.EVENT_PREFIX;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.STORED_EVENT_PREFIX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -19,13 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Translates between the HTTP binding and the Kafka binding of CloudEvents 1.0. In binary mode, the attributes are
  * headers. In structured mode, they are members of the JSON value.
  */
-public final class CloudEvents {
-  public static final String HTTP_PREFIX = "ce-";
-  public static final String STORED_PREFIX = "ce_";
+final class CloudEvents {
   static final String VERSION = "specversion";
   private static final String KEY = "partitionkey";
   private static final List<String> REQUIRED = List.of(VERSION, "id", "source", "type");
-  private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private CloudEvents() {
   }
@@ -35,11 +34,11 @@ public final class CloudEvents {
     Map<String, String> attributes = new HashMap<>();
     for (Header header : headers) {
       byte[] value = header.value();
-      if (header.key().startsWith(STORED_PREFIX) && value != null) {
-        attributes.put(header.key().substring(STORED_PREFIX.length()), new String(value, UTF_8));
+      if (header.key().startsWith(STORED_EVENT_PREFIX) && value != null) {
+        attributes.put(header.key().substring(STORED_EVENT_PREFIX.length()), new String(value, UTF_8));
       }
     }
-    String problem = problem(attributes, "the header " + HTTP_PREFIX);
+    String problem = problem(attributes, "the header " + EVENT_PREFIX);
     if (problem != null) {
       throw ErrorCode.INVALID_REQUEST.exception("The request is not a valid CloudEvent: " + problem + ".");
     }
@@ -107,18 +106,5 @@ public final class CloudEvents {
       throw ErrorCode.INVALID_REQUEST.exception("The header " + name + " must be percent-encoded UTF-8.");
     }
     return decoded;
-  }
-
-  /** Percent-encodes spaces, double quotes, percent signs and all bytes that are not printable ASCII. */
-  public static String encode(byte[] value) {
-    StringBuilder out = new StringBuilder(value.length);
-    for (byte b : value) {
-      if (b > ' ' && b <= '~' && b != '"' && b != '%') {
-        out.append((char) b);
-      } else {
-        out.append('%').append(HEX.toHexDigits(b));
-      }
-    }
-    return out.toString();
   }
 }

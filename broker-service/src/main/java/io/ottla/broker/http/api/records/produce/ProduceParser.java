@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.base.ParserBase;
 import io.ottla.broker.http.api.Base64Range;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonInput;
-import io.ottla.broker.http.api.transaction.AtomicWriteBody;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.ProducerRecords;
 import io.ottla.common.error.ErrorCode;
@@ -42,14 +41,14 @@ public final class ProduceParser {
   private final boolean allowsRepeatedPartition;
   private final int maxRecords;
   private final Supplier<RecordDelays> delays;
-  private final @Nullable AtomicWriteBody atomic;
+  private final @Nullable AtomicFields atomic;
   private final HeldMemory memory;
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
   private int index;
 
   private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
-      boolean allowsRepeatedPartition, int maxRecords, Supplier<RecordDelays> delays, @Nullable AtomicWriteBody atomic,
+      boolean allowsRepeatedPartition, int maxRecords, Supplier<RecordDelays> delays, @Nullable AtomicFields atomic,
       HeldMemory memory) {
     this.atomic = atomic;
     this.allowsRepeatedPartition = allowsRepeatedPartition;
@@ -81,7 +80,7 @@ public final class ProduceParser {
 
   /** Like {@link #parse}, for an atomic write, which needs no records if it commits offsets. */
   public static List<ProducerRecord> parseAtomic(byte[] body, EmbeddedFormat format, boolean textKeys, int maxRecords,
-      AtomicWriteBody atomic, HeldMemory memory) {
+      AtomicFields atomic, HeldMemory memory) {
     return new ProduceParser(body, format, textKeys, null, true, maxRecords, atomic::endRecord, atomic, memory).parse();
   }
 

@@ -1,5 +1,12 @@
 package io.ottla.broker.http.api.records.produce;
 
+import static io.ottla.broker.records.fetch.RawRecordHeaders.CONTENT_TYPE;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.EVENT_PREFIX;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.HEADER_PREFIX;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.KEY;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.KEY_BASE64;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.STORED_EVENT_PREFIX;
+import static io.ottla.broker.records.fetch.RawRecordHeaders.TIMESTAMP;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ottla.broker.records.produce.ProducerRecords;
@@ -21,16 +28,10 @@ import org.jspecify.annotations.Nullable;
  * The fields that the {@code Record-*} and {@code ce-*} headers of a request give to each of its records. The servlet
  * container returns each byte of a header as one character.
  */
-public final class RecordFields {
-  public static final String KEY = "Record-Key";
-  public static final String KEY_BASE64 = "Record-Key-Base64";
-  public static final String TIMESTAMP = "Record-Timestamp";
+final class RecordFields {
   static final String TOMBSTONE = "Record-Tombstone";
   static final String DELAY = "Record-Delay";
   static final String DELIVER_AT = "Record-Deliver-At";
-  public static final String HEADER_PREFIX = "Record-Header-";
-  /** The name of the record header that stores the media type of the value. */
-  public static final String CONTENT_TYPE = "content-type";
 
   private final boolean binaryEvent;
   private final List<Header> headers = new ArrayList<>();
@@ -41,7 +42,7 @@ public final class RecordFields {
 
   /** @throws OttlaException INVALID_REQUEST if a header is malformed or contradicts another header */
   RecordFields(HttpServletRequest request, RecordDelays delays) {
-    binaryEvent = request.getHeader(CloudEvents.HTTP_PREFIX + CloudEvents.VERSION) != null;
+    binaryEvent = request.getHeader(EVENT_PREFIX + CloudEvents.VERSION) != null;
     for (Enumeration<String> names = request.getHeaderNames(); names.hasMoreElements();) {
       addHeaders(request, names.nextElement().toLowerCase(Locale.ROOT));
     }
@@ -62,8 +63,8 @@ public final class RecordFields {
       String stored = suffix(name, HEADER_PREFIX);
       Collections.list(request.getHeaders(name))
           .forEach(value -> headers.add(new Header(stored, value.getBytes(ISO_8859_1))));
-    } else if (binaryEvent && name.startsWith(CloudEvents.HTTP_PREFIX)) {
-      headers.add(new Header(CloudEvents.STORED_PREFIX + suffix(name, CloudEvents.HTTP_PREFIX),
+    } else if (binaryEvent && name.startsWith(EVENT_PREFIX)) {
+      headers.add(new Header(STORED_EVENT_PREFIX + suffix(name, EVENT_PREFIX),
           CloudEvents.decode(name, String.valueOf(single(request, name)))));
     }
   }

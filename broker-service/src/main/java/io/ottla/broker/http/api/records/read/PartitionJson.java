@@ -2,8 +2,8 @@ package io.ottla.broker.http.api.records.read;
 
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
-import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.fetch.StoredJson;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.formats.json.StoredAs;
@@ -92,7 +92,7 @@ public final class PartitionJson {
     int end = at + size;
     return switch (format) {
       case BINARY -> JsonBytes.base64Length(size);
-      case JSON -> JsonInput.isJson(bytes, at, end) ? size : -1;
+      case JSON -> StoredJson.isJson(bytes, at, end) ? size : -1;
       case TEXT -> Utf8.invalidAt(bytes, at, end) < 0 ? JsonBytes.stringLength(bytes, at, end) : -1;
       case AUTO -> {
         StoredAs form = StoredAs.of(bytes, at, end);

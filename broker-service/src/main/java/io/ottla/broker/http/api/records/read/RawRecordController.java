@@ -16,6 +16,7 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.fetch.RawRecordHeaders;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.common.error.ErrorCode;

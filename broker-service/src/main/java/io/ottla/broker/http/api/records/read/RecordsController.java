@@ -12,7 +12,6 @@ import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
-import io.ottla.broker.http.api.records.tail.TailRequests;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.BatchPage;
@@ -51,9 +50,9 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Records")
 public final class RecordsController {
   private final HttpLimits limits;
-  private final TailRequests tails;
+  private final TailOpener tails;
 
-  RecordsController(NodeConfig config, TailRequests tails) {
+  RecordsController(NodeConfig config, TailOpener tails) {
     this.tails = tails;
     limits = config.http();
   }

@@ -8,7 +8,6 @@ import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
-import io.ottla.broker.http.api.records.tail.TailRequests;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.RecordGateway;
@@ -45,9 +44,9 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Records")
 public final class TopicRecordsController {
   private final HttpLimits limits;
-  private final TailRequests tails;
+  private final TailOpener tails;
 
-  TopicRecordsController(NodeConfig config, TailRequests tails) {
+  TopicRecordsController(NodeConfig config, TailOpener tails) {
     this.tails = tails;
     limits = config.http();
   }

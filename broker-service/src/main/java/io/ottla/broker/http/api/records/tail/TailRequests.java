@@ -10,6 +10,7 @@ import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.records.read.PaginationHeaders;
 import io.ottla.broker.http.api.records.read.RecordsController;
+import io.ottla.broker.http.api.records.read.TailOpener;
 import io.ottla.broker.http.api.records.read.TopicCursor;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Opens live tails. The request's thread validates the start position, so that an error is an ordinary response. It
  * then sends the headers and passes the connection to the tail's own thread.
  */
-public final class TailRequests {
+public final class TailRequests implements TailOpener {
   private static final int WRITE_TIMEOUT_MS = 60_000;
   private static final Pattern PARTITION_ID = Pattern.compile("(\\d{1,19})@([0-9a-fA-F-]{36})");
 
@@ -85,7 +86,7 @@ public final class TailRequests {
     }
   }
 
-  /** @param command the request's parameters, parsed as for a read */
+  @Override
   public void partition(ReadCommand command, TailType type, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     TailParameters query = TailParameters.of(type, request);
@@ -110,7 +111,7 @@ public final class TailRequests {
     });
   }
 
-  /** @param command the request's parameters, parsed as for a read */
+  @Override
   public void topic(TopicReadCommand command, TailType type, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     long startMs = System.currentTimeMillis();

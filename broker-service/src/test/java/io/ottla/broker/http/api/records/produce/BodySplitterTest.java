@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.records.produce.BodyFormat.Split;
+import io.ottla.broker.records.fetch.StoredJson;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.text.Utf8;
@@ -147,7 +147,7 @@ class BodySplitterTest {
         rejected++;
       }
       for (int[] range : ranges) {
-        assertThat(JsonInput.isJson(body, range[0], range[1])).as("seed %d", seed).isTrue();
+        assertThat(StoredJson.isJson(body, range[0], range[1])).as("seed %d", seed).isTrue();
       }
     }
     assertThat(rejected).isBetween(SEEDS, 10 * SEEDS - 1);

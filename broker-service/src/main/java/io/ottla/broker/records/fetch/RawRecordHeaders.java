@@ -1,14 +1,13 @@
-package io.ottla.broker.http.api.records.read;
+package io.ottla.broker.records.fetch;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ottla.broker.http.api.records.produce.CloudEvents;
-import io.ottla.broker.http.api.records.produce.RecordFields;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +20,15 @@ import org.jspecify.annotations.Nullable;
  * omits everything that HTTP cannot carry unchanged, and everything that exceeds the size limit.
  */
 public final class RawRecordHeaders {
+  public static final String KEY = "Record-Key";
+  public static final String KEY_BASE64 = "Record-Key-Base64";
+  public static final String TIMESTAMP = "Record-Timestamp";
+  public static final String HEADER_PREFIX = "Record-Header-";
+  /** The name of the record header that stores the media type of the value. */
+  public static final String CONTENT_TYPE = "content-type";
+  /** The prefixes of CloudEvents attributes in HTTP headers and in record headers. */
+  public static final String EVENT_PREFIX = "ce-";
+  public static final String STORED_EVENT_PREFIX = "ce_";
   /** The limit for the header lines that contain the record's key and headers. */
   static final int MAX_BYTES = 4096;
   private static final int MAX_TYPE_BYTES = 1024;
@@ -28,6 +36,7 @@ public final class RawRecordHeaders {
   private static final int LINE_OVERHEAD = 4;
   private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
   private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+ *(;.*)?");
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private final List<Map.Entry<String, String>> lines = new ArrayList<>();
   private final @Nullable String contentType;
@@ -37,7 +46,7 @@ public final class RawRecordHeaders {
   public RawRecordHeaders(String topic, int partition, PackedRecords records) {
     lines.addAll(List.of(Map.entry("Record-Topic", topic), Map.entry("Record-Partition", Integer.toString(partition)),
         Map.entry("Record-Offset", Long.toString(records.offset(0))),
-        Map.entry(RecordFields.TIMESTAMP, Long.toString(records.timestamp(0)))));
+        Map.entry(TIMESTAMP, Long.toString(records.timestamp(0)))));
     int keySize = records.keySize(0);
     if (keySize >= 0 && keySize <= MAX_BYTES) {
       addKey(Arrays.copyOfRange(records.bytes(0), records.keyAt(0), records.keyAt(0) + keySize));
@@ -50,12 +59,12 @@ public final class RawRecordHeaders {
       if (value == null || name.length() + value.length > MAX_BYTES || !NAME.matcher(name).matches()) {
         continue;
       }
-      if (name.equalsIgnoreCase(RecordFields.CONTENT_TYPE) && isMediaType(value)) {
+      if (name.equalsIgnoreCase(CONTENT_TYPE) && isMediaType(value)) {
         type = new String(value, US_ASCII);
-      } else if (name.startsWith(CloudEvents.STORED_PREFIX) && name.length() > CloudEvents.STORED_PREFIX.length()) {
-        add(CloudEvents.HTTP_PREFIX + name.substring(CloudEvents.STORED_PREFIX.length()), CloudEvents.encode(value));
+      } else if (name.startsWith(STORED_EVENT_PREFIX) && name.length() > STORED_EVENT_PREFIX.length()) {
+        add(EVENT_PREFIX + name.substring(STORED_EVENT_PREFIX.length()), percentEncoded(value));
       } else if (isPrintable(value)) {
-        others.add(Map.entry(RecordFields.HEADER_PREFIX + name, new String(value, US_ASCII)));
+        others.add(Map.entry(HEADER_PREFIX + name, new String(value, US_ASCII)));
       }
     }
     others.forEach(header -> add(header.getKey(), header.getValue()));
@@ -64,9 +73,9 @@ public final class RawRecordHeaders {
 
   private void addKey(byte[] key) {
     if (isPrintable(key)) {
-      add(RecordFields.KEY, new String(key, US_ASCII));
+      add(KEY, new String(key, US_ASCII));
     } else {
-      add(RecordFields.KEY_BASE64, Base64.getEncoder().encodeToString(key));
+      add(KEY_BASE64, Base64.getEncoder().encodeToString(key));
     }
   }
 
@@ -76,6 +85,19 @@ public final class RawRecordHeaders {
       remaining -= bytes;
       lines.add(Map.entry(name, value));
     }
+  }
+
+  /** Percent-encodes spaces, double quotes, percent signs and all bytes that are not printable ASCII. */
+  private static String percentEncoded(byte[] value) {
+    StringBuilder out = new StringBuilder(value.length);
+    for (byte b : value) {
+      if (b > ' ' && b <= '~' && b != '"' && b != '%') {
+        out.append((char) b);
+      } else {
+        out.append('%').append(HEX.toHexDigits(b));
+      }
+    }
+    return out.toString();
   }
 
   private static boolean isMediaType(byte[] value) {
@@ -99,8 +121,7 @@ public final class RawRecordHeaders {
   }
 
   /** Returns the names and values of the HTTP headers. A name can occur several times. */
-  public
-      List<Map.Entry<String, String>> lines() {
+  public List<Map.Entry<String, String>> lines() {
     return lines;
   }
 }

@@ -1,0 +1,18 @@
+package io.ottla.broker.http.api.records.produce;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+
+/** Reads the fields that the body of an atomic write has in addition to those of a produce request. */
+public interface AtomicFields {
+  /** Reads the value of the current record's field {@code topic}. */
+  void readTopic(JsonParser json) throws IOException;
+
+  /** Ends the current record, and returns the delay rules of its topic. */
+  RecordDelays endRecord();
+
+  /** Reads the value of the field {@code commit}. */
+  void readCommit(JsonParser json) throws IOException;
+
+  boolean hasCommit();
+}
