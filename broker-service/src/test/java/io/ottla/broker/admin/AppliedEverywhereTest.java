@@ -15,19 +15,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A change is acknowledged when every broker in service has it. */
+/** A metadata change is acknowledged only after every active broker has applied it. */
 class AppliedEverywhereTest {
   private final MetadataLog log = MetadataLog.withBrokers(3);
-  private final Set<Integer> behind = new HashSet<>();
-  private final List<Integer> asked = new ArrayList<>();
+  private final Set<Integer> lagging = new HashSet<>();
+  private final List<Integer> queried = new ArrayList<>();
   private final List<Long> pausedAtMs = new ArrayList<>();
   private long nowMs;
-  private final AppliedEverywhere applied = new AppliedEverywhere(new View(), this::ask, () -> nowMs);
+  private final AppliedEverywhere applied = new AppliedEverywhere(new View(), this::query, () -> nowMs);
 
-  private CompletableFuture<Boolean> ask(Endpoint at, long index, long maxWaitMs) {
+  private CompletableFuture<Boolean> query(Endpoint at, long index, long maxWaitMs) {
     int broker = at.port() - 9_000;
-    asked.add(broker);
-    if (behind.contains(broker)) {
+    queried.add(broker);
+    if (lagging.contains(broker)) {
       nowMs += maxWaitMs;
       return CompletableFuture.completedFuture(false);
     }
@@ -35,30 +35,30 @@ class AppliedEverywhereTest {
   }
 
   @Test
-  void everyOtherBrokerIsAskedOnce() {
+  void everyOtherBrokerIsQueriedOnce() {
     applied.await(log.end());
-    assertThat(asked).containsExactlyInAnyOrder(2, 3);
+    assertThat(queried).containsExactlyInAnyOrder(2, 3);
   }
 
   @Test
-  void whoDoesNotAnswerIsWaitedForUntilItIsFenced() {
-    behind.add(3);
+  void theWaitForALaggingBrokerEndsWhenItIsFenced() {
+    lagging.add(3);
     fenceAfter(2_000);
     applied.await(log.end());
     assertThat(nowMs).isEqualTo(2_000);
-    assertThat(asked).containsOnlyOnce(2);
+    assertThat(queried).containsOnlyOnce(2);
   }
 
   @Test
   void theWaitIsBounded() {
-    behind.add(3);
+    lagging.add(3);
     applied.await(log.end());
     assertThat(nowMs).isBetween(5_000L, 6_000L);
   }
 
   @Test
   void aPauseFollowsEachUnsuccessfulRetry() {
-    behind.add(3);
+    lagging.add(3);
     fenceAfter(2_000);
     applied.await(log.end());
     assertThat(pausedAtMs).containsExactly(1_000L, 1_500L, 2_000L);

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * How a broker carries administration to the controllers: topics under an id of its own choice, large changes in
- * several requests, and honest about what it does not know.
+ * Tests how a broker forwards admin requests to the controllers. The broker chooses the id of a new topic, splits large
+ * changes into several requests, and reports an outcome that it cannot determine as unknown.
  */
 class ControllerAdminGatewayTest {
   private static final CreateTopicRequest ORDERS = new CreateTopicRequest("orders", 1, 1, null, Map.of(), false);
@@ -62,7 +62,7 @@ class ControllerAdminGatewayTest {
       new SecureRandomSource(), null);
 
   @Test
-  void everyCreationHasAnIdOfItsOwnAndSaysWhenItWasChosen() {
+  void everyCreationHasAUniqueIdAndTheMetadataIndexAtWhichItWasChosen() {
     controllers.creation(ControllerAdminGatewayTest::created);
     gateway.administer(ORDERS);
     gateway.administer(ORDERS);
@@ -72,13 +72,13 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void aMereCheckNeedsNoId() {
+  void aValidateOnlyRequestHasNoId() {
     controllers.creation(ControllerAdminGatewayTest::created);
     gateway.administer(new CreateTopicRequest("orders", 1, 1, null, Map.of(), true));
     assertThat(controllers.creations().getFirst().topicId()).isNull();
   }
 
-  /** M2: refused, so nothing was done, and a fresh id chosen from newer metadata is as good as the first. */
+  /** M2: the rejected request had no effect, so the broker can retry with a new id chosen from newer metadata. */
   @Test
   void aStaleIdIsReplacedOnceTheMetadataIsNewer() {
     long first = log.end();
@@ -96,7 +96,7 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void aStaleIdWithoutNewerMetadataIsHandedOn() {
+  void aStaleIdErrorIsReturnedIfThereIsNoNewerMetadata() {
     controllers.creation(request -> {
       throw new OttlaException(ErrorCode.STALE_TOPIC_ID, "choose another");
     });
@@ -104,7 +104,7 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void anUnknownOutcomeIsKnownWhenTheTopicIsThere() {
+  void aCreationWithAnUnknownOutcomeSucceedsIfTheTopicExists() {
     controllers.creation(request -> {
       topic(Objects.requireNonNull(request.topicId()), request.name());
       throw new OttlaException(ErrorCode.INDETERMINATE, "lost");
@@ -115,7 +115,7 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void anotherTopicOfThatNameProvesNothing() {
+  void anotherTopicWithTheSameNameLeavesTheOutcomeUnknown() {
     controllers.creation(request -> {
       topic(new UUID(9, 9), request.name());
       throw new OttlaException(ErrorCode.INDETERMINATE, "lost");
@@ -124,7 +124,7 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void refusalsAreHandedOn() {
+  void aRejectionIsReturnedWithoutARetry() {
     controllers.creation(request -> {
       throw new OttlaException(ErrorCode.TOPIC_EXISTS, "no");
     });
@@ -133,10 +133,10 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void itWaitsUntilThisBrokerSeesTheChange() {
+  void aRequestWaitsUntilThisBrokerHasAppliedTheChange() {
     var alteration = new AlterTopicConfigsRequest("t", List.of(), false);
     var decommission = new DecommissionBrokerRequest(1, false);
-    controllers.answer = request -> request instanceof AlterTopicConfigsRequest
+    controllers.handler = request -> request instanceof AlterTopicConfigsRequest
         ? new AlterTopicConfigsResponse(11)
         : new DecommissionBrokerResponse(0, 12);
     gateway.administer(alteration);
@@ -146,9 +146,9 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void electionsAreAskedForUntilThereAreNoMore() {
+  void electionsAreRequestedUntilNoneRemain() {
     Failure failure = new Failure("t", 9, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, "away");
-    controllers.answer = _ -> controllers.requests.size() == 1
+    controllers.handler = _ -> controllers.requests.size() == 1
         ? new ElectLeadersResponse(List.of(new Elected("t", 0, 1, false)), List.of(), true, 3)
         : new ElectLeadersResponse(List.of(new Elected("t", 1, 2, false)), List.of(failure), false, 4);
     ElectLeadersResponse all = gateway
@@ -160,8 +160,8 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void movesThatDidNotFitAreSentAgainAndAnswersKeepTheirPlaces() {
-    controllers.answer = request -> reassigned(request, 2);
+  void reassignmentsThatDidNotFitAreRetriedAndResultsKeepTheirOrder() {
+    controllers.handler = request -> reassigned(request, 2);
     ReassignPartitionsResponse response = gateway.administer(new ReassignPartitionsRequest(List.of(
         new Target("t", 0, List.of(1)), new Target("gone", 1, List.of(1)), new Target("t", 2, List.of(1)),
         new Target("t", 3, List.of(1)), new Target("gone", 4, List.of(1)))));
@@ -172,19 +172,19 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
-  void movesThatNeverFitAreHandedBack() {
-    controllers.answer = request -> reassigned(request, 0);
+  void reassignmentsThatNeverFitFailAsBusy() {
+    controllers.handler = request -> reassigned(request, 0);
     assertThat(gateway.administer(new ReassignPartitionsRequest(List.of(new Target("t", 0, List.of(1)))))
         .answers()).extracting(PartitionResult::error).containsExactly(ErrorCode.BUSY);
   }
 
   @Test
-  void aGrowthOfUnknownOutcomeIsKnownWhenThePartitionsAreThere() {
+  void addingPartitionsWithAnUnknownOutcomeSucceedsIfThePartitionsExist() {
     log.create("t", 3, 1, 2);
-    controllers.refuse(ErrorCode.INDETERMINATE);
+    controllers.reject(ErrorCode.INDETERMINATE);
     gateway.administer(new CreatePartitionsRequest("t", 3, false));
     assertThat(failure(new CreatePartitionsRequest("t", 4, false))).isEqualTo(ErrorCode.INDETERMINATE);
-    controllers.refuse(ErrorCode.INVALID_PARTITIONS);
+    controllers.reject(ErrorCode.INVALID_PARTITIONS);
     assertThat(failure(new CreatePartitionsRequest("t", 3, false))).as("a refusal stays one")
         .isEqualTo(ErrorCode.INVALID_PARTITIONS);
   }
@@ -209,30 +209,30 @@ class ControllerAdminGatewayTest {
         PartitionState.created(List.of(1), List.of(1), List.of(PartitionState.UNASSIGNED_DIRECTORY))));
   }
 
-  /** Topics called "gone" are unknown; of the others only so many fit one entry. */
+  /** Rejects the topic "gone" as unknown. Only {@code fits} of the other targets fit into one log entry. */
   private static ReassignPartitionsResponse reassigned(AdminRequest<?> request, int fits) {
-    List<PartitionResult> answers = new ArrayList<>();
+    List<PartitionResult> results = new ArrayList<>();
     int taken = 0;
     for (Target target : ((ReassignPartitionsRequest) request).targets()) {
       ErrorCode error = target.topic().equals("gone") ? ErrorCode.UNKNOWN_TOPIC : taken++ < fits ? null
           : ErrorCode.BUSY;
-      answers.add(new PartitionResult(target.topic(), target.partition(), error, null));
+      results.add(new PartitionResult(target.topic(), target.partition(), error, null));
     }
-    return new ReassignPartitionsResponse(answers, 1);
+    return new ReassignPartitionsResponse(results, 1);
   }
 
   private static final class FakeControllers implements ControllerCalls {
     private final List<AdminRequest<?>> requests = new ArrayList<>();
-    private Function<AdminRequest<?>, AdminResponse> answer = _ -> {
+    private Function<AdminRequest<?>, AdminResponse> handler = _ -> {
       throw new AssertionError("not asked for");
     };
 
     void creation(Function<CreateTopicRequest, CreateTopicResponse> creation) {
-      answer = request -> creation.apply((CreateTopicRequest) request);
+      handler = request -> creation.apply((CreateTopicRequest) request);
     }
 
-    void refuse(ErrorCode code) {
-      answer = _ -> {
+    void reject(ErrorCode code) {
+      handler = _ -> {
         throw new OttlaException(code, "no");
       };
     }
@@ -242,10 +242,10 @@ class ControllerAdminGatewayTest {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // each test answers what it asks for
+    @SuppressWarnings("unchecked") // each test supplies the response type of its request
     public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
       requests.add(request);
-      return (R) answer.apply(request);
+      return (R) handler.apply(request);
     }
 
     @Override

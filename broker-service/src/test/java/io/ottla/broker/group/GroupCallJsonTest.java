@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Calls to coordinators, and answers, as brokers of different versions exchange them. */
+/** The JSON of coordinator requests and responses, which brokers of different versions exchange. */
 class GroupCallJsonTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final TopicPartition ORDERS = new TopicPartition("orders", 1);
@@ -73,49 +73,49 @@ class GroupCallJsonTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void aCallArrivesAsItWasSent(GroupCall<?> call) throws Exception {
+  void aRequestSurvivesARoundTrip(GroupCall<?> call) throws Exception {
     assertThat(GroupCallJson.readCall(sent(GroupCallJson.write(call)))).isEqualTo(call);
   }
 
-  private static <A> void arrives(GroupCall<A> call, A answer) throws Exception {
-    assertThat(GroupCallJson.readResponse(call, sent(GroupCallJson.write(answer)))).isEqualTo(answer);
-    assertThat(sent(GroupCallJson.writeLarge(answer, HeldMemory.unlimited())))
-        .isEqualTo(sent(GroupCallJson.write(answer)));
+  private static <A> void assertRoundTrip(GroupCall<A> call, A response) throws Exception {
+    assertThat(GroupCallJson.readResponse(call, sent(GroupCallJson.write(response)))).isEqualTo(response);
+    assertThat(sent(GroupCallJson.writeLarge(response, HeldMemory.unlimited())))
+        .isEqualTo(sent(GroupCallJson.write(response)));
   }
 
   @Test
-  void anAnswerArrivesAsItWasGiven() throws Exception {
-    arrives(new GroupCall.AwaitAssignment("g", "m", 5), ASSIGNMENT);
-    arrives(new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5, null), new Poll(1L << 40, ASSIGNMENT));
-    arrives(new GroupCall.DeleteMember("g", "m"), true);
-    arrives(new GroupCall.Deliver("g", "m", 1, List.of()), new TreeSet<>(List.of(ID)));
-    arrives(new GroupCall.Committed("g"), List.of(new OffsetCommit(ORDERS, AT, "note")));
+  void aResponseSurvivesARoundTrip() throws Exception {
+    assertRoundTrip(new GroupCall.AwaitAssignment("g", "m", 5), ASSIGNMENT);
+    assertRoundTrip(new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5, null), new Poll(1L << 40, ASSIGNMENT));
+    assertRoundTrip(new GroupCall.DeleteMember("g", "m"), true);
+    assertRoundTrip(new GroupCall.Deliver("g", "m", 1, List.of()), new TreeSet<>(List.of(ID)));
+    assertRoundTrip(new GroupCall.Committed("g"), List.of(new OffsetCommit(ORDERS, AT, "note")));
     MemberDescription member = new MemberDescription("m", 9, false, SETTINGS, new Subscription.Pattern("a.*"),
         List.of(ORDERS), 12);
     GroupDescription group = new GroupDescription("g", GroupDescription.State.RECONCILING, List.of(member));
-    arrives(new GroupCall.DescribeMember("g", "m"), member);
-    arrives(new GroupCall.DescribeGroup("g"), group);
-    arrives(new GroupCall.ListGroups(List.of(1)), List.of(group.summary()));
+    assertRoundTrip(new GroupCall.DescribeMember("g", "m"), member);
+    assertRoundTrip(new GroupCall.DescribeGroup("g"), group);
+    assertRoundTrip(new GroupCall.ListGroups(List.of(1)), List.of(group.summary()));
   }
 
   @Test
-  void theDescriptionOfKafkaMembersArrivesAndIsOptional() throws Exception {
+  void theDescriptionOfKafkaMembersSurvivesARoundTripAndIsOptional() throws Exception {
     GroupCall.DescribeGroup call = new GroupCall.DescribeGroup("g");
     GroupDescription group = new GroupDescription("g", GroupDescription.State.STABLE,
         List.of(new MemberDescription("m", 9, false, SETTINGS, new Subscription.Names(new TreeSet<>()), List.of(ORDERS),
             12, new MemberClient("app", "/10.0.0.1", "one", null))),
         new GroupDescription.Protocol(GroupDescription.Phase.STABLE, "connect", "sessioned", false));
 
-    arrives(call, group);
-    arrives(new GroupCall.ListGroups(List.of(1)), List.of(group.summary()));
+    assertRoundTrip(call, group);
+    assertRoundTrip(new GroupCall.ListGroups(List.of(1)), List.of(group.summary()));
     assertThat(GroupCallJson.readResponse(call, MAPPER.readTree("{\"group\":\"g\",\"state\":\"EMPTY\","
         + "\"members\":[]}")))
         .isEqualTo(new GroupDescription("g", GroupDescription.State.EMPTY, List.of()));
   }
 
-  /** Other versions read these names. */
+  /** Brokers of other versions depend on these names. */
   @Test
-  void namesStayAsTheyAre() {
+  void jsonNamesDoNotChange() {
     assertThat(GroupCallJson.write(new GroupCall.Subscribe("g", "m", new Subscription.Pattern("a.*")))).hasToString(
         "{\"call\":\"subscribe\",\"group\":\"g\",\"member\":\"m\",\"subscription\":{\"to\":\"pattern\","
             + "\"pattern\":\"a.*\"}}");

@@ -51,8 +51,8 @@ class GroupMetricsTest {
         }
       }, fake(RecordGateway.class, (_, _, _) -> Map.of(0, new PartitionOffsets(20, 100))));
 
-  private static <T> T fake(Class<T> type, InvocationHandler answers) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+  private static <T> T fake(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   private static MetadataRecord partition(UUID topic, int number) {
@@ -66,7 +66,7 @@ class GroupMetricsTest {
   }
 
   @Test
-  void theLagIsWhatIsNotCommittedOfPartitionsWhoseEndIsKnown() {
+  void theLagCountsUncommittedRecordsInPartitionsWithAKnownEndOffset() {
     commit("billing", 0, 30);
     commit("billing", 1, 5);
     metrics.refresh();

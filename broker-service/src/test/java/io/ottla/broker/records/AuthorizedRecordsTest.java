@@ -164,7 +164,7 @@ class AuthorizedRecordsTest {
   }
 
   @Test
-  void aProduceIsChargedEvenIfTheAdapterDoesNotAskForAdmission() {
+  void aProduceIsChargedEvenIfTheAdapterDoesNotRequestAdmission() {
     transport.requestBytes = 5_000;
     records(request()).produce(PRODUCE, HeldMemory.unlimited());
     fails(ErrorCode.THROTTLED, () -> records(request()).produce(PRODUCE, HeldMemory.unlimited()));

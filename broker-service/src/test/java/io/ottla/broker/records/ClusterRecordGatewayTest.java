@@ -66,7 +66,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Placement, joining, routing and retrying, against partition logs in memory. */
+/** Tests partitioning, batching, routing and retries against in-memory partition logs. */
 class ClusterRecordGatewayTest {
   private static final UUID TOPIC = new UUID(1, 1);
   private static final int SELF = 101;
@@ -83,13 +83,13 @@ class ClusterRecordGatewayTest {
     return peer;
   }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, EventLoop.NONE);
   private final AtomicLong producerIds = new AtomicLong(1_000);
-  private volatile boolean idsGone;
+  private volatile boolean idsUnavailable;
   private ClusterRecordGateway stopping = gateway;
 
-  /** Partition 0 is led here, partition 1 by the peer, partition 2 by nobody. */
+  /** This broker leads partition 0, and the peer leads partition 1. Partition 2 does not exist. */
   private static final class View implements BrokerView {
     private final ConcurrentLinkedQueue<Duration> waits = new ConcurrentLinkedQueue<>();
-    /** Happens once, while somebody waits for newer metadata. */
+    /** Runs once, when a request waits for newer metadata. */
     private @Nullable Runnable onWait;
     private volatile MetadataImage image = image(SELF, PEER);
 
@@ -148,15 +148,15 @@ class ClusterRecordGatewayTest {
   }
 
   private OptionalLong nextProducerId() {
-    return idsGone ? OptionalLong.empty() : OptionalLong.of(producerIds.getAndIncrement());
+    return idsUnavailable ? OptionalLong.empty() : OptionalLong.of(producerIds.getAndIncrement());
   }
 
-  /** What a leader knows of producers of partition 0. */
-  private static ProducerStates known(FakePartitions leader) {
+  /** Returns a leader's producer state for partition 0. */
+  private static ProducerStates producerStates(FakePartitions leader) {
     return leader.producers.getOrDefault(new TopicIdPartition(TOPIC, 0), ProducerStates.EMPTY);
   }
 
-  /** Partition 1 is led here from now on, at the next leader epoch. */
+  /** Makes this broker the leader of partition 1, with the next leader epoch. */
   private void moveToSelf() {
     view.image = MetadataDelta.apply(view.image, view.image.index() + 1, 1,
         List.of(new MetadataRecord.PartitionChange(TOPIC, 1, null, List.of(SELF, PEER), null, null, null, null, SELF,
@@ -183,7 +183,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void recordsGoWhereTheyAskAndResultsKeepTheRequestsOrder() {
+  void recordsGoToTheirRequestedPartitionsAndResultsKeepTheRequestsOrder() {
     List<RecordResult> results = produce(1000, record(1, null, "a"), record(0, null, "b"), record(7, null, "c"),
         record(1, null, "d"));
     assertThat(results.get(0)).isEqualTo(new RecordResult.Written(1, 0, 1_000_000L));
@@ -195,9 +195,9 @@ class ClusterRecordGatewayTest {
     assertThat(values(local, 0)).containsExactly("b");
   }
 
-  /** P44: it is refused for certain, and at once; room does not come back while somebody waits. */
+  /** P44: the write is rejected immediately, because waiting does not free disk space. */
   @Test
-  void aFullDiskIsToldAtOnce() {
+  void aFullDiskIsReportedImmediately() {
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.STORAGE_FULL, "no room"));
     assertThat(produce(1000, record(0, null, "a"))).singleElement().isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.STORAGE_FULL));
@@ -205,7 +205,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void batchesAreCompressedAsTheTopicAsks() {
+  void batchesUseTheTopicsCompressionType() {
     String value = "to be stored small ".repeat(50);
     produce(1000, record(0, null, value));
     view.image = MetadataDelta.apply(view.image, view.image.index() + 1, 1, List.of(
@@ -216,7 +216,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aCompactedTopicTakesNoRecordWithoutAKey() {
+  void aCompactedTopicRejectsARecordWithoutAKey() {
     view.image = MetadataDelta.apply(view.image, view.image.index() + 1, 1, List.of(
         new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), TopicConfigs.CLEANUP_POLICY,
             "delete,compact")));
@@ -233,7 +233,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aPageOfBatchesEndsWhereTheNextBegins() {
+  void aPageOfBatchesEndsWhereTheNextStarts() {
     produce(1000, record(1, null, "a"), record(1, null, "b"), record(1, null, "c"), record(1, null, "d"));
 
     BatchPage page = batches(1, 1, 2, 0);
@@ -243,7 +243,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aReaderOfBatchesStaysWhereNothingIsAndGetsPastWhatCompactionEmptied() {
+  void aBatchReadSkipsCompactedOffsetsAndKeepsItsPositionAtTheLogEnd() {
     local.vacantBelow = 5;
 
     assertThat(batches(0, 2, 1, 0).nextOffset()).isEqualTo(4);
@@ -254,7 +254,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aReadGoesOnBehindBatchesThatCompactionEmptied() {
+  void aReadContinuesAfterBatchesThatCompactionEmptied() {
     produce(1000, record(0, null, "a"));
     local.vacantBelow = 5;
     ReadResult result =
@@ -264,7 +264,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void keysDecideAsInTheField() {
+  void keysArePartitionedWithMurmur2() {
     for (String key : List.of("user-1", "user-2", "user-3", "user-4")) {
       int expected = Murmur2.partition(key.getBytes(StandardCharsets.UTF_8), 2);
       assertThat(produce(1000, record(null, key, key)).getFirst()).isInstanceOfSatisfying(RecordResult.Written.class,
@@ -283,7 +283,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void anUnknownTopicIsRefusedAsAWhole() {
+  void anUnknownTopicRejectsTheWholeRequest() {
     assertThatThrownBy(
         () -> gateway.produce(new ProduceCommand("nope", List.of(record(null, null, "x")), Acks.ALL, 1000),
             HeldMemory.unlimited()))
@@ -291,16 +291,16 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void whatCertainlyHadNoEffectIsTriedAgain() {
+  void aRetriableRejectionIsRetried() {
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "moved"));
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_ENOUGH_REPLICAS, "isr"));
     assertThat(produce(5000, record(0, null, "a")).getFirst()).isInstanceOf(RecordResult.Written.class);
     assertThat(values(local, 0)).containsExactly("a");
   }
 
-  /** A new leader reads of its role in the same metadata as this broker, only a moment later. */
+  /** A new leader learns its role from the same metadata as this broker, but slightly later. */
   @Test
-  void aLeaderThatDoesNotKnowItYetIsAskedAgainAfterAMoment() {
+  void aLeaderWithStaleMetadataIsRetriedAfterAShortBackoff() {
     for (int i = 0; i < 6; i++) {
       local.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "not yet"));
     }
@@ -308,21 +308,21 @@ class ClusterRecordGatewayTest {
     assertThat(view.waits).extracting(Duration::toMillis).containsExactly(5L, 10L, 20L, 40L, 50L, 50L);
   }
 
-  /** P39: without an id nobody could tell a repetition from new records. */
+  /** P39: without a producer id, the leader cannot distinguish a retry from new records. */
   @Test
-  void withoutAProducerIdAnUnknownOutcomeIsNeverTriedAgain() {
-    idsGone = true;
+  void withoutAProducerIdAnUnknownOutcomeIsNeverRetried() {
+    idsUnavailable = true;
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "leadership lost"));
     assertThat(produce(5000, record(0, null, "a")).getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
     assertThat(values(local, 0)).isEmpty();
   }
 
-  /** P9, P37: each time the batch is in the log, and only the answer is not there. */
+  /** P9, P37: in each case the batch is in the log, and only the response is lost. */
   @ParameterizedTest
   @EnumSource(value = ErrorCode.class, names = {"INDETERMINATE", "REQUEST_TIMED_OUT",
       "NOT_ENOUGH_REPLICAS_AFTER_APPEND", "STORAGE_ERROR"})
-  void aBatchWhoseOutcomeIsUnknownIsSentAgainAndWrittenOnce(ErrorCode code) {
+  void aBatchWhoseOutcomeIsUnknownIsRetriedAndWrittenOnce(ErrorCode code) {
     for (int i = 0; i < 3; i++) {
       local.lostAnswers.add(new AppendOutcome.Failed(code, "who knows"));
       assertThat(produce(5000, record(0, null, "a" + i)).getFirst())
@@ -348,7 +348,7 @@ class ClusterRecordGatewayTest {
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
   }
 
-  /** F27: the old leader has written it and handed it on before it died; the new one knows. */
+  /** F27: the old leader replicated the batch before it failed, so the new leader detects the duplicate. */
   @Test
   void aLeaderChangeInMidProduceIsInvisible() {
     assertThat(produce(5000, record(1, null, "before")).getFirst()).isInstanceOf(RecordResult.Written.class);
@@ -363,9 +363,9 @@ class ClusterRecordGatewayTest {
         .isEqualTo(new RecordResult.Written(1, 2, 1_000_000L));
   }
 
-  /** The same, but what the old leader wrote was never handed on. */
+  /** As in the previous test, but the old leader never replicated the batch. */
   @Test
-  void aBatchThatDiedWithItsLeaderIsWrittenByTheNext() {
+  void aBatchThatWasLostWithItsLeaderIsWrittenByTheNextLeader() {
     local.follow(peer);
     peer.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
     view.onWait = this::moveToSelf;
@@ -373,9 +373,9 @@ class ClusterRecordGatewayTest {
     assertThat(values(local, 1)).containsExactly("a");
   }
 
-  /** F10: a leader that stands still does not answer, not even that it is none any more. */
+  /** F10: a stalled leader sends no response, not even to report that it has lost the leadership. */
   @Test
-  void aLeaderThatStandsStillIsNotWaitedForOnceThereIsAnother() throws Exception {
+  void theWaitForAStalledLeaderEndsWhenANewLeaderIsElected() throws Exception {
     peer.silent = true;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<List<RecordResult>> under = threads.submit(() -> produce(60_000, record(1, null, "a")));
@@ -390,18 +390,18 @@ class ClusterRecordGatewayTest {
     assertThat(values(local, 1)).containsExactly("a");
   }
 
-  /** A later refusal says nothing about the attempt before it. */
+  /** The rejection of a retry does not reveal the outcome of the earlier attempt. */
   @Test
-  void onceUnknownARefusalDoesNotMakeItCertain() {
+  void anUnknownOutcomeStaysUnknownIfTheRetryIsRejected() {
     local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
     view.onWait = () -> local.down = true;
     assertThat(produce(150, record(0, null, "a")).getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
   }
 
-  /** No gap may be left behind that would block whoever comes next; and what was given up cannot come after it. */
+  /** An abandoned batch must leave no sequence gap that blocks later batches, and must not be written after them. */
   @Test
-  void theLaneGoesOnBehindABatchThatWasGivenUp() {
+  void theLaneContinuesAfterAnAbandonedBatch() {
     produce(5000, record(0, null, "a"));
     local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INTERNAL, "a bug"));
     assertThat(produce(5000, record(0, null, "b")).getFirst()).isInstanceOf(RecordResult.Failed.class);
@@ -409,7 +409,7 @@ class ClusterRecordGatewayTest {
     assertThat(produce(5000, record(0, null, "c")).getFirst()).isInstanceOf(RecordResult.Failed.class);
     assertThat(produce(5000, record(0, null, "d")).getFirst()).isEqualTo(new RecordResult.Written(0, 2, 1_000_000L));
     assertThat(values(local, 0)).containsExactly("a", "b", "d");
-    assertThat(known(local).entries()).hasEntrySatisfying(1_000L,
+    assertThat(producerStates(local).entries()).hasEntrySatisfying(1_000L,
         lane -> assertThat(lane.epoch()).as("one epoch for each batch given up").isEqualTo((short) 2));
   }
 
@@ -419,7 +419,7 @@ class ClusterRecordGatewayTest {
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
     local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
     assertThat(produce(5000, record(0, null, "b")).getFirst()).isEqualTo(new RecordResult.Written(0, 1, 1_000_000L));
-    assertThat(known(local).entries()).containsOnlyKeys(1_000L, 1_004L);
+    assertThat(producerStates(local).entries()).containsOnlyKeys(1_000L, 1_004L);
   }
 
   @Test
@@ -431,11 +431,11 @@ class ClusterRecordGatewayTest {
     assertThat(values(local, 0)).containsExactly("a");
   }
 
-  /** An unclean election may have taken what this producer wrote before. */
+  /** An unclean election may have removed this producer's earlier batches. */
   @Test
-  void aLeaderThatHasForgottenIsToldAnew() {
+  void aProducerContinuesAfterTheLeaderHasLostItsLatestState() {
     produce(5000, record(0, null, "a"));
-    ProducerStates early = known(local);
+    ProducerStates early = producerStates(local);
     produce(5000, record(0, null, "b"));
     local.producers.put(new TopicIdPartition(TOPIC, 0), early);
     assertThat(produce(5000, record(0, null, "c")).getFirst()).isEqualTo(new RecordResult.Written(0, 2, 1_000_000L));
@@ -443,7 +443,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void whoDoesNotWaitForAllReplicasIsNotSentTwice() {
+  void aBatchWithLeaderAcksIsNotRetriedAfterAnUnknownOutcome() {
     local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
     RecordResult result = gateway
         .produce(new ProduceCommand("orders", List.of(record(0, null, "a")), Acks.LEADER, 5_000),
@@ -451,12 +451,12 @@ class ClusterRecordGatewayTest {
         .getFirst();
     assertThat(result).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
-    assertThat(known(local).entries()).isEmpty();
+    assertThat(producerStates(local).entries()).isEmpty();
   }
 
   /**
-   * Answers are lost, refused and delayed at random, and the leadership moves; still each record is there once, in
-   * order of its thread.
+   * Requests are rejected, responses are lost or delayed at random, and the leader changes. Each record must still be
+   * written once, in the order in which its thread sent it.
    */
   @Test
   void underRandomFailuresEveryRecordIsWrittenOnce() throws Exception {
@@ -488,7 +488,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aNewLeaderIsFoundWhenTheImageMoves() {
+  void aNewLeaderIsFoundWhenTheMetadataChanges() {
     peer.down = true;
     CompletableFuture.runAsync(() -> view.image = View.image(SELF, SELF));
     assertThat(produce(5000, record(1, null, "a")).getFirst()).isInstanceOf(RecordResult.Written.class);
@@ -496,7 +496,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void requestsThatArriveWhileBatchesAreUnderWayShareTheNext() throws Exception {
+  void requestsThatArriveWhileBatchesAreInFlightShareTheNextBatch() throws Exception {
     local.hold = true;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<List<RecordResult>>> first = new ArrayList<>();
@@ -560,9 +560,9 @@ class ClusterRecordGatewayTest {
         Set.of(), Set.of(alice, bob), Set.of(alice), Set.of(bob));
   }
 
-  /** Else one who has lost the right since would keep the others from learning that their records are written. */
+  /** Otherwise, a caller whose ACL has since been removed would keep the others from learning their outcome. */
   @Test
-  void whatMayBeWrittenForSeveralIsSentAgainInNobodysName() throws Exception {
+  void aSharedBatchWithAnUnknownOutcomeIsRetriedWithoutItsCallers() throws Exception {
     Caller alice = Caller.user("alice", "10.0.0.1");
     Caller bob = Caller.user("bob", "10.0.0.1");
     peer.hold = true;
@@ -586,7 +586,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void whatMayBeWrittenForOneIsSentAgainInItsName() {
+  void oneCallersBatchWithAnUnknownOutcomeIsRetriedAsThatCaller() {
     Caller alice = Caller.user("alice", "10.0.0.1");
     peer.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "not yet"));
     peer.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
@@ -596,7 +596,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aRequestThatNeverLeftTheLaneSaysSo() throws Exception {
+  void aRequestThatTimesOutBeforeItIsSentIsRejected() throws Exception {
     local.hold = true;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<List<RecordResult>> a = threads.submit(() -> produce(10_000, record(0, null, "a")));
@@ -614,7 +614,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void everyRequestIsAnsweredOnceUnderContention() throws Exception {
+  void everyRequestGetsOneResponseUnderContention() throws Exception {
     Map<Long, String> byOffset = new TreeMap<>();
     ConcurrentLinkedQueue<RecordResult> all = new ConcurrentLinkedQueue<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -642,7 +642,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void tooLargeAndTooFarAheadAreRefusedAlone() {
+  void anOversizedRecordAndAFutureTimestampAreRejectedIndividually() {
     ProducerRecord huge = new ProducerRecord(0, null, null, new byte[1_100_000], List.of());
     ProducerRecord future = new ProducerRecord(0, 1_000_000L + 3_600_001, null, new byte[1], List.of());
     List<RecordResult> results = produce(1000, huge, future, record(0, null, "fine"));
@@ -665,9 +665,9 @@ class ClusterRecordGatewayTest {
         .extracting(result -> ((RecordResult.Written) result).offset()).containsExactly(0L, 0L);
   }
 
-  /** Partition 0 is led here, partition 1 by a peer; neither clock is this gateway's business. */
+  /** This broker leads partition 0, and a peer leads partition 1. The gateway relies on neither leader's clock. */
   @Test
-  void eachLeaderGivesItsOwnTimeAndJudgesTimesByIt() {
+  void eachLeaderAssignsAndValidatesTimestampsWithItsOwnClock() {
     long hours = 7_200_000;
     local.nowMs = 10 * hours;
     peer.nowMs = 5 * hours;
@@ -688,7 +688,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void whatNeedsAllMemoryIsBusyBesideOthersAndGoesThroughAlone() {
+  void aRequestThatNeedsAllMemoryIsRejectedAsBusyUnlessItRunsAlone() {
     List<ProducerRecord> many = IntStream.range(0, 24)
         .mapToObj(i -> new ProducerRecord(0, null, null, new byte[90_000], List.of())).toList();
     MemoryBudget budget = new MemoryBudget(500_000);
@@ -706,7 +706,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void recordsAreDeletedAtTheLeaderWhateverBecomesOfTheFirstAttempts() {
+  void deletingRecordsIsRetriedAfterARejectionAndAnUnknownOutcome() {
     TopicIdPartition partition = new TopicIdPartition(TOPIC, 1);
     peer.logs.put(partition, new ArrayList<>(List.of(new Record(0, 1, null, null, List.of()),
         new Record(1, 1, null, null, List.of()), new Record(2, 1, null, null, List.of()))));
@@ -716,23 +716,23 @@ class ClusterRecordGatewayTest {
     assertThat(gateway.deleteRecords("orders", 1, 1)).as("they are gone already").isEqualTo(2);
     assertThat(gateway.deleteRecords("orders", 1, -1)).isEqualTo(3);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 4))
-        .matches(refusal -> refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE);
+        .matches(rejection -> rejection.code() == ErrorCode.OFFSET_OUT_OF_RANGE);
   }
 
   @Test
-  void aRefusalDoesNotSayWhatBecameOfAnEarlierAttemptToDelete() {
+  void theUnknownOutcomeOfADeletionStaysUnknownIfTheRetryIsRejected() {
     AppendOutcome.Failed forbidden = new AppendOutcome.Failed(ErrorCode.NOT_AUTHORIZED, "not any more");
     peer.refusals.add(forbidden);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 0))
-        .matches(refusal -> refusal.code() == ErrorCode.NOT_AUTHORIZED);
+        .matches(rejection -> rejection.code() == ErrorCode.NOT_AUTHORIZED);
     peer.refusals.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "lost"));
     peer.refusals.add(forbidden);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 0))
-        .matches(refusal -> refusal.code() == ErrorCode.INDETERMINATE);
+        .matches(rejection -> rejection.code() == ErrorCode.INDETERMINATE);
   }
 
   @Test
-  void aReadBeyondTheEndIsRefusedUnlessItMayWait() {
+  void aReadBeyondTheEndIsRejectedUnlessItMayWait() {
     assertThatThrownBy(() -> gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(5), 1000, 1, 10, 0, null),
         HeldMemory.unlimited()))
         .isInstanceOfSatisfying(OttlaException.class,
@@ -743,7 +743,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void whoWaitsForRecordsIsAnsweredWhenTheBrokerStops() {
+  void aWaitingReadReturnsWhenTheBrokerStops() {
     PartitionService parking = new PartitionService() {
       @Override
       public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, Isolation isolation,
@@ -777,7 +777,7 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aReadOfATopicThatWasMadeAgainIsRefusedAndNamesTheNewId() {
+  void aReadOfARecreatedTopicIsRejectedWithTheNewId() {
     assertThat(
         gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 0, TOPIC), HeldMemory.unlimited())
             .topicId())
@@ -792,7 +792,7 @@ class ClusterRecordGatewayTest {
   /** One thread sends for all partitions of a request. */
   @Test
   @Timeout(30)
-  void aPartitionThatWaitsHoldsUpNoLaterBatchOfAnother() throws Exception {
+  void aWaitingPartitionDoesNotBlockLaterBatchesOfAnother() throws Exception {
     local.hold = true;
     peer.hold = true;
     String large = "x".repeat(700_000);
@@ -821,19 +821,19 @@ class ClusterRecordGatewayTest {
     assertThat(values(local, 0)).isEmpty();
   }
 
-  /** No thread waits with a time limit: the sender's checks end it. */
+  /** No thread waits with a timeout; the sender's periodic checks expire the request. */
   @Test
   @Timeout(30)
-  void aLeaderThatNeverAnswersLeavesAnUnknownOutcome() {
+  void aLeaderThatNeverRespondsLeavesAnUnknownOutcome() {
     peer.silent = true;
     assertThat(produce(500, record(1, null, "a")).getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT));
   }
 
-  /** Both batches are in one turn of the sender, the one for the local log first. */
+  /** The sender handles both batches in one event-loop iteration, starting with the batch for the local log. */
   @Test
   @Timeout(30)
-  void aLocalLogThatHangsHoldsUpNoOtherPartition() throws Exception {
+  void aLocalLogThatHangsDoesNotBlockOtherPartitions() throws Exception {
     produce(5_000, record(0, null, "a"), record(1, null, "a"));
     peer.hold = true;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

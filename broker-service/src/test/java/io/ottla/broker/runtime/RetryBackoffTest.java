@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How long a call waits between its attempts. */
+/** Tests how long a request waits between its attempts. */
 final class RetryBackoffTest {
   private static final long PLENTY_MS = 30_000;
 
@@ -28,7 +28,7 @@ final class RetryBackoffTest {
     }
   });
 
-  /** Else the time it took to notice a dead leader would be waited again for a successor that is a moment late. */
+  /** Otherwise, a slightly late new leader would cost as much time again as detecting the old leader's failure. */
   @Test
   void waitsGrowAndAreShortAgainAfterNewMetadata() {
     for (int i = 0; i < 6; i++) {
@@ -52,7 +52,7 @@ final class RetryBackoffTest {
   }
 
   @Test
-  void noWaitOutlastsTheCall() {
+  void noWaitExceedsTheRequestsDeadline() {
     assertThat(backoff.await(MetadataImage.EMPTY, 3)).isTrue();
     assertThat(backoff.await(MetadataImage.EMPTY, 0)).isFalse();
     assertThat(waits).containsExactly(3L);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SchemaMetricsTest {
   @Test
-  void deletedTopicsDoNotUseUpTheSeries() {
+  void deletedTopicsDoNotExhaustTheSeriesLimit() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     Set<String> deleted = new HashSet<>();
     SchemaMetrics metrics = new SchemaMetrics(registry, topic -> !deleted.contains(topic));

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A partition of the offsets topic in memory. All is committed at once, unless a test holds the high watermark. */
+/** An in-memory partition of the offsets topic. Appends commit immediately unless a test sets the high watermark. */
 final class FakeGroupLog implements StateLog {
   final List<StateRecord> records = new ArrayList<>();
   @Nullable

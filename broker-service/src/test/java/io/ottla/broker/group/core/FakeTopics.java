@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Topics as a test wants them; every change makes new ones, as every change of the metadata does. */
+/** Immutable topic metadata for tests. Like a metadata change, every change returns a new instance. */
 record FakeTopics(SortedMap<String, Topic> byName, Map<String, Map<String, String>> byGroup) implements Topics {
   static final FakeTopics NONE = new FakeTopics(new TreeMap<>());
 

@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** I45 to I48, judged by what the consumers of a simulation are told. */
+/** Checks the invariants I45 to I48 against the responses that the simulated consumers receive. */
 final class GroupChecks {
-  /** A member works on what it got of a partition, until it says so or is silent for a session. */
+  /** A member holds a partition until it confirms that it has processed the records, or its session expires. */
   private record Claim(String member, long untilMs) {}
 
-  /** Who read last, and the newest coordinator that gave it to this member. */
+  /** The member that last read a partition, and the epoch of the newest coordinator that assigned it to that member. */
   private record Reader(String member, int leaderEpoch, long atMs) {}
 
   private final GroupSim sim;
   private final Map<TopicIdPartition, BitSet> processed = new HashMap<>();
   private final Map<TopicIdPartition, Claim> claims = new HashMap<>();
-  private final Map<TopicIdPartition, Long> floors = new HashMap<>();
+  private final Map<TopicIdPartition, Long> minCommitted = new HashMap<>();
   private final Map<TopicIdPartition, Reader> readers = new HashMap<>();
-  /** Where the group was first told to read; from there on it may miss nothing. */
-  private final Map<TopicIdPartition, Long> begins = new HashMap<>();
+  /** The group's first position in each partition. The group must process every record from that offset on. */
+  private final Map<TopicIdPartition, Long> firstPositions = new HashMap<>();
   private final Map<TopicIdPartition, Set<Long>> starts = new HashMap<>();
   private final Map<TopicIdPartition, String> committers = new HashMap<>();
   private int acceptedCommits;
@@ -40,7 +40,7 @@ final class GroupChecks {
     return refusedCommits;
   }
 
-  /** The reset policy told a consumer to begin here. */
+  /** Records an offset at which the reset policy has started a consumer. */
   void onStart(TopicIdPartition partition, long offset) {
     starts.computeIfAbsent(partition, _ -> new HashSet<>()).add(offset);
   }
@@ -49,7 +49,7 @@ final class GroupChecks {
     processed.computeIfAbsent(partition, _ -> new BitSet()).set((int) from, (int) next);
   }
 
-  /** I45, I46: a member is told what it reads, and from where. */
+  /** I45, I46: a member receives its assigned partitions and its positions in them. */
   void onAssignment(String member, Assignment assignment, long calledAtMs, GroupSim.Leadership at) {
     for (Assignment.Part part : assignment.parts()) {
       if (isClaimedByOther(part.id(), member)) {
@@ -57,18 +57,19 @@ final class GroupChecks {
       }
       Position position = part.position();
       Reader before = readers.get(part.id());
-      long floor = floors.getOrDefault(part.id(), 0L);
+      long lowest = minCommitted.getOrDefault(part.id(), 0L);
       int newest = before != null && before.member().equals(member) ? before.leaderEpoch() : 0;
       boolean isNew = newest < at.epoch();
       readers.put(part.id(), new Reader(member, Math.max(newest, at.epoch()), sim.nowMs()));
-      if (position != null && begins.putIfAbsent(part.id(), position.offset()) == null
+      if (position != null && firstPositions.putIfAbsent(part.id(), position.offset()) == null
           && !(position.offset() == 0 && sim.isNew(part.id()))
           && !starts.getOrDefault(part.id(), Set.of()).contains(position.offset())) {
         throw sim.violation("I48: " + member + " is the first in " + part.id() + " and begins at " + position.offset());
       }
-      if (isNew && position != null && position.offset() < floor && sim.topicName(part.id()).isPresent()) {
-        throw sim.violation("I46: " + member + " begins in " + part.id() + " at " + position.offset() + ", but " + floor
-            + " was committed");
+      if (isNew && position != null && position.offset() < lowest && sim.topicName(part.id()).isPresent()) {
+        throw sim
+            .violation("I46: " + member + " begins in " + part.id() + " at " + position.offset() + ", but " + lowest
+                + " was committed");
       }
       claims.put(part.id(), new Claim(member, calledAtMs + GroupSim.SESSION_MS));
       if (isNew) {
@@ -92,18 +93,18 @@ final class GroupChecks {
 
   /** I46: a Kafka consumer has fetched the offset at which it starts to read a partition. */
   void onFetchedOffset(String member, TopicIdPartition partition, long offset) {
-    begins.putIfAbsent(partition, 0L);
-    long floor = floors.getOrDefault(partition, 0L);
-    if (offset < floor) {
-      throw sim.violation("I46: " + member + " starts " + partition + " at " + offset + ", below the commit " + floor);
+    firstPositions.putIfAbsent(partition, 0L);
+    long lowest = minCommitted.getOrDefault(partition, 0L);
+    if (offset < lowest) {
+      throw sim.violation("I46: " + member + " starts " + partition + " at " + offset + ", below the commit " + lowest);
     }
   }
 
   /** I46, I47: like {@link #onCommit}, and a Kafka consumer never moves back another member's commit. */
   void onKafkaCommit(String member, TopicIdPartition partition, long offset, @Nullable Boolean accepted) {
-    long floor = floors.getOrDefault(partition, 0L);
-    if (Boolean.TRUE.equals(accepted) && offset < floor && !member.equals(committers.get(partition))) {
-      throw sim.violation("I46: " + member + " moves the commit of " + partition + " from " + floor + " to " + offset);
+    long lowest = minCommitted.getOrDefault(partition, 0L);
+    if (Boolean.TRUE.equals(accepted) && offset < lowest && !member.equals(committers.get(partition))) {
+      throw sim.violation("I46: " + member + " moves the commit of " + partition + " from " + lowest + " to " + offset);
     }
     onCommit(member, partition, offset, accepted);
   }
@@ -113,41 +114,41 @@ final class GroupChecks {
     return claim != null && !claim.member().equals(member) && claim.untilMs() >= sim.nowMs();
   }
 
-  /** Whether a member has not been silent for so long that a partition may have been taken from it. */
+  /** Returns whether the member holds the partition and its session cannot have expired yet. */
   boolean isClaimedBy(TopicIdPartition partition, String member) {
     Claim claim = claims.get(partition);
     return claim != null && claim.member().equals(member) && claim.untilMs() >= sim.nowMs();
   }
 
-  /** A call of a member by which it says that it has worked through all it got. */
-  void onWorkedThrough(String member) {
+  /** Records a request by which a member confirms that it has processed all delivered records. */
+  void onProcessed(String member) {
     claims.values().removeIf(claim -> claim.member().equals(member));
   }
 
-  /** I47: a commit was answered, or null when its fate is unknown. */
+  /** I47: records the outcome of a commit. {@code accepted} is null if the outcome is unknown. */
   void onCommit(String member, TopicIdPartition partition, long offset, @Nullable Boolean accepted) {
     if (accepted == null) {
-      floors.computeIfPresent(partition, (_, floor) -> Math.min(floor, offset));
+      minCommitted.computeIfPresent(partition, (_, lowest) -> Math.min(lowest, offset));
     } else if (accepted) {
       acceptedCommits++;
       if (isClaimedByOther(partition, member)) {
         throw sim.violation("I47: a commit of " + member + " counts for " + partition + ", on which another works");
       }
-      floors.put(partition, offset);
+      minCommitted.put(partition, offset);
       committers.put(partition, member);
     } else {
       refusedCommits++;
     }
   }
 
-  /** I48: every partition has an owner, and every record since the group's beginning was processed by some member. */
+  /** I48: every partition has an owner, and some member has processed each record from the group's first position. */
   int delivered(FakeTopics topics, long readSinceMs) {
     int records = 0;
     for (Topics.Topic topic : topics.byName().values()) {
       for (int number = 0; number < topic.partitions(); number++) {
         TopicIdPartition partition = new TopicIdPartition(topic.id(), number);
         Reader reader = readers.get(partition);
-        Long begin = begins.get(partition);
+        Long begin = firstPositions.get(partition);
         if (begin == null || reader == null || reader.atMs() < readSinceMs) {
           throw sim.violation("I48: nobody reads " + partition);
         }

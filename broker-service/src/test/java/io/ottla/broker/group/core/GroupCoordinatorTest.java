@@ -13,10 +13,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** When a coordinator answers, and what an answer waits for (G1, G2); and how much it takes in. */
+/** Tests when a coordinator serves requests, which records a response waits for (G1, G2), and the request limits. */
 class GroupCoordinatorTest extends GroupFixture {
   @Test
-  void answersOnlyWithAllThatItsPredecessorsWrote() {
+  void servesRequestsOnlyAfterAllEarlierRecordsAreReplayedAndCommitted() {
     accepted(commitForGroup(orders(0), 1));
     accepted(commitForGroup(orders(0), 2));
     GroupCoordinator next = new GroupCoordinator(2, log, SETTINGS, GroupMemory.unlimited().open());
@@ -33,7 +33,7 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void answersOnlyWhenItKnowsTheTopics() {
+  void servesRequestsOnlyWithCurrentTopicMetadata() {
     accepted(commitForGroup(orders(0), 1));
     metadataIndex--;
     failOver();
@@ -43,7 +43,7 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void everyAnswerWaitsForAllThatItRestsOn() {
+  void everyResponseWaitsForTheRecordsThatItDependsOn() {
     CoordinatorResult<?> write = commitForGroup(orders(0), 1);
     assertThat(write.appended()).isTrue();
     assertThat(write.offset()).isEqualTo(log.records.size());
@@ -51,13 +51,13 @@ class GroupCoordinatorTest extends GroupFixture {
     assertThat(read.appended()).isFalse();
     assertThat(read.offset()).isEqualTo(log.records.size());
     join("a", "orders");
-    CoordinatorResult<?> refusal = commitForGroup(orders(0), 1);
-    assertThat(refusal.appended()).isFalse();
-    assertThat(refusal.offset()).isEqualTo(log.records.size());
+    CoordinatorResult<?> rejection = commitForGroup(orders(0), 1);
+    assertThat(rejection.appended()).isFalse();
+    assertThat(rejection.offset()).isEqualTo(log.records.size());
   }
 
   @Test
-  void aRefusedAppendChangesNothing() {
+  void aRejectedAppendChangesNothing() {
     accepted(commitForGroup(orders(0), 1));
     log.failure = ErrorCode.NOT_ENOUGH_REPLICAS;
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> commitForGroup(orders(0), 2));
@@ -67,7 +67,7 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void anAppendThatMayHaveHappenedEndsIt() {
+  void anAppendWithAnUnknownOutcomeClosesTheCoordinator() {
     for (ErrorCode failure : List.of(ErrorCode.STORAGE_ERROR, ErrorCode.NOT_LEADER)) {
       log.failure = failure;
       assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> commitForGroup(orders(0), 2));
@@ -79,7 +79,7 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void aGroupHasSoManyMembers() {
+  void theNumberOfMembersInAGroupIsLimited() {
     for (int i = 0; i < SETTINGS.maxMembers(); i++) {
       create("m" + i, false);
     }
@@ -88,7 +88,7 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void whatAClientSendsIsBounded() {
+  void oversizedValuesAndInvalidPatternsAreRejected() {
     join("a", "orders");
     assertThat(refused(coordinator.offsets().commit(GROUP, "a", OptionalLong.empty(),
         List.of(new OffsetCommit(orders(1), at(7), "x".repeat(4_097))), now()))).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
@@ -99,7 +99,7 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void aGroupStaysWithItsPartition() {
+  void thePartitionOfAGroupIdDoesNotChange() {
     assertThat(StatePartition.partitionOf("orders-reader", 50)).isEqualTo(32);
   }
 }

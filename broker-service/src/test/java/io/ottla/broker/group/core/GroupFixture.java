@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * One coordinator on a log in memory, with a topic {@code orders} of four partitions, and short words for what members
- * do.
+ * One coordinator on an in-memory log, a topic {@code orders} with four partitions, and helper methods for the requests
+ * of members.
  */
 class GroupFixture {
   static final String GROUP = "g";
@@ -57,7 +57,7 @@ class GroupFixture {
     return started;
   }
 
-  /** Another broker becomes the coordinator. */
+  /** Moves the coordinator to another broker. */
   void failOver() {
     coordinator.close();
     coordinator = start();
@@ -111,7 +111,7 @@ class GroupFixture {
     accepted(coordinator.members().create(GROUP, member, new MemberSettings(autoCommit, new TreeMap<>()), now()));
   }
 
-  /** A member with auto commit that has subscribed. */
+  /** Creates a member with auto commit and subscribes it to the topics. */
   Assignment join(String member, String... subscribed) {
     create(member, true);
     return subscribe(member, names(subscribed));
@@ -125,12 +125,12 @@ class GroupFixture {
     return coordinator.polls().poll(GROUP, member, ++polls, BROKER, waitMs, null, now());
   }
 
-  /** A whole poll that delivers nothing. */
+  /** Runs a complete poll that delivers no records. */
   Assignment poll(String member) {
     return poll(member, Map.of());
   }
 
-  /** A whole poll that delivers records up to these offsets. */
+  /** Runs a complete poll that delivers records up to these offsets. */
   Assignment poll(String member, Map<TopicIdPartition, Long> upTo) {
     Poll poll = accepted(beginPoll(member, 100));
     Map<Part, Position> starts = new HashMap<>();
@@ -171,7 +171,7 @@ class GroupFixture {
     return offsets;
   }
 
-  /** Time goes on, and the coordinator notices. */
+  /** Advances the clock and ticks the coordinator. */
   void pass(long ms) {
     coordinator.tick(now());
     nowMs += ms;

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Who reads what, and how a partition goes from one member to another (G3, G4). */
+/** Tests the assignment of partitions, and their transfer from one member to another (G3, G4). */
 class GroupMembersTest extends GroupFixture {
   private static final MemberSettings PLAIN = new MemberSettings(false, new TreeMap<>());
 
   @Test
-  void aMemberAloneGetsEverythingAtOnce() {
+  void theOnlyMemberIsAssignedAllPartitionsImmediately() {
     Assignment assignment = join("a", "orders");
     assertThat(owned(assignment)).containsExactly(id(1, 0), id(1, 1), id(1, 2), id(1, 3));
     assertThat(assignment.complete()).isTrue();
@@ -38,7 +38,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void subscribingAgainGivesUpOnlyWhatIsNoLongerWanted() {
+  void aNewSubscriptionReleasesOnlyThePartitionsOfUnsubscribedTopics() {
     topicsAre(topics.with("payments", 2, 2));
     join("a", "orders", "payments");
     join("b", "orders");
@@ -48,7 +48,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void whatADeletedOrUnsubscribedMemberHadIsFree() {
+  void thePartitionsOfADeletedOrUnsubscribedMemberAreReleased() {
     join("a", "orders");
     join("b", "orders");
     subscribe("a", new Subscription.None());
@@ -60,7 +60,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void aSilentMemberLosesItsPartitionsAndComesBackWithItsNextPoll() {
+  void aMemberWhoseSessionExpiresLosesItsPartitionsAndRejoinsWithItsNextPoll() {
     join("a", "orders");
     join("b", "orders");
     pass(2_000);
@@ -73,7 +73,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void aLongPollIsNoSilence() {
+  void aLongPollKeepsTheSessionAlive() {
     join("a", "orders");
     accepted(beginPoll("a", 30_000));
     pass(9_000);
@@ -81,7 +81,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void aMemberThatStaysSilentIsRemoved() {
+  void aMemberThatStaysInactiveIsRemoved() {
     join("a", "orders");
     pass(4_000);
     pass(7_000);
@@ -89,7 +89,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void newTopicsAndPartitionsAreShared() {
+  void newTopicsAndPartitionsAreAssigned() {
     create("a", true);
     assertThat(owned(subscribe("a", new Subscription.Pattern("pay.*")))).isEmpty();
     coordinator.takeChangedGroups();
@@ -103,7 +103,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void chosenPartitionsAreReadWhoeverElseReadsThem() {
+  void aManualAssignmentIsIndependentOfOtherMembers() {
     join("a", "orders");
     create("b", true);
     assertThat(owned(subscribe("b", partitions(orders(1), new TopicPartition("later", 0))))).containsExactly(id(1, 1));
@@ -113,7 +113,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void aMemberSubscribesOrChooses() {
+  void aMemberCannotCombineASubscriptionWithAManualAssignment() {
     join("a", "orders");
     assertThat(reason(coordinator.members().subscribe(GROUP, "a", partitions(orders(1)), now()),
         ErrorCode.ILLEGAL_GROUP_STATE)).contains("cannot both subscribe");
@@ -122,7 +122,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void namesAreTakenOnce() {
+  void duplicateAndInvalidNamesAreRejected() {
     create("a", true);
     assertThat(refused(coordinator.members().create(GROUP, "a", PLAIN, now()))).isEqualTo(ErrorCode.MEMBER_EXISTS);
     assertThat(refused(coordinator.members().create(GROUP, "", PLAIN, now()))).isEqualTo(ErrorCode.INVALID_GROUP_ID);
@@ -132,7 +132,7 @@ class GroupMembersTest extends GroupFixture {
   }
 
   @Test
-  void aNewCoordinatorGoesOnWithTheMembers() {
+  void aNewCoordinatorKeepsTheMembersAndTheirAssignments() {
     accepted(coordinator.members().create(GROUP, "a", new MemberSettings(true, new TreeMap<>(Map.of("format", "json"))),
         now()));
     subscribe("a", names("orders"));

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Whose commits count, and how long (G5, G6, G7). */
+/** Tests which commits the coordinator accepts, and how long it retains them (G5, G6, G7). */
 class GroupOffsetsTest extends GroupFixture {
   @Test
   void aMemberCommitsItsOwnPartitions() {
@@ -25,7 +25,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void theWholeValueIsKept() {
+  void everyFieldOfACommitSurvivesAFailover() {
     join("a", "orders");
     accepted(coordinator.offsets().commit(GROUP, "a", OptionalLong.empty(),
         List.of(new OffsetCommit(orders(1), new Position(7, 3), "note")), now()));
@@ -35,7 +35,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void aFencedMembersCommitIsRefused() {
+  void aFencedMembersCommitIsRejected() {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 5L));
     join("b", "orders");
@@ -51,7 +51,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void anEpochThatIsOverIsRefused() {
+  void aStaleEpochIsRejected() {
     long epoch = join("a", "orders").epoch();
     join("b", "orders");
     poll("a");
@@ -62,7 +62,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void withoutAMemberOnlyAnEmptyGroupIsCommittedTo() {
+  void aCommitFromOutsideTheGroupRequiresThatNoSubscriberIsActive() {
     accepted(commitForGroup(orders(0), 3));
     join("a", "orders");
     assertThat(reason(commitForGroup(orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has active subscribers");
@@ -76,7 +76,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void whatWasDeliveredIsCommittedOnDemandAndAtTheEnd() {
+  void deliveredOffsetsAreCommittedOnRequestAndWhenAnAutoCommitMemberIsDeleted() {
     create("a", false);
     subscribe("a", names("orders"));
     accepted(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.empty(), now()));
@@ -93,7 +93,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void aCommitEndsASeekAlsoWhereItChangesNothing() {
+  void aCommitClearsASeekEvenIfTheOffsetIsUnchanged() {
     create("a", false);
     subscribe("a", names("orders"));
     poll("a", Map.of(id(1, 0), 70L));
@@ -106,7 +106,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void nothingExpiresWhileTheClocksAreInDoubt() {
+  void noOffsetExpiresWhileTheClocksDisagree() {
     accepted(commitForGroup(orders(0), 7));
     coordinator.tick(new Now(nowMs + 70_000, 9_000_000_000L, 1_000_000_000));
     assertThat(committed()).isNotEmpty();
@@ -148,7 +148,7 @@ class GroupOffsetsTest extends GroupFixture {
   }
 
   @Test
-  void onlyAGroupThatNobodyReadsInIsDeleted() {
+  void onlyAGroupWithoutActiveConsumersCanBeDeleted() {
     join("a", "orders");
     accepted(commit("a", orders(0), 7));
     assertThat(reason(coordinator.deleteGroup(GROUP), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has active consumers");

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The bytes are on disks: a change of them needs another version. */
+/** These bytes are stored on disk, so any change to them requires a new format version. */
 class GroupRecordFormatTest {
   private static final MemberState STATE = new MemberState(300, 7, true,
       new MemberSettings(true, new TreeMap<>(Map.of("format", "json"))), GroupFixture.names("a", "b"),
@@ -35,7 +35,7 @@ class GroupRecordFormatTest {
   }
 
   @Test
-  void recordsAreStoredSo() {
+  void recordsHaveAFixedFormat() {
     assertStored(new Emptied("g", 300L), "010267", "01ad02");
     assertStored(new Emptied("g", null), "010267", null);
     assertStored(new OfOffset("g", GroupFixture.id(1, 2), new CommittedOffset(new Position(5, -1), "m", 9, false, 4)),
@@ -69,7 +69,7 @@ class GroupRecordFormatTest {
   }
 
   @Test
-  void everySubscriptionComesBack() {
+  void everySubscriptionSurvivesARoundTrip() {
     for (Subscription subscription : new Subscription[] {new Subscription.None(), GroupFixture.names("ä"),
         new Subscription.Pattern("a.*"), GroupFixture.partitions(GroupFixture.orders(300), GroupFixture.orders(0))}) {
       OfMember entry = new OfMember("g", "c", STATE.subscribed(subscription));
@@ -78,7 +78,7 @@ class GroupRecordFormatTest {
   }
 
   @Test
-  void unknownVersionsAndTypesAreNotGuessedAt() {
+  void unknownVersionsAndTypesAreRejected() {
     assertThatExceptionOfType(MalformedStateException.class)
         .isThrownBy(() -> GroupRecordFormat.read(new StateRecord(new byte[] {1, 2, 'g'}, new byte[] {2, 1})));
     assertThatExceptionOfType(MalformedStateException.class)
@@ -86,7 +86,7 @@ class GroupRecordFormatTest {
   }
 
   @Test
-  void damageIsNoticedOrHarmless() {
+  void aCorruptRecordIsParsedOrReportedAsMalformed() {
     Random random = new Random(3);
     StateRecord record = GroupRecordFormat.write(new OfMember("g", "c", STATE));
     byte[] value = record.value();
@@ -97,7 +97,7 @@ class GroupRecordFormatTest {
       try {
         GroupRecordFormat.read(new StateRecord(record.key(), damaged));
       } catch (MalformedStateException expected) {
-        // nothing else may be thrown
+        // any other exception fails the test
       }
     }
   }

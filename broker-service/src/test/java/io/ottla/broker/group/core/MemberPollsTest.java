@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a poll gives to read, and what becomes of it. */
+/** Tests the positions that a poll returns, and how deliveries, commits and seeks change them. */
 class MemberPollsTest extends GroupFixture {
   private Poll begin(String member) {
     return accepted(beginPoll(member, 100));
@@ -26,7 +26,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aPollCommitsWhatTheOneBeforeItDelivered() {
+  void aPollCommitsTheRecordsOfThePreviousPoll() {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 5L));
     assertThat(committed()).isEmpty();
@@ -35,7 +35,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void whatMayNotHaveArrivedIsDeliveredAgain() {
+  void unconfirmedRecordsAreRedelivered() {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 5L));
     Poll lost = begin("a");
@@ -48,7 +48,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aNewCoordinatorGoesOnFromTheCommit() {
+  void aNewCoordinatorResumesFromTheCommittedOffset() {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 5L));
     poll("a", Map.of(id(1, 0), 9L));
@@ -61,7 +61,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aGroupThatBeganAtTheEndMissesNothingAfterIt() {
+  void aGroupThatStartedAtTheLogEndMissesNoLaterRecord() {
     Part part = join("a", "orders").parts().getFirst();
     assertThat(startAt("a", part, 100)).isEqualTo(at(100));
     assertThat(startAt("a", part, 200)).as("asked for again, with an old assignment").isEqualTo(at(100));
@@ -72,7 +72,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aPositionThatTheLogHasNoLongerIsReplacedOnce() {
+  void anOutOfRangePositionIsResetOnce() {
     join("a", "orders");
     accepted(commit("a", orders(0), 5));
     Part part = accepted(coordinator.members().assignment(GROUP, "a", now())).parts().getFirst();
@@ -82,7 +82,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void onePollAtATime() {
+  void aConcurrentPollIsRejected() {
     join("a", "orders");
     Poll first = begin("a");
     assertThat(reason(beginPoll("a", 100), ErrorCode.CONCURRENT_POLL)).contains("Another poll");
@@ -96,7 +96,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aWaitingPollGivesUpWhatOthersAreToGet() {
+  void aWaitingPollReleasesPartitionsThatAreAssignedToOtherMembers() {
     join("a", "orders");
     Poll waiting = begin("a");
     join("b", "orders");
@@ -133,7 +133,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aPollThatIsBegunAgainIsTheSame() {
+  void aRetriedPollIsIdempotent() {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 5L));
     Poll poll = begin("a");
@@ -152,7 +152,7 @@ class MemberPollsTest extends GroupFixture {
   }
 
   @Test
-  void aSeekBackToWhereAPollBeganWinsOverItsLateConfirmation() {
+  void aSeekBackToThePollsStartWinsOverItsLateConfirmation() {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 50L));
     Poll poll = begin("a");

@@ -51,7 +51,7 @@ class MemberSessionsTest extends GroupFixture {
   }
 
   @Test
-  void aResetOfTheGroupDuringTheSilenceWins() {
+  void anOffsetResetWhileTheMemberIsInactiveWins() {
     readTen(true);
     expire();
     accepted(commitForGroup(orders(0), 3));
@@ -60,7 +60,7 @@ class MemberSessionsTest extends GroupFixture {
   }
 
   @Test
-  void aResponseThatWasLostBeforeTheSilenceIsDeliveredAgain() {
+  void aResponseThatWasLostBeforeTheSessionExpiredIsRedelivered() {
     readTen(true);
     expire();
     Poll retried = accepted(coordinator.polls().poll(GROUP, "a", 99, BROKER, 100, 0L, now()));

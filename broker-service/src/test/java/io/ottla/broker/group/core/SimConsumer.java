@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer of the simulation, together with the broker that answers its calls. It polls, works, commits, and
- * sometimes fails.
+ * A simulated HTTP consumer, together with the broker that handles its requests. The consumer polls, processes records,
+ * commits, and sometimes fails.
  */
 final class SimConsumer {
   private static final long POLL_MS = 100;
@@ -70,11 +70,11 @@ final class SimConsumer {
     worked.keySet().removeIf(
         partition -> !autoCommit || at != confirmedTo || !sim.checks().isClaimedBy(partition, name));
     confirmed.clear();
-    sim.checks().onWorkedThrough(name);
-    CoordinatorResult<Poll> answer = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
-    switch (answer.result()) {
+    sim.checks().onProcessed(name);
+    CoordinatorResult<Poll> respond = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
+    switch (respond.result()) {
       case Accepted<Poll>(Poll poll) -> {
-        sim.call(at, _ -> answer,
+        sim.call(at, _ -> respond,
             result -> worked.forEach((partition, position) -> sim.checks().onCommit(name, partition,
                 position.offset(), result == null ? null : true)));
         read(at, poll, sim.nowMs() + POLL_MS);
@@ -85,7 +85,7 @@ final class SimConsumer {
     }
   }
 
-  /** Looks for records until there are some or the time is up. */
+  /** Checks for records until some are available or the poll times out. */
   private void read(Leadership at, Poll begun, long untilMs) {
     if (at.isOver()) {
       sim.after(20, this::poll);
@@ -124,7 +124,7 @@ final class SimConsumer {
       sim.call(at, _ -> polls.deliver(GroupSim.GROUP, name, current.id(), found, sim.now()), result -> {
         if (result instanceof Accepted<?>) {
           sim.checks().onAssignment(name, assignment, calledAtMs, at);
-          answer(at, current.id(), found);
+          respond(at, current.id(), found);
         } else {
           sim.after(20, this::poll);
         }
@@ -132,10 +132,10 @@ final class SimConsumer {
     }
   }
 
-  /** The answer goes to the client, unless it is lost on its way. */
-  private void answer(Leadership at, long poll, Map<TopicIdPartition, Delivery> found) {
+  /** Delivers the response to the client, unless the simulation drops it. */
+  private void respond(Leadership at, long poll, Map<TopicIdPartition, Delivery> found) {
     if (!sim.healed() && random.nextInt(15) == 0) {
-      sim.log(name + " does not get its answer");
+      sim.log(name + " does not get its response");
       sim.after(50, this::poll);
       return;
     }
@@ -166,7 +166,7 @@ final class SimConsumer {
       sim.log(name + " pauses");
       sim.after(random.nextInt((int) (4 * GroupSim.SESSION_MS)), this::poll);
     } else if (chance < 6) {
-      sim.checks().onWorkedThrough(name);
+      sim.checks().onProcessed(name);
       sim.call(sim.route(), coordinator -> coordinator.members().delete(GroupSim.GROUP, name, sim.now()),
           _ -> sim.startConsumer(random.nextInt(300)));
     } else {

@@ -25,7 +25,7 @@ class TopicPatternTest {
   }
 
   @Test
-  void meansWhatJavasExpressionsMean() {
+  void agreesWithJavaRegularExpressions() {
     Random random = new Random(1);
     int understood = 0;
     int matched = 0;
@@ -60,7 +60,7 @@ class TopicPatternTest {
   @ValueSource(strings = {"", "(", "a)", "[a", "*a", "a**", "a{2", "a{5,2}", "a{1000}", "\\", "\\p{L}", "\\1", "(?i)a",
       "(?=a)",
       "a^", "$a", "[a&&b]", "[[a]]", "(((a{100}){100}){100})", "((){999}){999}"})
-  void refusesWhatItDoesNotUnderstand(String text) {
+  void rejectsUnsupportedSyntax(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> TopicPattern.of(text));
   }
 
@@ -94,9 +94,9 @@ class TopicPatternTest {
     assertThat(TopicPattern.of("|".repeat(398) + "a").matches("a")).isTrue();
   }
 
-  /** Java's own expressions try 2^60 ways here. */
+  /** A backtracking engine such as {@code java.util.regex} tries 2^60 paths for this pattern. */
   @Test
-  void takesNoLongerForHostilePatterns() {
+  void avoidsCatastrophicBacktracking() {
     assertThat(TopicPattern.of("(a+)+b").matches("a".repeat(249))).isFalse();
     assertThat(TopicPattern.of("(|a)(|a)".repeat(30) + "b").matches("a".repeat(249))).isFalse();
   }

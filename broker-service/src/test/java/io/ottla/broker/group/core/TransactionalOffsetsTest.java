@@ -286,7 +286,7 @@ class TransactionalOffsetsTest extends KafkaFixture {
   }
 
   @Test
-  void aPositionBehindTheTransactionDoesNotUndoItsCommit() {
+  void aPositionBeforeTheTransactionsOffsetDoesNotUndoItsCommit() {
     create("a", true);
     subscribe("a", partitions(orders(0)));
     poll("a", Map.of(FIRST, 5L));
@@ -304,7 +304,7 @@ class TransactionalOffsetsTest extends KafkaFixture {
   }
 
   @Test
-  void aPollThatReportsALostResponseDoesNotGoBehindATransactionsCommit() {
+  void aPollThatReportsALostResponseDoesNotRewindPastATransactionsCommit() {
     readTen("a");
     accepted(stage("a", 1, 10));
     end(1, 1, true);

@@ -51,11 +51,11 @@ class UniformAssignorTest {
   }
 
   /**
-   * Whatever the subscriptions: each partition has one owner that wants it, no single move helps, and doing it again
-   * changes nothing.
+   * For any subscriptions, each partition has exactly one owner, which subscribes to its topic. Moving a single
+   * partition cannot improve the balance, and a second assignment changes nothing.
    */
   @Test
-  void sharesAreWholeBalancedAndStay() {
+  void assignmentsAreCompleteBalancedAndSticky() {
     Random random = new Random(7);
     for (int run = 0; run < 300; run++) {
       List<Topic> topics = new ArrayList<>();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the guard with a table in place of DNS and of the network interfaces. Nothing opens a socket. */
 class DestinationsTest {
-  private static final long PATIENCE_MS = 30_000;
+  private static final long TIMEOUT_MS = 30_000;
   private static final InetAddress THIS_MACHINE = InetAddress.ofLiteral("10.0.0.1");
   private static final List<HostAndPort> LISTENERS = Stream
       .of("0.0.0.0:8080", "broker-2:9090", "[fd00::3]:9090", "stopped-broker:9090").map(HostAndPort::valueOf).toList();
@@ -51,7 +51,7 @@ class DestinationsTest {
   }
 
   private static List<InetAddress> resolve(Destinations guard, String url) {
-    return guard.resolve(WebhookUrl.parse(url), PATIENCE_MS);
+    return guard.resolve(WebhookUrl.parse(url), TIMEOUT_MS);
   }
 
   private static void assertDenied(Destinations guard, String url, String reason) {

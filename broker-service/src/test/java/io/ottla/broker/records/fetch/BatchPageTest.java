@@ -27,7 +27,7 @@ class BatchPageTest {
   @ParameterizedTest
   @CsvSource({"1, 3", "5, 3", "6, 6", "100, 6"})
   void aPageEndsBetweenTwoBatchesAndNeverBeforeTheFirst(int maxRecords, int nextOffset) {
-    // as in a forwarded answer, a header stands before the batches
+    // as in a forwarded response, a header precedes the batches
     ByteBuffer batches = ByteBuffer.allocate(1_000).position(7).put(batch(0)).put(batch(3)).flip().position(7);
 
     BatchPage page = BatchPage.of(new ReadOutcome.Ok(1, batches, 6, 0, 0), maxRecords, new UUID(1, 1));

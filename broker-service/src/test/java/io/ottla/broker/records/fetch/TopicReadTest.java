@@ -33,7 +33,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** All partitions of a topic in one read: 0 and 1 are led here, 2 and 3 by a peer, and 4 by nobody. */
+/**
+ * Reads all partitions of a topic in one request. This broker leads partitions 0 and 1, a peer leads 2 and 3, and 4 has
+ * no leader.
+ */
 class TopicReadTest {
   private static final UUID TOPIC = new UUID(1, 1);
   private static final int SELF = 101;
@@ -99,7 +102,7 @@ class TopicReadTest {
   }
 
   @Test
-  void oneCallToEachLeaderBringsAllPartitions() {
+  void oneRequestToEachLeaderReadsAllPartitions() {
     write(0, 2);
     write(2, 1);
     write(3, 1);
@@ -113,7 +116,7 @@ class TopicReadTest {
   }
 
   @Test
-  void smallPagesServeEveryPartitionInTurnAndEachRecordOnce() {
+  void smallPagesServeThePartitionsRoundRobinAndEachRecordOnce() {
     for (int partition = 0; partition < 4; partition++) {
       write(partition, 30);
     }
@@ -155,16 +158,16 @@ class TopicReadTest {
   }
 
   @Test
-  void whoMayNotReadDoesNotWait() {
+  void anUnauthorizedReadDoesNotWait() {
     local.forbidden = true;
     peer.forbidden = true;
     assertThatThrownBy(() -> read(from(List.of(), 100, 60_000))).isInstanceOfSatisfying(OttlaException.class,
-        refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.NOT_AUTHORIZED));
+        rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.NOT_AUTHORIZED));
     assertThat(local.calls).hasValue(1);
   }
 
   @Test
-  void whoWaitsWhenTheBrokerStopsGetsAnEmptyAnswer() throws Exception {
+  void aWaitingReadGetsAnEmptyResponseWhenTheBrokerStops() throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<TopicReadResult> waiting = threads.submit(() -> read(from(List.of(), 100, 60_000)));
       while (peer.calls.get() == 0) {
@@ -176,7 +179,7 @@ class TopicReadTest {
   }
 
   @Test
-  void aLeaderThatDoesNotAnswerHoldsUpNoOther() {
+  void anUnresponsiveLeaderDoesNotBlockTheOthers() {
     write(0, 1);
     write(2, 1);
     peer.frozen = true;
@@ -188,9 +191,9 @@ class TopicReadTest {
     assertThat(peer.calls).as("it still owes an answer").hasValue(1);
   }
 
-  /** Nothing else is shown with it, so that nobody misses it. */
+  /** The response contains no records with the error, so that a client cannot overlook it. */
   @Test
-  void removedRecordsAreToldAndTheNextPositionsGoPastThem() {
+  void removedRecordsAreReportedAndTheNextPositionsSkipThem() {
     write(0, 5);
     write(1, 5);
     write(2, 5);
@@ -206,7 +209,7 @@ class TopicReadTest {
   }
 
   @Test
-  void anOffsetBeyondTheEndIsTold() {
+  void anOffsetBeyondTheEndIsReported() {
     write(0, 5);
     TopicReadResult result = read(from(List.of(at(0, 9)), 100, 0));
     assertThat(result.lost()).isInstanceOfSatisfying(OttlaException.class,

@@ -12,7 +12,7 @@ class IdempotentProducerTest {
   private final IdempotentProducer producer = new IdempotentProducer(() -> OptionalLong.of(next++));
 
   @Test
-  void sequencesGoOnBehindWhatIsWritten() {
+  void sequencesContinueAfterAnAcknowledgedBatch() {
     assertThat(producer.next()).isEqualTo(new Identity(5, (short) 0, 0));
     producer.acknowledged(3);
     assertThat(producer.next()).isEqualTo(new Identity(5, (short) 0, 3));
@@ -21,7 +21,7 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void behindWhatIsNotTheEpochRises() {
+  void theEpochIsBumpedAfterAnUnacknowledgedBatch() {
     producer.next();
     producer.acknowledged(3);
     producer.next();
@@ -31,7 +31,7 @@ class IdempotentProducerTest {
   }
 
   @Test
-  void anotherIdIsTakenWhenTheEpochsAreUsedUp() {
+  void aNewIdIsAllocatedWhenTheEpochsAreExhausted() {
     for (int i = 0; i <= Short.MAX_VALUE; i++) {
       assertThat(producer.next()).isEqualTo(new Identity(5, (short) i, 0));
     }

@@ -23,11 +23,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** P36: ids come from blocks that are committed, and from nowhere else. */
+/** P36: producer ids come only from committed blocks. */
 class ProducerIdManagerTest {
   private final AtomicLong nextBlock = new AtomicLong(3_000);
   private final Queue<AllocateProducerIdsRequest> requests = new ConcurrentLinkedQueue<>();
-  private volatile boolean away;
+  private volatile boolean unavailable;
   private volatile CountDownLatch commits = new CountDownLatch(0);
   private final AtomicLong nowMs = new AtomicLong(1_000);
   private final ProducerIdManager ids = new ProducerIdManager(controllers(),
@@ -41,14 +41,14 @@ class ProducerIdManagerTest {
   private AllocateProducerIdsResponse allocate(AllocateProducerIdsRequest request) throws InterruptedException {
     requests.add(request);
     commits.await();
-    if (away) {
+    if (unavailable) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "away");
     }
     return new AllocateProducerIdsResponse(nextBlock.getAndAdd(1_000), 1_000);
   }
 
   @Test
-  void idsOfOneBlockAfterTheOtherAreEachGivenOnce() throws Exception {
+  void eachIdOfSuccessiveBlocksIsIssuedOnce() throws Exception {
     Set<Long> seen = ConcurrentHashMap.newKeySet();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int t = 0; t < 20; t++) {
@@ -65,7 +65,7 @@ class ProducerIdManagerTest {
   }
 
   @Test
-  void aRejectedIdOfTheCurrentBlockMakesWayForANewBlockOnce() {
+  void aRejectedIdOfTheCurrentBlockCausesOneRequestForANewBlock() {
     assertThat(ids.next()).hasValue(3_000);
     nextBlock.set(90_000);
     ids.rejected(17);
@@ -79,13 +79,13 @@ class ProducerIdManagerTest {
   }
 
   @Test
-  void theNextBlockIsAskedForInGoodTime() {
+  void theNextBlockIsPrefetched() {
     assertThat(ids.next()).hasValue(3_000);
     for (int i = 0; i < 600; i++) {
       ids.next();
     }
     await().until(() -> requests.size() == 2);
-    away = true;
+    unavailable = true;
     Set<Long> more = new HashSet<>();
     for (int i = 0; i < 1_000; i++) {
       ids.next().ifPresent(more::add);
@@ -94,8 +94,8 @@ class ProducerIdManagerTest {
   }
 
   @Test
-  void whileTheControllersAreAwayThereAreNoneAndNobodyWaits() {
-    away = true;
+  void whileTheControllersAreUnavailableNoIdIsIssuedAndNoCallerBlocks() {
+    unavailable = true;
     assertThat(ids.next()).isEmpty();
     assertThat(ids.next()).isEmpty();
     assertThat(requests).as("a pause after a failure").hasSize(1);
@@ -104,7 +104,7 @@ class ProducerIdManagerTest {
     for (int i = 0; i < 100; i++) {
       assertThat(ids.next()).as("at once, though an answer is outstanding").isEmpty();
     }
-    away = false;
+    unavailable = false;
     commits.countDown();
     await().until(() -> ids.next().isPresent());
     assertThat(requests).hasSizeGreaterThanOrEqualTo(2);

@@ -8,29 +8,29 @@ import org.junit.jupiter.api.Test;
 
 class PollWaitsTest {
   private final PollWaits waits = new PollWaits();
-  private final CompletableFuture<Object> answer = new CompletableFuture<>();
+  private final CompletableFuture<Object> response = new CompletableFuture<>();
 
   @Test
-  void aWaitEndsWithTheFirstAnswer() {
-    CompletableFuture<Object> wait = waits.any(List.of(new CompletableFuture<>(), answer));
+  void aWaitEndsWithTheFirstResponse() {
+    CompletableFuture<Object> wait = waits.any(List.of(new CompletableFuture<>(), response));
     assertThat(wait).isNotDone();
-    answer.completeExceptionally(new IllegalStateException("also an answer"));
+    response.completeExceptionally(new IllegalStateException("also a response"));
     assertThat(wait).isCompleted();
     assertThat(waits.size()).isZero();
   }
 
   @Test
-  void aWaitThatWasGivenUpLeavesNothing() {
-    waits.any(List.of(answer)).complete(true);
+  void anAbandonedWaitLeavesNoState() {
+    waits.any(List.of(response)).complete(true);
     assertThat(waits.size()).isZero();
   }
 
   @Test
   void allWaitsEndBeforeTheBrokerStops() {
-    CompletableFuture<Object> before = waits.any(List.of(answer));
+    CompletableFuture<Object> before = waits.any(List.of(response));
     waits.end();
     assertThat(before).isCompleted();
-    assertThat(waits.any(List.of(answer))).isCompleted();
+    assertThat(waits.any(List.of(response))).isCompleted();
     assertThat(waits.size()).isZero();
   }
 }

@@ -59,10 +59,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How many bytes the paths of records allocate for each, with a key of 11 bytes and a value of 100. Counts do not
- * depend on how busy the machine is; a compiler that leaves out some objects only makes them smaller. A path may take
- * 1.3 times what was counted: count anew when it takes less, and when it takes more only for something that is worth
- * it.
+ * Measures the bytes that the produce and read paths allocate per record, with an 11-byte key and a 100-byte value. The
+ * results do not depend on the machine's load, and escape analysis can only lower them. A path may allocate 1.3 times
+ * its recorded baseline. Update the baseline when a path allocates less; raise it only if the benefit justifies the
+ * cost.
  */
 class AllocationTest {
   private static final ClientListener LISTENER = new ClientListener(Dialect.CONFLUENT, null);
@@ -74,14 +74,14 @@ class AllocationTest {
   private static final byte[] VALUE = ("{\"amount\":12,\"text\":\"" + "x".repeat(77) + "\"}").getBytes(UTF_8);
 
   /**
-   * Does something with a hundred records, many times.
+   * Runs an operation on 100 records many times, and checks the bytes that it allocates.
    *
-   * @param counted bytes for each record when this was written
+   * @param counted the baseline, in bytes per record
    */
   private static void expect(int counted, String what, Runnable action) {
     long least = Long.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
-      long before = THREADS.getTotalThreadAllocatedBytes(); // batches are made on other threads
+      long before = THREADS.getTotalThreadAllocatedBytes(); // other threads build the batches
       action.run();
       least = Math.min(least, THREADS.getTotalThreadAllocatedBytes() - before);
     }
@@ -110,7 +110,7 @@ class AllocationTest {
     parse(60, EmbeddedFormat.BINARY, body(base64(KEY), base64(VALUE)));
   }
 
-  /** Placement, the batch, and the answer; the leader only says yes. */
+  /** Covers partitioning, building the batch, and the response. The leader is a stub that accepts every batch. */
   @Test
   void parsedRecordsBecomeABatch() {
     PartitionService leader = new PartitionService() {
@@ -182,7 +182,7 @@ class AllocationTest {
   }
 
   @Test
-  void anAnswerIsWritten() {
+  void aResponseIsWritten() {
     List<Record> records = new ArrayList<>();
     for (int i = 0; i < RECORDS; i++) {
       records.add(new Record(i, NOW, KEY, VALUE, List.of()));

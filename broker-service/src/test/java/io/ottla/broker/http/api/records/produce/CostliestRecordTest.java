@@ -26,7 +26,7 @@ class CostliestRecordTest {
   }
 
   @Test
-  void quotesInTextEndNothingAndWhatBreaksOffIsNoMistake() {
+  void escapedQuotesDoNotEndAStringAndATruncatedBodyIsNotAnError() {
     assertThat(costOf("{\"value\":\"\\\"}]}" + "x".repeat(100_000) + "\"}")).isGreaterThan(400_000);
     for (String broken : new String[] {"", "\"", "\"\\", "{\"records\":[{\"value\":\"" + "x".repeat(1000), "]]]]{"}) {
       assertThat(CostliestRecord.in(broken.getBytes(StandardCharsets.UTF_8))).as(broken)

@@ -18,15 +18,15 @@ class ProduceJsonTest {
   private static final RecordResult LATE = new RecordResult.Failed(2, ErrorCode.REQUEST_TIMED_OUT, "late");
 
   @Test
-  void whateverIsWrittenMakesTheRequestASuccess() {
-    ProduceJson answer = ProduceJson.of(List.of(TOO_LARGE, LATE, WRITTEN), LISTENER);
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.body().toString()).startsWith("{\"offsets\":[").contains("\"outcome\":\"refused\"},")
+  void aRequestSucceedsIfAnyRecordIsWritten() {
+    ProduceJson response = ProduceJson.of(List.of(TOO_LARGE, LATE, WRITTEN), LISTENER);
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.body().toString()).startsWith("{\"offsets\":[").contains("\"outcome\":\"refused\"},")
         .contains("\"outcome\":\"unknown\"},");
   }
 
   @Test
-  void aRequestOfWhichNothingIsWrittenHasTheStatusOfItsFirstRefusal() {
+  void aRequestThatWritesNothingHasTheStatusOfItsFirstRejection() {
     ProduceJson tooLarge = ProduceJson.of(List.of(TOO_LARGE, NO_LEADER), LISTENER);
     assertThat(tooLarge.status()).isEqualTo(413);
     assertThat(tooLarge.isRetriable()).isFalse();
@@ -48,11 +48,11 @@ class ProduceJsonTest {
   }
 
   @Test
-  void oneRecordOfUnknownOutcomeMakesTheWholeUnknown() {
-    ProduceJson answer = ProduceJson.of(List.of(NO_LEADER, LATE), LISTENER);
-    assertThat(answer.status()).isEqualTo(503);
-    assertThat(answer.isRetriable()).isFalse();
-    assertThat(answer.body().toString())
+  void oneRecordWithAnUnknownOutcomeMakesTheRequestsOutcomeUnknown() {
+    ProduceJson response = ProduceJson.of(List.of(NO_LEADER, LATE), LISTENER);
+    assertThat(response.status()).isEqualTo(503);
+    assertThat(response.isRetriable()).isFalse();
+    assertThat(response.body().toString())
         .startsWith("{\"error_code\":50003,\"message\":\"late\",\"outcome\":\"unknown\",\"offsets\":[");
   }
 }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Keys and values are decoded inside the body, while the parser reads on: each is what it would be alone, and spoils no
- * neighbour.
+ * The parser decodes keys and values in place while it continues through the body. Each must decode as it would in
+ * isolation, and must not corrupt the adjacent data.
  */
 final class ProduceParserTest {
   static final RecordDelays DELAYS = new RecordDelays(new FixedView(1, 1, MetadataImage.EMPTY), "t");
@@ -34,7 +34,7 @@ final class ProduceParserTest {
       {"\u007f", "\u007f"}};
   private final Random random = new Random(1);
 
-  /** As it is sent, and as it is to be stored. */
+  /** A key or value as the client sends it, and as the broker must store it. */
   private record Sample(String sent, byte @Nullable [] stored) {}
 
   private static List<ProducerRecord> parse(String body, EmbeddedFormat format) {
@@ -43,7 +43,7 @@ final class ProduceParserTest {
 
   @ParameterizedTest
   @EnumSource(names = {"JSON", "TEXT", "BINARY"})
-  void randomBodiesGiveTheRecordsTheyWereMadeOf(EmbeddedFormat format) throws IOException {
+  void randomBodiesAreParsedIntoTheirOriginalRecords(EmbeddedFormat format) throws IOException {
     for (int run = 0; run < 2_000; run++) {
       List<Sample> keys = new ArrayList<>();
       List<Sample> values = new ArrayList<>();
@@ -66,7 +66,7 @@ final class ProduceParserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"A", "A===", "====", "AA=A", "=AAA", "AA==AAAA", "AAA-", "AA A", "AAé", "AAA\\u0141", "AA="})
-  void whatIsNoBase64IsRefused(String digits) {
+  void invalidBase64IsRejected(String digits) {
     assertThatThrownBy(() -> parse("{\"records\":[{\"value\":\"" + digits + "\"}]}", EmbeddedFormat.BINARY))
         .isInstanceOf(OttlaException.class).hasMessageContaining("not a base64 string");
   }
@@ -110,7 +110,7 @@ final class ProduceParserTest {
     return new Sample(sent.append('"').toString(), meant.toString().getBytes(UTF_8));
   }
 
-  /** The tokens of a value. */
+  /** Returns the tokens of a JSON value. */
   private List<String> json(int depth) {
     int kind = random.nextInt(depth == 0 ? 2 : 4);
     if (kind < 2) {

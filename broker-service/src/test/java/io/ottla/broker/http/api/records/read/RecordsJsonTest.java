@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An answer is as long as it was announced, and says what the records hold. */
+/** A response has exactly its declared length, and contains the data of its records. */
 class RecordsJsonTest {
   private static final List<String> JSON = List.of("1", "null", " {\"a\":\n[\t]}", "\"é\\\\\"",
       '"' + "x".repeat(40_000) + '"');
@@ -47,13 +47,13 @@ class RecordsJsonTest {
       records.add(new Record(Long.MAX_VALUE >> i, i - 1, part(format), part(format),
           i % 5 == 0 ? List.of(new Header("h\"é", part(EmbeddedFormat.BINARY)), new Header("", null)) : List.of()));
     }
-    RecordsJson answer = RecordsJson.of("orders", List.of(new PartitionRecords(0, List.of()),
+    RecordsJson response = RecordsJson.of("orders", List.of(new PartitionRecords(0, List.of()),
         new PartitionRecords(1, records.subList(0, 7)), new PartitionRecords(10, records.subList(7, 500))), format,
         HeldMemory.unlimited());
     ByteArrayOutputStream client = new ByteArrayOutputStream();
-    answer.writeTo(client);
+    response.writeTo(client);
 
-    assertThat((long) client.size()).isEqualTo(answer.length());
+    assertThat((long) client.size()).isEqualTo(response.length());
     ObjectMapper mapper = new ObjectMapper();
     JsonNode shown = mapper.readTree(client.toByteArray());
     assertThat(shown).hasSameSizeAs(records);

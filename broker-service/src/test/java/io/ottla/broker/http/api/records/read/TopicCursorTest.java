@@ -19,7 +19,7 @@ class TopicCursorTest {
   }
 
   @Test
-  void aCursorSaysWhereEachPartitionGoesOnAndWhichIsFirst() {
+  void aCursorHoldsEachPartitionsNextPositionAndTheFirstPartition() {
     String text = new TopicCursor(List.of(at(2, new OffsetSpec.At(9)), at(3, new OffsetSpec.AtTime(77)),
         at(0, new OffsetSpec.At(57)), at(1, OffsetSpec.latest()), at(4, OffsetSpec.earliest())), TOPIC).text(5_000);
     assertThat(text).isEqualTo("2:9,t77,0:57,t5000@" + TOPIC);
@@ -36,7 +36,7 @@ class TopicCursorTest {
   }
 
   @Test
-  void sixHundredPartitionsFitTwiceIntoAnAnswersHead() {
+  void sixHundredPartitionsFitTwiceIntoTheResponseHeaders() {
     assertThat(cursor(600).text(0)).hasSizeLessThan(7_500);
     assertThatThrownBy(() -> cursor(3_000).text(0)).isInstanceOf(OttlaException.class)
         .hasMessageContaining("too many partitions");
