@@ -1,16 +1,16 @@
 package io.ottla.broker.log;
 
-import java.nio.ByteBuffer;
-import java.util.List;
-
-import org.jspecify.annotations.Nullable;
-
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Batches that a follower has fetched from the leader and appends unchanged, with the checks that precede the append.

@@ -1,11 +1,12 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.LogFailedException.CorruptLogException;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
-import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.producer.ProducerTracker;
+import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.common.record.MalformedBatchException;

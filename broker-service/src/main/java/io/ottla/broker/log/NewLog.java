@@ -1,5 +1,7 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;

@@ -1,5 +1,8 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.guard.SessionPage;
@@ -9,10 +12,9 @@ import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.log.producer.ProducerStates;
-import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.producer.ProducerTracker;
+import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.segment.LogView;
-import io.ottla.broker.log.segment.TimestampSearch;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.AppendLimits;

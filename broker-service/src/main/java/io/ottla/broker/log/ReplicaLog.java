@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerCursor;
 import java.nio.ByteBuffer;

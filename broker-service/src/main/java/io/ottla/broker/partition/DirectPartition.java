@@ -1,12 +1,12 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.log.AppendResult;
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.replica.AppendDecision;

@@ -1,7 +1,7 @@
 package io.ottla.broker.partition;
 
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogSlice;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

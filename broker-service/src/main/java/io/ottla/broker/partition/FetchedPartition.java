@@ -1,6 +1,6 @@
 package io.ottla.broker.partition;
 
-import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.wire.replica.FetchRequest;

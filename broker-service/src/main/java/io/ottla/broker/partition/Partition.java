@@ -1,11 +1,11 @@
 package io.ottla.broker.partition;
 
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogSlice;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.FetchDecision;

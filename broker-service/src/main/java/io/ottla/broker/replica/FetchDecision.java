@@ -1,6 +1,6 @@
 package io.ottla.broker.replica;
 
-import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.common.error.ErrorCode;
 
 /** A leader's decision on how to respond to a follower's fetch. */

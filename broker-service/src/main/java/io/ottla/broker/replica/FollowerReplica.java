@@ -1,7 +1,7 @@
 package io.ottla.broker.replica;
 
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.ReplicaContext.HighWatermark;
 import io.ottla.broker.replica.port.ReplicaAlarms;

@@ -1,8 +1,8 @@
 package io.ottla.broker.replica;
 
 import io.ottla.broker.log.AppendResult;
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.replica.FetchDecision.Diverged;
 import io.ottla.broker.replica.FetchDecision.Rejected;

@@ -1,11 +1,9 @@
 package io.ottla.broker.replica;
 
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerCursor;
 import java.nio.ByteBuffer;
-
 import org.jspecify.annotations.Nullable;
-
-import io.ottla.broker.log.EpochEnd;
 
 /**
  * The leader's fetch response for one partition, together with the position that the follower had requested.

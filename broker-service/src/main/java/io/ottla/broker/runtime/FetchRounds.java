@@ -1,13 +1,13 @@
 package io.ottla.broker.runtime;
 
-import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
-import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.runtime.FetchServices.FetchSettings;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
-import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.log.cleaner.CleaningStatus;
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
+import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.journal.JournalHeader;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.log.segment.SegmentNames;
-import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;

@@ -3,6 +3,8 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.AppendLimits;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;

@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.guard.GuardEntry;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.guard.GuardMatch;

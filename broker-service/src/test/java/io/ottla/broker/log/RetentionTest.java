@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.TimeIndex;
 import io.ottla.common.error.ErrorCode;

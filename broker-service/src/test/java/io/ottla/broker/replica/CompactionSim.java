@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.log.Compaction;
-import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.log.LogStore;
@@ -13,6 +12,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.common.id.TopicIdPartition;

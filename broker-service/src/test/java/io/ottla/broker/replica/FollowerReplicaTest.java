@@ -3,7 +3,7 @@ package io.ottla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.common.error.OttlaException;
 import java.nio.ByteBuffer;
 import java.util.UUID;

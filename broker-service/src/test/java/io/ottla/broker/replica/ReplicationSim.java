@@ -1,6 +1,6 @@
 package io.ottla.broker.replica;
 
-import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.replica.FollowerReplica.Position;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.common.error.ErrorCode;

@@ -2,7 +2,7 @@ package io.ottla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.replica.ReplicationSim.Violation;
 import io.ottla.broker.replica.port.BrokerStates;

@@ -3,11 +3,11 @@ package io.ottla.broker.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.log.EpochEntry;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.NewLog;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.PartitionMetadata;

@@ -2,11 +2,11 @@ package io.ottla.broker.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.log.EpochEntry;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.NewLog;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchBuilder;

@@ -1,6 +1,6 @@
 package io.ottla.broker.log.producer;
 
-import io.ottla.broker.log.LeaderEpochCache;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.SegmentNames;

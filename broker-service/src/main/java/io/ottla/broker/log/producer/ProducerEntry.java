@@ -2,6 +2,7 @@ package io.ottla.broker.log.producer;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.Sequence;
 import io.ottla.common.record.TransactionMarker;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ottla.broker.log.producer;
 
-import io.ottla.broker.log.LeaderEpochCache;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerSnapshots.Snapshot;
@@ -10,6 +10,7 @@ import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
 import java.util.Arrays;

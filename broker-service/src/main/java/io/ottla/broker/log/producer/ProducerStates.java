@@ -5,6 +5,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package io.ottla.broker.log.producer;
 
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.record.AbortedTransaction;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;
 import java.util.Comparator;

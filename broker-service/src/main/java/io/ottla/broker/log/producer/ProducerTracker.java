@@ -1,12 +1,13 @@
 package io.ottla.broker.log.producer;
 
-import io.ottla.broker.log.LeaderEpochCache;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerSnapshots.Snapshot;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.TimestampRules;
 import io.ottla.common.record.TransactionMarker;
 import java.io.IOException;

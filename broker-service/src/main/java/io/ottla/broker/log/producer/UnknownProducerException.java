@@ -2,6 +2,7 @@ package io.ottla.broker.log.producer;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.ProducerHeader;
 
 /**
  * A retriable rejection of a batch that may have overtaken its predecessor; see {@link ProducerStates#checkPipelined}.

@@ -1,10 +1,10 @@
 package io.ottla.broker.log.segment;
 
 import io.ottla.broker.log.port.SegmentFile;
-import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.ProducerHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

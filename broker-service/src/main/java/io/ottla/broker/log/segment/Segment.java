@@ -288,7 +288,7 @@ public final class Segment {
    * Returns a cursor at or before the first batch with a timestamp of at least {@code timestamp}. If the segment has no
    * batch, the cursor is not positioned.
    */
-  BatchWalk walkToTimestamp(long timestamp, int end) throws IOException {
+  public BatchWalk walkToTimestamp(long timestamp, int end) throws IOException {
     int entries = times.countBefore(timestamp);
     BatchWalk walk = entries == 0 ? null : walkAt(times.entry(entries - 1), end);
     if (walk == null) {

@@ -1,7 +1,7 @@
 package io.ottla.broker.records.direct;
 
-import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.ProducerHeader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

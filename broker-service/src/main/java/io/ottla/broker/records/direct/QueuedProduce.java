@@ -1,6 +1,5 @@
 package io.ottla.broker.records.direct;
 
-import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
@@ -13,6 +12,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.ProducerHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ottla.broker.records.direct;
 
-import io.ottla.broker.log.producer.ProducerHeader;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.Sequence;
 import java.util.LinkedHashMap;
 import java.util.Objects;

@@ -1,7 +1,6 @@
 package io.ottla.broker.records.direct;
 
 import io.ottla.broker.coordinator.TransactionVerifier;
-import io.ottla.broker.log.producer.ProducerHeader;
 import io.ottla.broker.partition.VerificationGuard;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.core.Participants;
@@ -10,6 +9,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.record.ProducerHeader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

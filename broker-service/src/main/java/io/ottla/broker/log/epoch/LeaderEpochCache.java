@@ -1,4 +1,4 @@
-package io.ottla.broker.log;
+package io.ottla.broker.log.epoch;
 
 import io.ottla.broker.log.port.CheckpointDirectory;
 import io.ottla.broker.log.port.StorageFullException;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * record. Only the log's appending thread may make changes; any thread may query.
  */
 public final class LeaderEpochCache {
-  static final String FILE = "leader-epoch-checkpoint";
+  public static final String FILE = "leader-epoch-checkpoint";
   private static final String KIND = "leader-epochs";
 
   private final CheckpointDirectory directory;
@@ -24,13 +24,13 @@ public final class LeaderEpochCache {
   /** Whether a change has not been written to the checkpoint file because the disk was full. */
   private boolean unsaved;
 
-  LeaderEpochCache(CheckpointDirectory directory, List<EpochEntry> entries) {
+  public LeaderEpochCache(CheckpointDirectory directory, List<EpochEntry> entries) {
     this.directory = directory;
     this.entries = List.copyOf(entries);
   }
 
   /** Reads the checkpoint file. Returns null if it is missing or corrupt and must be rebuilt from the log. */
-  static @Nullable List<EpochEntry> load(CheckpointDirectory directory) throws IOException {
+  public static @Nullable List<EpochEntry> load(CheckpointDirectory directory) throws IOException {
     List<String> lines = ChecksummedText.decode(KIND, directory.readCheckpoint(FILE));
     if (lines == null) {
       return null;
@@ -44,12 +44,12 @@ public final class LeaderEpochCache {
     return entries;
   }
 
-  List<EpochEntry> entries() {
+  public List<EpochEntry> entries() {
     return entries;
   }
 
   /** Returns the newest epoch, or -1 if there is none. */
-  int latestEpoch() {
+  public int latestEpoch() {
     List<EpochEntry> snapshot = entries;
     return snapshot.isEmpty() ? -1 : snapshot.getLast().epoch();
   }
@@ -66,7 +66,7 @@ public final class LeaderEpochCache {
   }
 
   /** Returns the largest epoch that is not above {@code epoch} and its end offset, for a log with the given bounds. */
-  EpochEnd endOffsetFor(int epoch, long logStartOffset, long logEndOffset) {
+  public EpochEnd endOffsetFor(int epoch, long logStartOffset, long logEndOffset) {
     List<EpochEntry> snapshot = entries;
     long end = logEndOffset;
     for (int i = snapshot.size() - 1; i >= 0; i--) {
@@ -80,7 +80,7 @@ public final class LeaderEpochCache {
   }
 
   /** Records that a leader epoch starts at the log end offset, replacing an earlier epoch that has no records. */
-  void assignLeaderEpoch(int epoch, long logEndOffset) throws IOException {
+  public void assignLeaderEpoch(int epoch, long logEndOffset) throws IOException {
     if (epoch == latestEpoch()) {
       return;
     }
@@ -96,7 +96,7 @@ public final class LeaderEpochCache {
    * If {@code epoch} is already the last entry, nothing changes. Otherwise, the result omits the entries that have a
    * higher epoch, and the entries that start at or after {@code offset} and therefore have no records.
    */
-  static List<EpochEntry> with(List<EpochEntry> entries, int epoch, long offset) {
+  public static List<EpochEntry> with(List<EpochEntry> entries, int epoch, long offset) {
     if (!entries.isEmpty() && entries.getLast().epoch() == epoch) {
       return entries;
     }
@@ -111,12 +111,12 @@ public final class LeaderEpochCache {
   }
 
   /** Removes every epoch that starts at or after {@code logEndOffset}, whether or not it has records. */
-  void truncateFromEnd(long logEndOffset) throws IOException {
+  public void truncateFromEnd(long logEndOffset) throws IOException {
     replaceOrDefer(entries.stream().filter(entry -> entry.startOffset() < logEndOffset).toList());
   }
 
   /** Removes the epochs that end at or below the log start offset, and moves the first epoch's start up to it. */
-  void truncateFromStart(long logStartOffset) throws IOException {
+  public void truncateFromStart(long logStartOffset) throws IOException {
     List<EpochEntry> next = new ArrayList<>(entries);
     while (next.size() > 1 && next.get(1).startOffset() <= logStartOffset) {
       next.removeFirst();
@@ -127,7 +127,7 @@ public final class LeaderEpochCache {
     replace(next);
   }
 
-  void clear() throws IOException {
+  public void clear() throws IOException {
     replaceOrDefer(List.of());
   }
 
@@ -141,12 +141,12 @@ public final class LeaderEpochCache {
   }
 
   /** Writes the changes that were deferred on a full disk, if there are any. */
-  void save() throws IOException {
+  public void save() throws IOException {
     replace(entries);
   }
 
   /** Replaces the entries and writes them durably. Does nothing if the checkpoint file already has these entries. */
-  void replace(List<EpochEntry> next) throws IOException {
+  public void replace(List<EpochEntry> next) throws IOException {
     if (!unsaved && next.equals(entries)) {
       return;
     }
@@ -155,11 +155,11 @@ public final class LeaderEpochCache {
     unsaved = false;
   }
 
-  static void write(CheckpointDirectory directory, List<EpochEntry> entries) throws IOException {
+  public static void write(CheckpointDirectory directory, List<EpochEntry> entries) throws IOException {
     directory.writeCheckpoint(FILE, encode(entries));
   }
 
-  static byte[] encode(List<EpochEntry> entries) {
+  public static byte[] encode(List<EpochEntry> entries) {
     return ChecksummedText.encode(KIND, entries.stream()
         .map(entry -> entry.epoch() + " " + entry.startOffset()).toList());
   }

@@ -1,4 +1,4 @@
-package io.ottla.broker.log;
+package io.ottla.broker.log.epoch;
 
 /**
  * The result of looking up the end offset of a leader epoch in a log.

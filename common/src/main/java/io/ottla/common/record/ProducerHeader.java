@@ -1,7 +1,5 @@
-package io.ottla.broker.log.producer;
+package io.ottla.common.record;
 
-import io.ottla.common.record.BatchFormat;
-import io.ottla.common.record.Sequence;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

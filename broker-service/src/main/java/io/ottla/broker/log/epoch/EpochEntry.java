@@ -1,4 +1,4 @@
-package io.ottla.broker.log;
+package io.ottla.broker.log.epoch;
 
 /**
  * A leader epoch and its start offset.

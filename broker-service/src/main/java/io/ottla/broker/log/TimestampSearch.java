@@ -1,7 +1,8 @@
-package io.ottla.broker.log.segment;
+package io.ottla.broker.log;
 
-import io.ottla.broker.log.OffsetAtTimestamp;
-import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
@@ -16,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * the time index only determines the batch at which the scan starts. The scan then checks batch headers, and the
  * records of each matching batch. This class is stateless and thread-safe.
  */
-public final class TimestampSearch {
+final class TimestampSearch {
   private TimestampSearch() {
   }
 
   /** Implements {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} on an invalid batch. */
-  public static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo, RecordMemory memory)
+  static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo, RecordMemory memory)
       throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());
     Segment[] segments = view.segments();
@@ -40,7 +41,7 @@ public final class TimestampSearch {
    * Returns the first of the records below {@code upTo} that have the largest timestamp. A segment's largest timestamp
    * can belong to a deleted or uncommitted record, so it is only the upper bound of a binary search over timestamps.
    */
-  public static Optional<OffsetAtTimestamp> findLargest(LogView view, long upTo, RecordMemory memory)
+  static Optional<OffsetAtTimestamp> findLargest(LogView view, long upTo, RecordMemory memory)
       throws IOException {
     long high = Segment.NO_TIMESTAMP;
     for (Segment segment : view.segments()) {
