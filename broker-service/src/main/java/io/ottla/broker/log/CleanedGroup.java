@@ -1,10 +1,9 @@
 package io.ottla.broker.log;
 
-import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.segment.Segment;
 import java.util.List;
 
-/** A group of consecutive segments and the compacted segment that replaces them; see {@link Cleaning#swap}. */
+/** A group of consecutive segments and the compacted segment that replaces them; see {@code Cleaning.swap}. */
 public final class CleanedGroup {
   private final List<Segment> old;
   private final Segment fresh;

@@ -9,6 +9,7 @@ import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.SegmentSwap;
+import io.ottla.broker.log.segment.UnflushedTail;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
@@ -125,7 +126,7 @@ final class JournalReplay implements AutoCloseable {
       return;
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
-      TailScan.UnflushedTail from = restore(replica, segment, due);
+      UnflushedTail from = restore(replica, segment, due);
       // After a failed fsync, the unwritten data is still readable from the page cache, but no later fsync writes it.
       // Recovery rewrites such data only in the logs that it opens, so rewrite it here.
       if (from != null && failedBefore) {
@@ -156,17 +157,17 @@ final class JournalReplay implements AutoCloseable {
    * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
    * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
    */
-  private static TailScan.@Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment,
+  private static @Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment,
       List<Found> due)
       throws IOException {
-    TailScan.UnflushedTail from = null;
+    UnflushedTail from = null;
     long restored = 0;
     for (Found entry : due) {
       if (segment.size() < entry.position()) {
         break;
       }
       ByteBuffer batches = entry.batches();
-      from = from == null ? new TailScan.UnflushedTail(entry.position(), BatchFormat.baseOffset(batches, 0)) : from;
+      from = from == null ? new UnflushedTail(entry.position(), BatchFormat.baseOffset(batches, 0)) : from;
       ByteBuffer there = ByteBuffer.allocate(batches.remaining());
       segment.read(there, entry.position());
       int same = there.flip().mismatch(batches);

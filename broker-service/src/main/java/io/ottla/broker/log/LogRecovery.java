@@ -14,6 +14,7 @@ import io.ottla.broker.log.segment.OffsetIndex;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.SegmentSwap;
+import io.ottla.broker.log.segment.UnflushedTail;
 import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class LogRecovery {
   private long logStart;
   private List<Long> leftovers = List.of();
   private @Nullable String corruption;
-  private TailScan.@Nullable UnflushedTail unflushedTail;
+  private @Nullable UnflushedTail unflushedTail;
 
   private LogRecovery(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
       Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption) {
@@ -148,7 +149,7 @@ final class LogRecovery {
    *
    * @return false if there is not enough disk space for the copy
    */
-  private boolean copy(TailScan.UnflushedTail from) throws IOException {
+  private boolean copy(UnflushedTail from) throws IOException {
     recoverEpochs();
     return SegmentSwap.copyEnd(directory, segments.getLast().file(), from, position);
   }

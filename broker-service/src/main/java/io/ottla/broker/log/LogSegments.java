@@ -333,7 +333,7 @@ public final class LogSegments {
     for (Segment old : group.old()) {
       retired.deleteConflicting(old, directory);
     }
-    SegmentSwap.swap(directory, group);
+    SegmentSwap.swap(directory, group.old(), group.fresh());
     synchronized (stateLock) {
       view = before.replaced(at, group.old().size(), group.fresh());
     }

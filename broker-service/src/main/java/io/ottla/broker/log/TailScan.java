@@ -4,6 +4,7 @@ import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.segment.Segment;
+import io.ottla.broker.log.segment.UnflushedTail;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and validates the batches of the last segment during recovery, up to the first invalid batch. An instance is
  * used once, by one thread.
  */
-public final class TailScan {
+final class TailScan {
   private static final int CHUNK_BYTES = 1024 * 1024;
 
   private final Segment segment;
@@ -29,14 +30,6 @@ public final class TailScan {
   private @Nullable String problem;
   private List<EpochEntry> epochs = List.of();
   private @Nullable UnflushedTail unflushedTail;
-
-  /**
-   * The start of the unflushed tail: the first valid batch that is not known to have been flushed completely.
-   *
-   * @param position the byte position of that batch in the segment
-   * @param offset the base offset of that batch
-   */
-  public record UnflushedTail(int position, long offset) {}
 
   /**
    * Creates a scan that starts with the batch at {@code position}, whose base offset is {@code nextOffset}. All records

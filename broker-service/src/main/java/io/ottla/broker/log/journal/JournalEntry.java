@@ -1,6 +1,5 @@
 package io.ottla.broker.log.journal;
 
-import io.ottla.broker.log.Journal;
 import io.ottla.broker.log.port.JournalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +8,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redo record of the {@link Journal}: a copy of one or more batches, and their position in a segment.
+ * A redo record of the journal: a copy of one or more batches, and their position in a segment.
  *
  * @param round a counter that increases at each switch between the two journal files, and so orders their entries
  * @param incarnation the random id of the replica's log

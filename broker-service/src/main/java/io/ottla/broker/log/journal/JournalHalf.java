@@ -1,6 +1,5 @@
 package io.ottla.broker.log.journal;
 
-import io.ottla.broker.log.Journal;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;
@@ -11,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two files of a {@link Journal}, created before the first entry is written. After a checkpoint, the file is
+ * One of the two files of a journal, created before the first entry is written. After a checkpoint, the file is
  * reused by overwriting it from the beginning, because an fsync that does not change the file's length costs about half
  * as much. One thread at a time may modify the file; any thread may flush it.
  */

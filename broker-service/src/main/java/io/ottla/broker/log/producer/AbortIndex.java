@@ -59,7 +59,7 @@ public final class AbortIndex {
     }
   }
 
-  /** Implements {@link io.ottla.broker.log.PartitionLog#abortedTransactions}. */
+  /** Implements {@code PartitionLog.abortedTransactions}. */
   public List<AbortedTransaction> overlapping(long from, long to) throws IOException {
     while (true) {
       View seen = view;

@@ -1,7 +1,5 @@
 package io.ottla.broker.log.segment;
 
-import io.ottla.broker.log.CleanedGroup;
-import io.ottla.broker.log.TailScan;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.port.StorageFullException;
@@ -28,14 +26,14 @@ public final class SegmentSwap {
   }
 
   /** Swaps in the compacted segment. The old segments stay open under their {@code .deleted} names. */
-  public static void swap(PartitionDirectory directory, CleanedGroup group) throws IOException {
-    group.fresh().renameTo(SegmentNames.SWAP_SUFFIX);
+  public static void swap(PartitionDirectory directory, List<Segment> old, Segment fresh) throws IOException {
+    fresh.renameTo(SegmentNames.SWAP_SUFFIX);
     directory.flush();
-    for (Segment segment : group.old()) {
+    for (Segment segment : old) {
       segment.retire();
     }
     directory.flush();
-    group.fresh().renameTo("");
+    fresh.renameTo("");
     directory.flush();
   }
 
@@ -45,7 +43,7 @@ public final class SegmentSwap {
    *
    * @return false if there is not enough disk space for the copy
    */
-  public static boolean copyEnd(PartitionDirectory directory, SegmentFile active, TailScan.UnflushedTail from, int to)
+  public static boolean copyEnd(PartitionDirectory directory, SegmentFile active, UnflushedTail from, int to)
       throws IOException {
     String name = SegmentNames.log(from.offset());
     try (SegmentFile copy = directory.open(name + SegmentNames.CLEANED_SUFFIX)) {
