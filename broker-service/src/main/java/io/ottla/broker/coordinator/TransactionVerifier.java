@@ -1,9 +1,8 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.TransactionCheck;
-import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,15 +11,22 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface TransactionVerifier extends TransactionCheck {
   /**
+   * A request for the serial number of the producer's ongoing transaction, which must have these participants.
+   *
+   * @param add whether to add the missing participants, and to start a transaction if none is ongoing
+   */
+  record Join(String id, Producer producer, Participants participants, boolean add) {}
+
+  /**
    * Sends the request to the transaction's coordinator without blocking, and retries it during a failover. The future
    * fails only with an {@link io.ottla.common.error.OttlaException}.
    */
-  CompletableFuture<Long> join(TransactionCall.Join call);
+  CompletableFuture<Long> join(Join request);
 
   @Override
   default CompletableFuture<Long> verify(String transactionalId, long producerId, short producerEpoch,
       List<TopicIdPartition> partitions) {
-    return join(new TransactionCall.Join(transactionalId, new Producer(producerId, producerEpoch),
+    return join(new Join(transactionalId, new Producer(producerId, producerEpoch),
         Participants.of(partitions, List.of()), false));
   }
 }

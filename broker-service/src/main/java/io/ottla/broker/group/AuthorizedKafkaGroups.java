@@ -4,6 +4,8 @@ import static io.ottla.common.security.AclOperation.DELETE;
 import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.READ;
 
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.group.GroupCall.Local;
 import io.ottla.broker.group.core.ClassicMessages.Join;
 import io.ottla.broker.group.core.ClassicMessages.Joined;
@@ -23,8 +25,6 @@ import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.broker.transaction.core.AtomicWrite;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
@@ -160,7 +160,7 @@ public final class AuthorizedKafkaGroups {
       List<OffsetCommit> offsets) {
     requireTransactionalId(transactionalId);
     return withAllowed(sender.group(), offsets, allowed -> {
-      if (transactionalId.startsWith(AtomicWrite.ID_PREFIX)) {
+      if (transactionalId.startsWith(TransactionalIds.ATOMIC_WRITE_PREFIX)) {
         throw ErrorCode.INVALID_PRODUCER_ID_MAPPING.exception("The transactional id belongs to an atomic HTTP write.");
       }
       Supplier<Map<TopicPartition, ErrorCode>> stage = () -> coordinators.stage(new GroupCall.StageKafkaOffsets(sender,

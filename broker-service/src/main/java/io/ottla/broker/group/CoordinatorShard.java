@@ -44,7 +44,6 @@ import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.group.core.TransactionalOffsets;
 import io.ottla.broker.group.core.VerifiedTransaction;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -320,7 +319,7 @@ final class CoordinatorShard {
     switch (groups.transactions().watch(call.group()).result()) {
       case Rejected<EndWatch>(ErrorCode error, String message) -> pending.fail(error.exception(message));
       case Accepted<EndWatch>(EndWatch watch) -> completions.add(() -> {
-        TransactionCall.Join join = call.verification();
+        TransactionVerifier.Join join = call.verification();
         // The thread that completes the verification may be an event loop, which must not wait for the lock.
         var _ = verifier.join(join).whenCompleteAsync((serial, failure) -> {
           if (failure == null) {

@@ -2,8 +2,11 @@ package io.ottla.broker.group;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.core.Assignment;
 import io.ottla.broker.group.core.Assignment.Part;
 import io.ottla.broker.group.core.ClassicMessages.Sender;
@@ -18,9 +21,6 @@ import io.ottla.broker.group.core.Progress;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.group.core.VerifiedTransaction;
-import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
@@ -194,7 +194,7 @@ public sealed interface GroupCall<A> {
    * rejections of the transaction coordinator.
    */
   sealed interface Staging<A> extends GroupCall<A> {
-    TransactionCall.Join verification();
+    TransactionVerifier.Join verification();
 
     CoordinatorResult<A> stage(GroupCoordinator groups, VerifiedTransaction transaction, Now now);
   }
@@ -213,8 +213,8 @@ public sealed interface GroupCall<A> {
     }
 
     @Override
-    public TransactionCall.Join verification() {
-      return new TransactionCall.Join(transactionalId, producer, Participants.of(List.of(), List.of(group)), false);
+    public TransactionVerifier.Join verification() {
+      return new TransactionVerifier.Join(transactionalId, producer, Participants.of(List.of(), List.of(group)), false);
     }
 
     @Override
@@ -236,8 +236,8 @@ public sealed interface GroupCall<A> {
     }
 
     @Override
-    public TransactionCall.Join verification() {
-      return new TransactionCall.Join(transactionalId, producer, Participants.of(List.of(), List.of(group())), add);
+    public TransactionVerifier.Join verification() {
+      return new TransactionVerifier.Join(transactionalId, producer, Participants.of(List.of(), List.of(group())), add);
     }
 
     @Override

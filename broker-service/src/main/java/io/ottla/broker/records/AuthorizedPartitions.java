@@ -6,6 +6,7 @@ import static io.ottla.common.security.AclOperation.IDEMPOTENT_WRITE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
@@ -22,7 +23,6 @@ import io.ottla.broker.records.direct.ProducerConnection;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;

@@ -1,5 +1,6 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
@@ -9,7 +10,6 @@ import io.ottla.broker.records.produce.GuardedWrite;
 import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.RecordResults;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.record.RecordError;

@@ -1,5 +1,8 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.records.produce.BatchSender;
@@ -14,8 +17,6 @@ import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.runtime.RetryBackoff;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.core.AtomicWrite;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.WriteStart;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -70,7 +71,7 @@ public final class AtomicRequest {
     RequestMarker marker = RequestMarker.of(new ProduceGuard(Objects.requireNonNullElseGet(command.key(),
         () -> new ProduceGuard.IdempotencyKey(UUID.randomUUID().toString(), 0)), null), router.callers(), 0);
     this.routing = new GuardedRouting(ProducerRecords.of(command.records()), marker);
-    this.id = AtomicWrite.ID_PREFIX + marker.digest();
+    this.id = TransactionalIds.ATOMIC_WRITE_PREFIX + marker.digest();
   }
 
   /** @throws OttlaException whose outcome is unknown only if the transaction may have committed */

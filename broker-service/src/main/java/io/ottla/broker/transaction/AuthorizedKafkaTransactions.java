@@ -4,13 +4,13 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.AuthorizedGroups;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

@@ -5,11 +5,11 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.WRITE;
 
 import io.ottla.broker.coordinator.StatePartition;
+import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.broker.transaction.core.Participants;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;

@@ -3,6 +3,7 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.StatePartition;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.runtime.RetryBackoff;
@@ -137,7 +138,8 @@ public final class ClusterTransactionGateway implements TransactionGateway {
   }
 
   @Override
-  public CompletableFuture<Long> join(TransactionCall.Join call) {
+  public CompletableFuture<Long> join(TransactionVerifier.Join request) {
+    var call = new TransactionCall.Join(request.id(), request.producer(), request.participants(), request.add());
     CompletableFuture<Long> serial = new CompletableFuture<>();
     executor.execute(() -> {
       try {

@@ -1,9 +1,9 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.VerificationGuard;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.OttlaException;

@@ -3,9 +3,10 @@ package io.ottla.broker.transaction;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.transaction.core.AtomicWrite;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.WriteStart;
 import java.util.List;
@@ -58,7 +59,7 @@ public sealed interface TransactionCall<A> {
    * Starts the transaction of an atomic write, unless an equal request has committed. The producer's sequence numbers
    * start at 0 in every partition.
    *
-   * @param id starts with {@link AtomicWrite#ID_PREFIX}
+   * @param id starts with {@link TransactionalIds#ATOMIC_WRITE_PREFIX}
    */
   record BeginWrite(String id, String user, AtomicWrite write, int timeoutMs, Participants participants)
       implements

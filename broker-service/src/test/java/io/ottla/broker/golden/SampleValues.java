@@ -1,9 +1,9 @@
 package io.ottla.broker.golden;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.security.Caller;
 import java.util.List;

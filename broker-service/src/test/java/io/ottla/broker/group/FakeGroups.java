@@ -7,7 +7,6 @@ import io.ottla.broker.group.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupSettings;
-import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataDelta;
@@ -44,7 +43,7 @@ public final class FakeGroups implements GroupGateway {
     verifier = transactions;
   }
 
-  private CompletableFuture<Long> verify(TransactionCall.Join call) {
+  private CompletableFuture<Long> verify(TransactionVerifier.Join call) {
     return verifier.join(call);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.core.Assignment;
 import io.ottla.broker.group.core.Assignment.Part;
 import io.ottla.broker.group.core.GroupDescription;
@@ -16,7 +17,6 @@ import io.ottla.broker.group.core.Poll;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;

@@ -3,11 +3,11 @@ package io.ottla.broker.partition;
 import static io.ottla.broker.log.TransactionalLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.broker.transaction.LocalMarkers;
 import io.ottla.broker.transaction.MarkerCalls;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.ErrorCode;

@@ -8,7 +8,10 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.AuthorizedGroups;
@@ -28,9 +31,6 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
 import io.ottla.broker.kafka.api.group.GroupApis;
-import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.core.AtomicWrite;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
@@ -490,14 +490,14 @@ class GroupApisTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aTransactionsOffsetIsUnstableUntilItCommits(boolean lowest) {
-    List<TransactionCall.Join> verified = new ArrayList<>();
+    List<TransactionVerifier.Join> verified = new ArrayList<>();
     ((FakeGroups) groups).verifyWith(join -> {
       verified.add(join);
       return CompletableFuture.completedFuture(1L);
     });
     oldest = lowest;
     assertThat(errors(stage("", -1, "orders", "missing"))).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    assertThat(verified).extracting(TransactionCall.Join::add).containsExactly(!lowest);
+    assertThat(verified).extracting(TransactionVerifier.Join::add).containsExactly(!lowest);
     assertThat(fetched("orders")).containsExactly("orders -1 NONE");
 
     oldest = false;
@@ -541,7 +541,7 @@ class GroupApisTest {
 
     caller = "admin";
     assertThat(errors(stage("", -1, "secret"))).isEmpty();
-    transactionalId = AtomicWrite.ID_PREFIX + "1";
+    transactionalId = TransactionalIds.ATOMIC_WRITE_PREFIX + "1";
     assertThat(errors(stage("", -1, "orders"))).containsExactly(Errors.INVALID_PRODUCER_ID_MAPPING);
     caller = "alice";
     requireStable = true;

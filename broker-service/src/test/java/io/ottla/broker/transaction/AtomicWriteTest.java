@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.core.GroupDescription;
@@ -20,7 +21,6 @@ import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.core.Decision;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;

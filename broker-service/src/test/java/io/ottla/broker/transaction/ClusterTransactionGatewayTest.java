@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.catalog.FixedView;
-import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;

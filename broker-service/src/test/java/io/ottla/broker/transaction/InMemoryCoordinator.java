@@ -1,5 +1,6 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.StateLog;
@@ -113,7 +114,7 @@ final class InMemoryCoordinator implements TransactionGateway {
   }
 
   @Override
-  public CompletableFuture<Long> join(TransactionCall.Join call) {
+  public CompletableFuture<Long> join(TransactionVerifier.Join call) {
     throw new UnsupportedOperationException();
   }
 }

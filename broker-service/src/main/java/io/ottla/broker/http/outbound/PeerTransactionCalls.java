@@ -1,9 +1,9 @@
 package io.ottla.broker.http.outbound;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.TransactionCalls;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.WriteStart;
 import io.ottla.common.error.ErrorCode;

@@ -1,6 +1,7 @@
 package io.ottla.broker.records.direct;
 
 import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
@@ -15,7 +16,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.TransactionGateway;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

@@ -1,10 +1,9 @@
 package io.ottla.broker.records.direct;
 
 import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.VerificationGuard;
-import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -62,7 +61,7 @@ final class Verification {
     }
     CompletableFuture<Long> response;
     try {
-      response = verifier.join(new TransactionCall.Join(transaction.id(), producer,
+      response = verifier.join(new TransactionVerifier.Join(transaction.id(), producer,
           Participants.of(partitions, List.of()), transaction.addsPartitions()));
     } catch (RuntimeException e) {
       response = CompletableFuture.failedFuture(e);

@@ -1,7 +1,7 @@
 package io.ottla.broker.records.produce;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.AssignedTimestamp;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.record.BatchBuilder;

@@ -9,7 +9,5 @@ package io.ottla.broker.transaction.core;
  * @param server the epoch of the broker that runs the transaction; it is aborted if that broker goes out of service
  */
 public record AtomicWrite(boolean keyed, long fingerprint, long attempt, long server) {
-  /** The prefix of the transactional ids of atomic writes. Kafka clients cannot use such ids. */
-  public static final String ID_PREFIX = "ottla-http-";
   public static final int MAX_RESULT_LENGTH = 65_536;
 }

@@ -2,6 +2,9 @@ package io.ottla.broker.transaction.core;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.common.error.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,9 +34,9 @@ public final class AtomicWrites {
   public CoordinatorResult<WriteStart> begin(String id, String user, AtomicWrite write, int requestTimeoutMs,
       Participants participants, Now now) {
     return context.execute(id, () -> {
-      if (!id.startsWith(AtomicWrite.ID_PREFIX)) {
+      if (!id.startsWith(TransactionalIds.ATOMIC_WRITE_PREFIX)) {
         throw ErrorCode.INVALID_REQUEST
-            .exception("The id of an atomic write must start with " + AtomicWrite.ID_PREFIX + ".");
+            .exception("The id of an atomic write must start with " + TransactionalIds.ATOMIC_WRITE_PREFIX + ".");
       }
       int timeoutMs = Math.min(requestTimeoutMs, context.maxTimeoutMs());
       context.checkTimeout(timeoutMs);

@@ -5,6 +5,9 @@ import static io.ottla.broker.transaction.core.TransactionContext.fenced;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import org.jspecify.annotations.Nullable;
@@ -148,9 +151,11 @@ public final class ClientTransactions {
   }
 
   private static void checkId(String id) {
-    if (id.isEmpty() || id.length() > TransactionContext.MAX_NAME_LENGTH || id.startsWith(AtomicWrite.ID_PREFIX)) {
+    if (id.isEmpty() || id.length() > TransactionContext.MAX_NAME_LENGTH
+        || id.startsWith(TransactionalIds.ATOMIC_WRITE_PREFIX)) {
       throw ErrorCode.INVALID_REQUEST.exception("A transactional id must have 1 to "
-          + TransactionContext.MAX_NAME_LENGTH + " characters, and must not start with " + AtomicWrite.ID_PREFIX + ".");
+          + TransactionContext.MAX_NAME_LENGTH + " characters, and must not start with "
+          + TransactionalIds.ATOMIC_WRITE_PREFIX + ".");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.ottla.broker.transaction.core;
 
+import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.common.record.TransactionMarker;
 
 /**

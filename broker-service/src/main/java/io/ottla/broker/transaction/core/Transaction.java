@@ -1,5 +1,7 @@
 package io.ottla.broker.transaction.core;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.common.record.TransactionMarker;
 import org.jspecify.annotations.Nullable;
 

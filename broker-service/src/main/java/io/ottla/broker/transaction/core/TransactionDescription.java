@@ -1,5 +1,8 @@
 package io.ottla.broker.transaction.core;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
+
 /**
  * A transactional id, as operators see it.
  *

@@ -1,6 +1,7 @@
 package io.ottla.broker.transaction.core;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.coordinator.core.Producer;
 import org.jspecify.annotations.Nullable;
 
 /**

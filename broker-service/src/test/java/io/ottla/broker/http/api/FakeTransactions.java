@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.StateLog;
@@ -86,7 +87,7 @@ final class FakeTransactions implements TransactionGateway {
   }
 
   @Override
-  public CompletableFuture<Long> join(TransactionCall.Join call) {
+  public CompletableFuture<Long> join(TransactionVerifier.Join call) {
     throw new UnsupportedOperationException("the REST API does not verify transactions");
   }
 

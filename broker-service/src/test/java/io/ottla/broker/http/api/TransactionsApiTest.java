@@ -5,9 +5,9 @@ import static io.ottla.broker.http.api.QueueFixtures.outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

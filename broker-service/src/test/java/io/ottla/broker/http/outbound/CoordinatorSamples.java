@@ -7,6 +7,7 @@ import static io.ottla.broker.golden.SampleValues.SUBSCRIPTIONS;
 import static io.ottla.broker.golden.SampleValues.TIME_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.core.Assignment;
 import io.ottla.broker.group.core.GroupDescription;
@@ -26,7 +27,6 @@ import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.core.AtomicWrite;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.broker.transaction.core.WriteStart;

@@ -1,5 +1,6 @@
 package io.ottla.broker.transaction.core;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.StateRecord;
 
 /** Records of the transaction state topic that would take too long to reach through requests. */

@@ -17,9 +17,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Opaque;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -39,7 +42,7 @@ import org.junit.jupiter.api.Test;
 @NullUnmarked
 class TransactionCoordinatorTest {
   private static final String ID = "payments";
-  private static final String KEY = AtomicWrite.ID_PREFIX + "key";
+  private static final String KEY = TransactionalIds.ATOMIC_WRITE_PREFIX + "key";
   private static final int TIMEOUT_MS = 60_000;
   private static final long SERVER = 7;
   private static final Participants FIRST = partition(0);
@@ -282,7 +285,7 @@ class TransactionCoordinatorTest {
     writeMarkers();
 
     assertThat(List.of(end(producer, true, false), end(producer, false, false), core.abort(ID, now()),
-        core.writes().end(AtomicWrite.ID_PREFIX + "unknown", producer, null, false, now())))
+        core.writes().end(TransactionalIds.ATOMIC_WRITE_PREFIX + "unknown", producer, null, false, now())))
         .allMatch(CoordinatorResult::appended);
   }
 

@@ -4,6 +4,8 @@ import static io.ottla.broker.golden.SampleValues.PARTICIPANTS;
 import static io.ottla.broker.golden.SampleValues.PRODUCER;
 import static io.ottla.broker.golden.SampleValues.TIME_MS;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.golden.GoldenFile;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

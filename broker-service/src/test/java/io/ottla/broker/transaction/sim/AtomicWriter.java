@@ -1,8 +1,9 @@
 package io.ottla.broker.transaction.sim;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.transaction.core.AtomicWrite;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.sim.Cluster.Step;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
@@ -86,7 +87,8 @@ final class AtomicWriter {
   private void attempt(Request request, Consumer<Boolean> done) {
     AtomicWrite write =
         new AtomicWrite(true, request.key().hashCode(), world.random.nextLong(), cluster.transactions.server());
-    String id = AtomicWrite.ID_PREFIX + request.key() + (world.has(Bug.IDEMPOTENCY_KEY_IGNORED) ? write.attempt() : "");
+    String id = TransactionalIds.ATOMIC_WRITE_PREFIX + request.key()
+        + (world.has(Bug.IDEMPOTENCY_KEY_IGNORED) ? write.attempt() : "");
     Participants participants = Participants.of(request.partitions().stream().map(DataLeaders::idOf).toList(),
         request.input() == null ? List.of() : SimGroupCoordinators.PARTICIPANT.groups());
     cluster.network.call(() -> id + " begins attempt " + write.attempt(), cluster.attempts(),

@@ -1,5 +1,7 @@
 package io.ottla.broker.transaction.sim;
 
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
@@ -11,8 +13,6 @@ import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.VerificationGuard;
 import io.ottla.broker.partition.VerifiedAppends;
 import io.ottla.broker.transaction.LocalMarkers;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

@@ -1,6 +1,6 @@
 package io.ottla.broker.transaction.sim;
 
-import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.transaction.sim.ReferenceLog.Entry;
 import io.ottla.broker.transaction.sim.ReferenceLog.Status;
 import io.ottla.broker.transaction.sim.SimTransaction.Input;

@@ -1,8 +1,8 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;

@@ -1,6 +1,6 @@
 package io.ottla.broker.transaction.sim;
 
-import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.coordinator.core.Producer;
 
 /** An idempotent producer without transactions, whose records lie between those of the transactions. */
 final class PlainProducer {

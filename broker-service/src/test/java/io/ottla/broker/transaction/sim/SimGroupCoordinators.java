@@ -1,6 +1,7 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.group.core.ClassicMessages;
 import io.ottla.broker.group.core.CommittedOffset;
@@ -16,7 +17,6 @@ import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.group.core.Topics;
 import io.ottla.broker.group.core.VerifiedTransaction;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.transaction.core.Participants;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

@@ -1,6 +1,6 @@
 package io.ottla.broker.transaction.sim;
 
-import io.ottla.broker.transaction.core.Producer;
+import io.ottla.broker.coordinator.core.Producer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

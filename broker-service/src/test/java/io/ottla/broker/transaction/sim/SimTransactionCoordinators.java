@@ -2,12 +2,12 @@ package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.coordinator.LeaderStateLog;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.transaction.core.Decision;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.StoredTransactions;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.broker.transaction.core.TransactionDescription;

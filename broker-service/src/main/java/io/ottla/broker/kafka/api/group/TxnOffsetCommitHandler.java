@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka.api.group;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.AuthorizedKafkaGroups;
 import io.ottla.broker.group.core.ClassicMessages.Sender;
@@ -7,7 +8,6 @@ import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.kafka.api.KafkaCall;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.ottla.broker.kafka.api.transaction;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.LinkedHashMap;

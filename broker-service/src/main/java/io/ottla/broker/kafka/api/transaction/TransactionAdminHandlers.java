@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka.api.transaction;
 
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
 import io.ottla.broker.records.AuthorizedPartitions;
 import io.ottla.broker.transaction.AuthorizedTransactions;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.OttlaException;

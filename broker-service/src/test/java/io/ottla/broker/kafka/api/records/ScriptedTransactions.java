@@ -1,8 +1,9 @@
 package io.ottla.broker.kafka.api.records;
 
+import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.TransactionGateway;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The port to the transaction coordinators. It records the requests, and the test supplies the responses. */
 final class ScriptedTransactions implements TransactionGateway {
   /** A verification that waits for the test's response. */
-  record Pending(TransactionCall.Join call, CompletableFuture<Long> response) {}
+  record Pending(TransactionVerifier.Join call, CompletableFuture<Long> response) {}
 
   final Queue<Pending> verifications = new ConcurrentLinkedQueue<>();
   final List<TransactionCall<?>> calls = new ArrayList<>();
@@ -30,7 +31,7 @@ final class ScriptedTransactions implements TransactionGateway {
   int lookups;
 
   @Override
-  public CompletableFuture<Long> join(TransactionCall.Join call) {
+  public CompletableFuture<Long> join(TransactionVerifier.Join call) {
     Pending pending = new Pending(call, new CompletableFuture<>());
     verifications.add(pending);
     return pending.response();

@@ -5,12 +5,13 @@ import static io.ottla.broker.kafka.api.records.TestClient.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.coordinator.core.Participants;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.core.Participants;
-import io.ottla.broker.transaction.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.ErrorCode;
@@ -172,7 +173,7 @@ class TransactionalProduceTest {
     var response = send(batch(7, 1), batch(7, 0), batch(7, 0));
 
     assertThat(coordinator.verifications).map(ScriptedTransactions.Pending::call)
-        .containsExactly(new TransactionCall.Join(
+        .containsExactly(new TransactionVerifier.Join(
             "tx", PRODUCER, Participants.of(List.of(broker.id("t", 1), broker.id("t", 2)), List.of()), adds));
     failVerification(ErrorCode.INDETERMINATE);
     assertThat(response.join()).map(TestClient::error).containsExactly(Errors.NONE, Errors.NOT_ENOUGH_REPLICAS,

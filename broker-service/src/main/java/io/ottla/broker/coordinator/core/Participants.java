@@ -1,4 +1,4 @@
-package io.ottla.broker.transaction.core;
+package io.ottla.broker.coordinator.core;
 
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collection;
@@ -17,11 +17,11 @@ public record Participants(SortedSet<TopicIdPartition> partitions, SortedSet<Str
         Collections.unmodifiableSortedSet(new TreeSet<>(groups)));
   }
 
-  boolean containsAll(Participants other) {
+  public boolean containsAll(Participants other) {
     return partitions.containsAll(other.partitions) && groups.containsAll(other.groups);
   }
 
-  Participants plus(Participants other) {
+  public Participants plus(Participants other) {
     return of(Stream.concat(partitions.stream(), other.partitions.stream()).toList(),
         Stream.concat(groups.stream(), other.groups.stream()).toList());
   }

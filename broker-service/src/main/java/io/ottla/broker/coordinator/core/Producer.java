@@ -1,4 +1,4 @@
-package io.ottla.broker.transaction.core;
+package io.ottla.broker.coordinator.core;
 
 /** A producer id and its epoch. */
 public record Producer(long id, short epoch) {}
