@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The client API of one broker, as far as the tests speak it. Values are JSON texts without spaces between tokens. Any
- * thread.
+ * A client for the parts of one broker's REST API that the tests use. Values are JSON texts without whitespace between
+ * tokens. This class is thread-safe.
  */
 public final class BrokerApi {
   private static final String JSON_FORMAT = "application/vnd.kafka.json.v2+json";
@@ -28,9 +28,9 @@ public final class BrokerApi {
   private final Http http;
   private final String base;
 
-  /** A record to write. */
+  /** A record to produce. */
   public record KeyedValue(String key, String value) {
-    /** With a text as its value. */
+    /** Creates a record whose value is a JSON string. */
     public static KeyedValue text(String key, String value) {
       return new KeyedValue(key, quoted(value));
     }
@@ -96,7 +96,7 @@ public final class BrokerApi {
     };
   }
 
-  /** What an answer that is no success, or none, says about the effect of the request. */
+  /** Classifies an error response or a missing response as a rejection or an unknown outcome. */
   public static WriteOutcome.Unacknowledged failure(Result result) {
     return switch (result) {
       case Result.Responded(Reply reply) ->
@@ -106,7 +106,10 @@ public final class BrokerApi {
     };
   }
 
-  /** 50302 says that nothing was taken, a clear 4xx that it never will be; any other error leaves it open. */
+  /**
+   * Error 50302 is a retriable rejection, and a 4xx status other than 408 is a permanent one. After any other error,
+   * the outcome is unknown.
+   */
   private static WriteOutcome.Unacknowledged failure(int code, String why) {
     int status = code >= 10_000 ? code / 100 : code;
     return code == NOT_TAKEN || (status / 100 == 4 && status != REQUEST_TIMEOUT)
@@ -145,7 +148,7 @@ public final class BrokerApi {
     return new TopicView(json.path("name").asText(), partitions);
   }
 
-  /** Writes records in one request with acks=all; one outcome per record, in order. */
+  /** Produces records in one request with {@code acks=all}, and returns the outcome of each record in order. */
   public List<WriteOutcome> produce(String topic, List<KeyedValue> records, Duration limit) {
     StringBuilder body = new StringBuilder(records.size() * 160).append("{\"records\":[");
     for (KeyedValue one : records) {
@@ -175,18 +178,18 @@ public final class BrokerApi {
     return WireJson.mapper().getNodeFactory().textNode(text).toString();
   }
 
-  /** Asks for the first offset of a partition and the one that its next record will get, as consumers see them. */
+  /** Requests a partition's start offset and end offset, as consumers see them. */
   public Result offsets(String topic, int partition, Duration limit) {
     return http.get(base + "/topics/" + topic + "/partitions/" + partition + "/offsets", "*/*", limit);
   }
 
-  /** The offset the next record of the partition will get, as consumers see it. */
+  /** Returns the offset that the partition's next record will get, as consumers see it. */
   public long endOffset(String topic, int partition) {
     return Http.answered(base + " " + topic + "-" + partition, offsets(topic, partition, STATUS_LIMIT)).json()
         .path("end_offset").longValue();
   }
 
-  /** Reads every partition from its start to the end it has now. */
+  /** Reads every partition from its start offset to its current end offset. */
   public SortedMap<Integer, List<StoredRecord>> readAll(String topic, int partitions, Duration limit) {
     SortedMap<Integer, List<StoredRecord>> all = new TreeMap<>();
     for (int partition = 0; partition < partitions; partition++) {
@@ -218,13 +221,13 @@ public final class BrokerApi {
     return records;
   }
 
-  /** Asks for records from an offset on; waits so long for the first one. */
+  /** Requests records from the given offset, and waits up to {@code waitMs} for the first record. */
   public Result read(String topic, int partition, long offset, long waitMs, int maxBytes, Duration limit) {
     return http.get(base + "/topics/" + topic + "/partitions/" + partition + "/records?offset=" + offset + "&timeout="
         + waitMs + "&max_bytes=" + maxBytes, JSON_FORMAT, limit);
   }
 
-  /** The records of a successful read. */
+  /** Parses the response to a successful read. */
   public static Page page(Reply reply) {
     List<StoredRecord> records = new ArrayList<>();
     reply.json().forEach(one -> records.add(new StoredRecord(one.path("partition").intValue(),

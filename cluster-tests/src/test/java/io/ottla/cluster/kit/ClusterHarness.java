@@ -35,16 +35,17 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A cluster of real processes on loopback for one test: started before it, stopped after it in every case, also when
- * the test or its JVM dies. After a failure the ends of the nodes' logs are printed and the directory is kept.
+ * A JUnit extension that runs a cluster of real processes on loopback for one test. It starts the cluster before the
+ * test and always stops it afterwards, even if the test fails or its JVM is killed. After a failure, it prints the last
+ * lines of each node's log and keeps the cluster's directory.
  */
 public final class ClusterHarness implements BeforeEachCallback, AfterEachCallback {
-  /** On a machine that is busy otherwise, give more with {@code -Dottla.cluster.ready.minutes=N}. */
+  /** The startup timeout of a node. On a busy machine, raise it with {@code -Dottla.cluster.ready.minutes=N}. */
   private static final Duration READY_LIMIT = Duration.ofMinutes(Long.getLong("ottla.cluster.ready.minutes", 2));
   private static final int LOG_TAIL_LINES = 60;
   private static final int FIRST_BROKER_ID = 101;
   private static final String INITIAL_VOTERS = "controller.quorum.initial.voters";
-  /** Most nodes live for seconds only. */
+  /** Most nodes run for only a few seconds, so the optimizing JIT compiler is disabled. */
   private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
 
   private final int controllerCount;
@@ -77,12 +78,12 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return new ClusterHarness(controllers, brokers, false);
   }
 
-  /** Nodes that are controller and broker. */
+  /** Creates a cluster in which each node is both a controller and a broker. */
   public static ClusterHarness combined(int count) {
     return new ClusterHarness(count, 0, true);
   }
 
-  /** Runs {@code ottla quorum}, which must succeed, on these controllers; it knows their secret. */
+  /** Runs {@code ottla quorum} against these controllers, with their shared secret. The command must succeed. */
   public String quorum(List<Node> controllers, String... arguments) {
     List<String> words = new ArrayList<>(List.of("quorum"));
     words.addAll(List.of(arguments));
@@ -91,7 +92,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return Ottla.run(words, environment());
   }
 
-  /** By which commands find the controllers and are believed by them. */
+  /** Returns the environment variables with which CLI commands find the controllers and authenticate to them. */
   public Map<String, String> environment() {
     Map<String, String> known = new HashMap<>();
     known.put("OTTLA_CONTROLLERS", controllers().stream().map(Node::internalAddress).collect(Collectors.joining(",")));
@@ -102,7 +103,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return known;
   }
 
-  /** A setting for every node. */
+  /** Applies a setting to every node. */
   public ClusterHarness with(String setting, String value) {
     settings.put(setting, value);
     return this;
@@ -122,20 +123,20 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     authenticated = new Http(account);
   }
 
-  /** Starts nodes as {@code ottla up} does, with AOT caches and both compilers: for what is measured. */
+  /** Starts nodes as {@code ottla up} does, with AOT caches and both JIT compilers. Use this for measurements. */
   public ClusterHarness asOttlaUpDoes() {
     trained = true;
     flags.removeAll(JVM_OPTIONS);
     return this;
   }
 
-  /** Begins without secrets between nodes. */
+  /** Starts the cluster without shared secrets between the nodes. */
   public ClusterHarness open() {
     open = true;
     return this;
   }
 
-  /** From now on nodes are asked with this certificate. */
+  /** Uses this certificate for all later requests to the nodes. */
   public void callWith(NodeCertificate certificate) {
     http = new Http(this::secrets, certificate);
   }
@@ -144,19 +145,19 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return directory == null ? NodeSecrets.NONE : new DataDirectory(directory).secrets();
   }
 
-  /** A JVM flag for every node, until it is taken from the node's own flags. */
+  /** Adds a JVM flag to every node. To remove it from one node, change {@link Node#flags}. */
   public ClusterHarness withFlag(String flag) {
     flags.add(flag);
     return this;
   }
 
-  /** Names of every broker's log directories, instead of one. */
+  /** Gives every broker-only node log directories with these names, instead of a single directory. */
   public ClusterHarness withLogDirs(String... names) {
     logDirs = List.of(names);
     return this;
   }
 
-  /** Gives every broker a listener for each of these dialects beside the usual one. */
+  /** Gives every broker a listener for each of these dialects, in addition to the default listener. */
   public ClusterHarness withListeners(Dialect... added) {
     dialects = List.of(added);
     return this;
@@ -183,18 +184,18 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     start(context.getRequiredTestClass().getSimpleName() + "-" + context.getRequiredTestMethod().getName());
   }
 
-  /** Starts all nodes in an empty directory of that name and waits until they are ready. */
+  /** Starts all nodes in an empty directory with the given name, and waits until they are ready. */
   void start(String name) throws IOException {
     deleteTree(place(name));
     start(place(name));
   }
 
-  /** Where the clusters of tests are. */
+  /** Returns the directory of the test cluster with the given name. */
   public static Path place(String name) {
     return projectRoot().resolve("cluster-tests/target/clusters").resolve(name);
   }
 
-  /** Starts all nodes in that directory and waits until they are ready. */
+  /** Starts all nodes in the given directory, and waits until they are ready. */
   public void start(Path home) throws IOException {
     directory = Files.createDirectories(home);
     if (!open && new DataDirectory(home).secretFiles().isEmpty()) {
@@ -259,22 +260,22 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
         distribution.unpacked(spec.app()), marker, node(spec.id()).flags());
   }
 
-  /** One more controller, not started: it knows where the first ones are, and that it is none of the initial voters. */
+  /** Adds a controller without starting it. It is configured with the initial voters, but is not one of them. */
   public Node addController(int id) {
     return add(id, App.CONTROLLER);
   }
 
-  /** All controllers as {@code controller.quorum.initial.voters}. */
+  /** Returns all controllers in the format of {@code controller.quorum.initial.voters}. */
   private String voters() {
     return controllers().stream().map(one -> one.id() + "@" + one.internalAddress()).collect(Collectors.joining(","));
   }
 
-  /** From its next start on, a node looks for the controllers at these addresses. */
+  /** Sets the addresses at which a node connects to the controllers. The change takes effect at its next start. */
   public void lookForVotersAt(Node node, String voters) {
     node.settings().put(INITIAL_VOTERS, voters);
   }
 
-  /** The checkout these tests belong to. */
+  /** Returns the root directory of the checkout that contains these tests. */
   public static Path projectRoot() {
     String root = System.getProperty("ottla.root");
     if (root == null) {
@@ -288,7 +289,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     stop(context.getExecutionException().isPresent());
   }
 
-  /** Stops all nodes; after a failure shows the ends of their logs and keeps the directory. */
+  /** Stops all nodes. After a failure, prints the last lines of their logs and keeps the directory. */
   public void stop(boolean failed) throws IOException {
     try {
       if (failed) {
@@ -311,7 +312,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     }
   }
 
-  /** Removes a directory with all that is in it; one that does not exist is fine. */
+  /** Deletes a directory recursively. Does nothing if the directory does not exist. */
   public static void deleteTree(Path top) throws IOException {
     if (!Files.exists(top)) {
       return;
@@ -331,13 +332,13 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     inOrder.forEach(Node::start);
   }
 
-  /** SIGKILL to all of them before any end is awaited. */
+  /** Sends SIGKILL to all of the nodes first, and then waits for them to exit. */
   public void killTogether(List<Node> victims) {
     victims.forEach(Node::signalKill);
     victims.forEach(Node::awaitDeath);
   }
 
-  /** All nodes in an order that the seed decides and that is not the one of the first start. */
+  /** Returns all nodes in a random order that differs from the order of the first start. */
   public List<Node> inAnotherOrder(Random random) {
     List<Node> order = new ArrayList<>(nodes);
     while (order.equals(nodes)) {
@@ -379,12 +380,12 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return new InternalApi(http());
   }
 
-  /** Waits until every running node says that it is ready. */
+  /** Waits until every node reports that it is ready. Fails if a node is not running. */
   public void awaitReady() {
     nodes.forEach(this::awaitReady);
   }
 
-  /** Waits until a running node says that it is ready. */
+  /** Waits until the node reports that it is ready. Fails if the node is not running. */
   public void awaitReady(Node node) {
     Waiting.until(node + " is ready", READY_LIMIT, () -> {
       if (!node.isRunning()) {
@@ -394,12 +395,12 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     });
   }
 
-  /** Waits until exactly one running controller leads, in the highest term any of them knows. */
+  /** Waits until exactly one running controller is the leader in the highest term that any controller reports. */
   public Node awaitActiveController(Duration limit) {
     return Waiting.until("one active controller", limit, this::activeController, () -> controllers().toString());
   }
 
-  /** The one that leads now in the highest term that any of them knows, or null. */
+  /** Returns the leader in the highest term that any running controller reports, or null if there is none. */
   public @Nullable Node activeController() {
     List<QuorumView> views = new ArrayList<>();
     for (Node controller : controllers()) {
@@ -407,7 +408,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
         try {
           views.add(internal().quorum(controller));
         } catch (UnansweredException e) {
-          // A controller that is starting, or paused, has no say here.
+          // Ignore a controller that is starting or paused.
         }
       }
     }
@@ -417,14 +418,14 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   }
 
   /**
-   * Waits until all controllers have applied the same metadata (I13); equal positions with different contents fail at
-   * once.
+   * Waits until all controllers have applied the same metadata (I13). Fails immediately if their metadata differs at
+   * the same index.
    */
   public void awaitEqualMetadata(Duration limit) {
     awaitEqualMetadata(controllers(), limit);
   }
 
-  /** As the other form, for some controllers. */
+  /** Like {@link #awaitEqualMetadata(Duration)}, but for the given controllers. */
   public void awaitEqualMetadata(List<Node> some, Duration limit) {
     List<QuorumView> last = new ArrayList<>();
     Waiting.until("all controllers hold the same metadata", limit, () -> {
@@ -440,7 +441,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     }, last::toString);
   }
 
-  /** Waits until the broker shows every partition of the topic with a leader and all replicas in sync. */
+  /** Waits until the broker reports a leader and a full ISR for every partition of the topic. */
   public TopicView awaitHealthy(Node broker, String topic, int partitions, int replicas, Duration limit) {
     return Waiting.until(topic + " is fully in sync at " + broker, limit, () -> {
       TopicView view = api(broker).describe(topic);
@@ -448,7 +449,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     }, () -> api(broker).describe(topic).toString());
   }
 
-  /** Whether through every broker each partition of the topic is seen with a leader and all replicas in sync. */
+  /** Returns whether every broker reports a leader and a full ISR for every partition of the topic. */
   public boolean isInSync(String topic) {
     try {
       return brokers().stream().allMatch(broker -> api(broker).describe(topic).isInSync());
@@ -457,22 +458,22 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     }
   }
 
-  /** The broker that leads a partition as any broker that answers says, or null. */
+  /** Returns a partition's leader according to the first broker that responds, or null if no leader is known. */
   public @Nullable Node leader(String topic, int partition) {
     for (Node broker : brokers()) {
       try {
         int leader = api(broker).describe(topic).leaderOf(partition);
         return nodes.stream().filter(node -> node.id() == leader).findFirst().orElse(null);
       } catch (UnansweredException e) {
-        // The next may answer.
+        // Try the next broker.
       }
     }
     return null;
   }
 
   /**
-   * Waits until all replicas of the topic agree (I33): log end, high watermark, content. Returns the agreed end by
-   * partition.
+   * Waits until all replicas of the topic have the same log end offset, high watermark and content (I33). Returns the
+   * log end offset of each partition.
    */
   public Map<Integer, Long> awaitConverged(String topic, int partitions, Duration limit) {
     List<ReplicaStatusResponse> last = new ArrayList<>();

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What clients were told about the topics they created, and the comparison with the cluster: acknowledged ones exist,
- * refused ones do not, each that exists is whole (I10, I11, I19). Any thread.
+ * Records the outcomes of requests to create topics, and compares them with the cluster. Acknowledged topics must
+ * exist, rejected topics must not exist, and every existing topic must be complete (I10, I11, I19). This class is
+ * thread-safe.
  */
 public final class CreatedTopics {
   private static final Duration VISIBLE = Duration.ofSeconds(20);
@@ -20,7 +21,7 @@ public final class CreatedTopics {
   private final int partitions;
   private final Map<String, TopicOutcome> outcomes = new TreeMap<>();
 
-  /** @param partitions of each topic */
+  /** @param partitions the number of partitions of each topic */
   public CreatedTopics(int partitions) {
     this.partitions = partitions;
   }

@@ -6,8 +6,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Free ports on loopback. They lie below the range from which systems choose the local port of outgoing connections, so
- * that no connection takes a node's port while that node is down.
+ * Allocates free loopback ports. The ports are below the ephemeral port range, so that an outgoing connection cannot
+ * take a node's port while the node is down.
  */
 public final class FreePorts {
   private static final int LOWEST = 12_000;
@@ -17,7 +17,7 @@ public final class FreePorts {
   private final Random random = new Random();
   private final Set<Integer> given = new HashSet<>();
 
-  /** A port not given before. */
+  /** Returns a free port that has not been returned before. */
   public int next() {
     for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
       int port = random.nextInt(LOWEST, HIGHEST);

@@ -16,13 +16,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of tests, by the command line's own client: its results tell whether a request may have had an effect. Any
- * thread.
+ * The HTTP client of the tests. It uses the CLI's transport, whose results show whether a request may have had an
+ * effect. This class is thread-safe.
  */
 public final class Http {
   private final HttpTransport transport;
 
-  /** For clients. */
+  /** Creates a client without credentials. */
   public Http() {
     this(() -> NodeSecrets.NONE, null);
   }
@@ -32,7 +32,7 @@ public final class Http {
     transport = account.transport();
   }
 
-  /** For what nodes serve only to each other; the certificate is null where they talk without TLS. */
+  /** Creates a client for the internal endpoints of nodes. The certificate is null if the nodes do not use TLS. */
   Http(Supplier<NodeSecrets> secrets, @Nullable NodeCertificate certificate) {
     transport = new HttpTransport(secrets, certificate);
   }
@@ -63,12 +63,12 @@ public final class Http {
     }
   }
 
-  /** The JSON of a 200 answer. */
+  /** Sends a GET request and returns the JSON body. The response must have status 200. */
   public JsonNode getJson(String url, Duration limit) {
     return answered(url, get(url, "*/*", limit)).json();
   }
 
-  /** The answer, which must be there and have status 200. */
+  /** Returns the response. Throws {@link UnansweredException} if there is none or its status is not 200. */
   public static Reply answered(String url, Result result) {
     if (result instanceof Result.Responded(Reply reply) && reply.status() == 200) {
       return reply;
@@ -76,7 +76,7 @@ public final class Http {
     throw new UnansweredException(url + ": " + text(result));
   }
 
-  /** For messages. */
+  /** Formats a result for a failure message. */
   public static String text(Result result) {
     return result instanceof Result.Responded(Reply reply) ? reply.status() + " " + reply.text() : result.toString();
   }

@@ -18,7 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 
-/** Calls to the internal and management listeners of nodes; only tests on loopback do that from outside. Any thread. */
+/**
+ * A client for the internal and management listeners of nodes. Only tests on loopback use them from outside the
+ * cluster. This class is thread-safe.
+ */
 public final class InternalApi {
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(2);
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(20);
@@ -37,14 +40,14 @@ public final class InternalApi {
     return QuorumView.of(controller.id(), read(answer, QuorumStatusResponse.class));
   }
 
-  /** Has a controller write a snapshot of what it has applied. */
+  /** Makes a controller write a snapshot of the metadata that it has applied. */
   public JsonNode snapshot(Node controller) {
     return change(controller, "/raft/v1/snapshot", WireJson.mapper().createObjectNode());
   }
 
   /**
-   * Makes a controller that follows as an observer a voter; asks the active one until it is not busy: the observer may
-   * not have caught up.
+   * Promotes an observer to a voter. Retries while the active controller responds with {@code BUSY}, because the
+   * observer may not have caught up yet.
    */
   public void addVoter(Node active, int nodeId) {
     String url = active.internalUrl() + "/raft/v1/voters/add";
@@ -61,18 +64,18 @@ public final class InternalApi {
     return result instanceof Result.Responded(Reply answer) && answer.json().path("code").asText().equals("BUSY");
   }
 
-  /** Takes a voter with that directory out of the quorum; asks the active controller. */
+  /** Removes the voter with the given node id and directory id from the quorum, through the active controller. */
   public void removeVoter(Node active, int nodeId, String directoryId) {
     change(active, "/raft/v1/voters/remove",
         WireJson.mapper().createObjectNode().put("nodeId", nodeId).put("directoryId", directoryId));
   }
 
-  /** Deletes a topic; asks the active controller. */
+  /** Deletes a topic through the active controller. */
   public void deleteTopic(Node active, String name) {
     change(active, "/cluster/v1/topics/delete", WireJson.mapper().createObjectNode().put("name", name));
   }
 
-  /** Tells a node what to do wrong; false when it does not listen now. */
+  /** Injects a fault into a node. Returns false if the node is unreachable or responds with a server error. */
   public boolean tell(Node node, String path, Object fault) {
     String body = new String(WireJson.write(fault), StandardCharsets.UTF_8);
     Result result = http.post(node.internalUrl() + path, "application/json", body, CHANGE_LIMIT);
@@ -82,19 +85,19 @@ public final class InternalApi {
     return result instanceof Result.Responded(Reply reply) && reply.ok();
   }
 
-  /** From now on the disks of a node that has fault seams do this. */
+  /** Sets the disk faults of a node that has fault injection enabled. */
   public void storageFaults(Node node, StorageFaults faults) {
     change(node, FaultEndpoints.STORAGE, WireJson.mapper().valueToTree(faults));
   }
 
-  /** From now on the wall clock of a node that has fault seams is ahead by so much. */
+  /** Sets how far the wall clock is ahead on a node that has fault injection enabled. */
   public void clockAhead(Node node, Duration ahead) {
     change(node, FaultEndpoints.CLOCK, WireJson.mapper().valueToTree(new ClockFault(ahead.toMillis())));
   }
 
   /**
-   * The sum of a metric's values whose labels match, as a node shows it to Prometheus; not a number while one of them
-   * is unknown.
+   * Returns the sum of the node's Prometheus series that match the name and labels. The result is NaN if any of these
+   * series is NaN.
    */
   public double metric(Node node, String name, String labels) {
     String url = node.managementUrl() + "/actuator/prometheus";
@@ -108,7 +111,7 @@ public final class InternalApi {
     return Http.answered(url, http.post(url, "application/json", body.toString(), CHANGE_LIMIT)).json();
   }
 
-  /** What a broker holds, with digests of the contents. */
+  /** Returns the status of a broker's replicas, with digests of their contents. */
   public ReplicaStatusResponse replicas(Node broker) {
     String url = broker.internalUrl() + "/replica/v1/status?digest=true";
     Reply answer = Http.answered(url, http.get(url, "application/json", DIGEST_LIMIT));
@@ -128,7 +131,7 @@ public final class InternalApi {
         STATUS_LIMIT) instanceof Result.Responded(Reply answer) && answer.status() == 200;
   }
 
-  /** Asks one controller, not following its hint to another. */
+  /** Sends a request to create a topic to one controller, and does not follow a redirect to the active controller. */
   public TopicOutcome createTopic(Node controller, String name, int partitions, int replicationFactor, Duration limit) {
     CreateTopicRequest request = new CreateTopicRequest(name, partitions, replicationFactor, null, Map.of(), false);
     Result result = http.post(controller.internalUrl() + "/cluster/v1/topics", "application/json",

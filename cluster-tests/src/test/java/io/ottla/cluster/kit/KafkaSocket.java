@@ -16,7 +16,7 @@ public final class KafkaSocket implements AutoCloseable {
   private final Socket socket;
   private final String clientId;
 
-  /** @param address a host and a port */
+  /** @param address the broker's {@code host:port} */
   public KafkaSocket(String address, String clientId, Duration timeout) throws IOException {
     URI broker = URI.create("kafka://" + address);
     this.socket = new Socket(broker.getHost(), broker.getPort());

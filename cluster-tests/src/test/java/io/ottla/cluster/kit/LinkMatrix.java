@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * The network between controllers, a {@link TcpLink} for each directed pair of them. Clients and brokers do not use it.
- * Cutting the way from one node to another holds up every byte that flows so, be it a request on the one's connections
- * or an answer on the other's. One thread.
+ * The network between the controllers, with a {@link TcpLink} for each ordered pair. Clients and brokers do not use it.
+ * Cutting the direction from node A to node B blocks both the requests on A's connections and the responses on B's
+ * connections. This class is not thread-safe.
  */
 public final class LinkMatrix implements AutoCloseable {
   private record Pair(int from, int to) {}
@@ -35,46 +35,46 @@ public final class LinkMatrix implements AutoCloseable {
     }
   }
 
-  /** The voters as that node has to look for them: itself where it is, the others behind links. */
+  /** Returns the node's voter list, with its own real address and the address of a link for every other voter. */
   public String votersSeenBy(Node node) {
     return nodes.stream().map(other -> other.id() + "@"
         + (other == node ? other.internalAddress() : "127.0.0.1:" + link(node, other).port()))
         .collect(Collectors.joining(","));
   }
 
-  /** The way of one node's connections to another. */
+  /** Returns the link that carries the connections that {@code from} opens to {@code to}. */
   public TcpLink link(Node from, Node to) {
     return Objects.requireNonNull(links.get(new Pair(from.id(), to.id())), () -> "no link from " + from + " to " + to);
   }
 
-  /** All links. */
+  /** Returns the links between all pairs of controllers. */
   public Collection<TcpLink> all() {
     return links.values();
   }
 
-  /** No byte gets from one to the other; the other way is not touched. */
+  /** Blocks all traffic from one node to the other. The opposite direction is not affected. */
   public void cut(Node from, Node to) {
     link(from, to).hold(Direction.FORTH);
     link(to, from).hold(Direction.BACK);
   }
 
-  /** Neither hears the other. */
+  /** Blocks the traffic between two nodes in both directions. */
   public void cutBoth(Node one, Node other) {
     cut(one, other);
     cut(other, one);
   }
 
-  /** The node hears no other, though all hear it. */
+  /** Blocks the node's incoming traffic, but not its outgoing traffic. */
   public void deafen(Node node) {
     othersThan(node).forEach(other -> cut(other, node));
   }
 
-  /** No other hears the node, though it hears all. */
+  /** Blocks the node's outgoing traffic, but not its incoming traffic. */
   public void silence(Node node) {
     othersThan(node).forEach(other -> cut(node, other));
   }
 
-  /** The node is alone. */
+  /** Blocks all traffic to and from the node. */
   public void isolate(Node node) {
     deafen(node);
     silence(node);
@@ -86,7 +86,7 @@ public final class LinkMatrix implements AutoCloseable {
     return others;
   }
 
-  /** All hear each other again, also what was held up. */
+  /** Restores all links, and delivers the bytes that were blocked. */
   public void heal() {
     links.values().forEach(TcpLink::heal);
   }

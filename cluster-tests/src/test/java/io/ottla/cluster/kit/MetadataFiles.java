@@ -14,19 +14,19 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The files of a controller that does not run, to be damaged; {@code docs/internals/on-disk-format.md} describes them.
- * Reads them without the product's code, so that it cannot share its mistakes.
+ * Corrupts the files of a stopped controller, which {@code docs/internals/on-disk-format.md} describes. This class
+ * parses the files without the production code, so that it cannot share that code's bugs.
  */
 public final class MetadataFiles {
-  /** What happens to a range of bytes. */
+  /** The ways to corrupt a range of bytes. */
   public enum Damage {
-    /** The file ends in the middle of it. */
+    /** Truncates the file in the middle of the range. */
     CUT,
-    /** Zeros instead of its second half. */
+    /** Overwrites the second half of the range with zeros. */
     ZERO,
-    /** One bit in its middle is another. */
+    /** Flips one bit in the middle of the range. */
     FLIP,
-    /** It is gone: a whole file is deleted, a part is taken out so that what follows it moves up. */
+    /** Deletes the file if the range covers all of it. Otherwise, removes the range and shifts the later bytes. */
     DELETE
   }
 
@@ -54,12 +54,12 @@ public final class MetadataFiles {
     return directory.resolve(name);
   }
 
-  /** A file as a whole. */
+  /** Returns the range that covers the whole file. */
   public Range whole(String name) {
     return new Range(file(name), 0, read(file(name)).length);
   }
 
-  /** The newest snapshot as a whole. */
+  /** Returns the range that covers the whole newest snapshot. */
   public Range newestSnapshot() {
     List<Path> snapshots = named(".snapshot");
     if (snapshots.isEmpty()) {
@@ -68,12 +68,12 @@ public final class MetadataFiles {
     return new Range(snapshots.getLast(), 0, read(snapshots.getLast()).length);
   }
 
-  /** The last frame of the log. */
+  /** Returns the last frame of the log. */
   public Range lastFrame() {
     return frames().getLast();
   }
 
-  /** Writes the beginning of a frame behind the last one, as if the process had died in it. */
+  /** Appends a copy of the last frame, which a test then corrupts to simulate a crash during a write. */
   public Range writeAnotherFrame() {
     Range last = lastFrame();
     byte[] content = read(last.file());
@@ -84,7 +84,7 @@ public final class MetadataFiles {
     return new Range(last.file(), last.to(), last.to() + length);
   }
 
-  /** A frame with many before and behind it. */
+  /** Returns a frame with several frames before and after it. */
   public Range middleFrame() {
     List<Range> frames = frames();
     if (frames.size() < 10) {
@@ -93,12 +93,12 @@ public final class MetadataFiles {
     return frames.get(frames.size() / 2);
   }
 
-  /** The index of a frame's entry. */
+  /** Returns the log index of a frame's entry. */
   public static long index(Range frame) {
     return ByteBuffer.wrap(read(frame.file())).getLong(frame.from() + FRAME_INDEX_AT);
   }
 
-  /** Makes the hint say that everything up to that index was once forced. */
+  /** Writes a flush checkpoint ({@code durable-hint}) that marks the log as flushed up to the given index. */
   public void hintThatForced(long index) {
     ByteBuffer hint = ByteBuffer.allocate(HINT).putLong(index).putLong(NO_CUT).putLong(firstOfNewestSegment());
     CRC32C crc = new CRC32C();
@@ -106,7 +106,7 @@ public final class MetadataFiles {
     write(file("durable-hint"), hint.putInt((int) crc.getValue()).putInt(0).array());
   }
 
-  /** The first index that the log still has, by the name of its oldest segment. */
+  /** Returns the log's first index, which is the name of its oldest segment. */
   public long firstIndex() {
     return Long.parseLong(named(".log").getFirst().getFileName().toString().replace(".log", ""));
   }
@@ -115,7 +115,7 @@ public final class MetadataFiles {
     return Long.parseLong(named(".log").getLast().getFileName().toString().replace(".log", ""));
   }
 
-  /** All frames of the newest segment that has any. */
+  /** Returns all frames of the newest segment that is not empty. */
   private List<Range> frames() {
     for (Path segment : named(".log").reversed()) {
       List<Range> frames = frames(segment);
@@ -170,20 +170,20 @@ public final class MetadataFiles {
     }
   }
 
-  /** Everything, to be put back. */
+  /** Returns the contents of all files, for {@link #putBack}. */
   public Map<Path, byte[]> save() {
     Map<Path, byte[]> files = new TreeMap<>();
     named("").forEach(path -> files.put(path, read(path)));
     return files;
   }
 
-  /** Exactly these files again. */
+  /** Replaces the contents of the directory with exactly these files. */
   public void putBack(Map<Path, byte[]> files) {
     empty();
     files.forEach(MetadataFiles::write);
   }
 
-  /** As a new disk. */
+  /** Deletes all files, as if the disk had been replaced. */
   public void empty() {
     named("").forEach(MetadataFiles::delete);
   }

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a test cluster and its process while it has one. Changed by one thread; any may ask. */
+/** One node of a test cluster, and its current process. Only one thread may modify it, but any thread may query it. */
 public final class Node {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
   private static final Duration KILL_LIMIT = Duration.ofSeconds(15);
@@ -36,7 +36,7 @@ public final class Node {
   private volatile boolean exitedUnexpectedly;
   private int starts;
 
-  /** @param starter makes the command that starts it */
+  /** @param starter builds the command line that starts the node */
   public Node(NodeSpec spec, DataDirectory place, OrphanGuard guard, LocalCluster.Starter starter) {
     this.spec = spec;
     this.place = place;
@@ -60,7 +60,7 @@ public final class Node {
     return spec.app().isController();
   }
 
-  /** Base of the client API; brokers only. */
+  /** Returns the base URL of the REST API. The node must be a broker. */
   public String clientUrl() {
     if (!isBroker()) {
       throw new IllegalStateException(this + " serves no clients");
@@ -68,7 +68,7 @@ public final class Node {
     return spec.clientUrl();
   }
 
-  /** Base of the client API for clients of one dialect, on a listener of its own if it has one. */
+  /** Returns the base URL of the dialect's listener, or of the default listener if the dialect has none. */
   public String clientUrl(Dialect dialect) {
     return Stream.of(settings.getOrDefault("listeners", "").split(",")).filter(one -> one.startsWith(dialect + "://"))
         .map(one -> one.replaceFirst("\\w+", "http")).findFirst().orElseGet(this::clientUrl);
@@ -86,22 +86,22 @@ public final class Node {
     return spec.managementUrl();
   }
 
-  /** Its first, or only, log directory. */
+  /** Returns the node's data directory, which is its log directory unless {@code log.dirs} is set. */
   public Path data() {
     return place.nodeData(spec);
   }
 
-  /** Settings of this node alone, in force from its next start on. */
+  /** Returns the mutable settings of this node. Changes take effect at its next start. */
   public Map<String, String> settings() {
     return settings;
   }
 
-  /** JVM flags of this node, in force from its next start on. */
+  /** Returns the mutable JVM flags of this node. Changes take effect at its next start. */
   public List<String> flags() {
     return flags;
   }
 
-  /** Starts it unless it runs. */
+  /** Starts the node unless it is already running. */
   public void start() {
     if (!isRunning()) {
       mayEnd();
@@ -124,7 +124,7 @@ public final class Node {
     return exitedUnexpectedly || (mustRun && !isRunning());
   }
 
-  /** From now on, until it is started again, it may end by itself. */
+  /** Allows the process to exit without counting as an unexpected exit, until the node is started again. */
   public void mayEnd() {
     exitedUnexpectedly = endedByItself();
     mustRun = false;
@@ -142,7 +142,7 @@ public final class Node {
     return current;
   }
 
-  /** SIGKILL, without waiting for the end. */
+  /** Sends SIGKILL, and does not wait for the process to exit. */
   public void signalKill() {
     mayEnd();
     ProcessHandle current = process;
@@ -151,43 +151,43 @@ public final class Node {
     }
   }
 
-  /** SIGKILL; returns when the process is gone. */
+  /** Sends SIGKILL, and waits for the process to exit. */
   public void kill() {
     signalKill();
     awaitDeath();
   }
 
-  /** Waits for the end after SIGKILL. */
+  /** Waits for the process to exit after SIGKILL. */
   public void awaitDeath() {
     if (!ends(KILL_LIMIT)) {
       throw new IllegalStateException(this + " did not end within " + KILL_LIMIT);
     }
   }
 
-  /** SIGSTOP: the process stands still with its connections open. */
+  /** Pauses the process with SIGSTOP. Its connections stay open. */
   public void pause() {
     NodeProcess.signal(running(), "STOP");
   }
 
-  /** SIGCONT. */
+  /** Resumes the process with SIGCONT. */
   public void resume() {
     if (isRunning()) {
       NodeProcess.signal(running(), "CONT");
     }
   }
 
-  /** SIGTERM, without waiting for the end. */
+  /** Sends SIGTERM, and does not wait for the process to exit. */
   public void signalTerm() {
     mayEnd();
     running().destroy();
   }
 
-  /** Waits for the end after SIGTERM; false when it does not come. */
+  /** Waits for the process to exit after SIGTERM. Returns false if the wait times out. */
   public boolean awaitStop() {
     return ends(STOP_LIMIT);
   }
 
-  /** SIGTERM; returns when the process has ended by itself. */
+  /** Sends SIGTERM, and waits for the process to shut down gracefully. */
   public void terminate() {
     signalTerm();
     awaitTermination();
@@ -218,7 +218,7 @@ public final class Node {
     }
   }
 
-  /** Removes all data, as if its disk had been replaced; it does not run. */
+  /** Deletes all data, as if the disk had been replaced. The node must be stopped. */
   public void wipe() {
     Path top = data();
     try (Stream<Path> all = Files.walk(top)) {
@@ -230,7 +230,7 @@ public final class Node {
     }
   }
 
-  /** Writes what all its threads do to a file beside its log. */
+  /** Appends a thread dump to a file in the same directory as the node's log. */
   public void dumpThreads() {
     try {
       new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid()),
@@ -244,12 +244,12 @@ public final class Node {
     }
   }
 
-  /** Output of all this node's processes, oldest first. */
+  /** Returns the file with the output of all of this node's processes, oldest first. */
   public Path logFile() {
     return place.logFile(spec);
   }
 
-  /** The last lines of the output. */
+  /** Returns the last lines of the node's output. */
   public String logTail(int lines) {
     return String.join("\n", new NodeProcess(place, spec).logTail(lines));
   }

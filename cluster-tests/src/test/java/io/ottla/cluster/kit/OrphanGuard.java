@@ -7,9 +7,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A shell that kills the registered processes when this JVM is gone, however it went: it reads process ids from a pipe
- * whose other end only this JVM holds. The ordinary path stops every node itself; this is for a test JVM that is
- * killed.
+ * A watchdog shell process that kills the registered processes when this JVM exits for any reason. The shell reads
+ * process ids from a pipe that only this JVM writes to. Tests normally stop their own nodes; the watchdog is for a test
+ * JVM that is killed.
  */
 public final class OrphanGuard implements AutoCloseable {
   private static final String SCRIPT = """
@@ -53,7 +53,7 @@ public final class OrphanGuard implements AutoCloseable {
     }
   }
 
-  /** Ends the guard; whatever is still registered is killed. */
+  /** Stops the watchdog, which kills all processes that are still registered. */
   @Override
   public void close() {
     try {

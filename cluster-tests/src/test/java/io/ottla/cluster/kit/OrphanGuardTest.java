@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What is still registered when the pipe closes dies; what was taken off lives. */
+/** When the pipe closes, the watchdog kills the registered processes but not the unregistered ones. */
 class OrphanGuardTest {
   @Test
   void theGuardKillsTheRegisteredAndSparesTheEnded() throws IOException, InterruptedException {

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The command line as operators use it, in a process of its own. */
+/** Runs the CLI in a separate process, as operators do. */
 public final class Ottla {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private Ottla() {
   }
 
-  /** A command that is yet to be started. */
+  /** Returns a builder for a CLI command, without starting the command. */
   public static ProcessBuilder command(List<String> arguments) {
     Path jar = Release.executableJar("cli");
     List<String> command = new ArrayList<>(
@@ -27,12 +27,12 @@ public final class Ottla {
     return new ProcessBuilder(command);
   }
 
-  /** Runs a command, which must succeed, and returns what it printed. */
+  /** Runs a command, which must succeed, and returns its output. */
   public static String run(List<String> arguments) {
     return run(arguments, Map.of());
   }
 
-  /** As the other form, with variables of {@link ClusterHarness#environment()}. */
+  /** Like {@link #run(List)}, but with environment variables such as {@link ClusterHarness#environment()}. */
   public static String run(List<String> arguments, Map<String, String> environment) {
     try {
       ProcessBuilder command = command(arguments).redirectErrorStream(true);

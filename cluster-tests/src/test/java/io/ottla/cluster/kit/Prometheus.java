@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A Prometheus on loopback that looks at the nodes of a cluster every second, with the project's alerts. */
+/** A Prometheus server on loopback that scrapes a cluster's nodes every second and evaluates the project's alerts. */
 public final class Prometheus implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -30,16 +30,16 @@ public final class Prometheus implements AutoCloseable {
     guard.started(process.pid());
   }
 
-  /** Whether there is one on this machine. */
+  /** Returns whether Prometheus is installed on this machine. */
   public static boolean isInstalled() {
     return Stream.of(System.getenv("PATH").split(":", -1))
         .anyMatch(place -> Files.isExecutable(Path.of(place, "prometheus")));
   }
 
   /**
-   * Starts it in an empty directory.
+   * Starts Prometheus in an empty directory.
    *
-   * @param rules the project's, or others made from them
+   * @param rules the project's alerting rules, or rules derived from them
    */
   public static Prometheus start(Path home, List<Node> nodes, String rules) throws IOException {
     Files.createDirectories(home);
@@ -64,13 +64,13 @@ public final class Prometheus implements AutoCloseable {
     return started;
   }
 
-  /** What an expression gives now: a list of series, each with {@code metric} and {@code value}. */
+  /** Runs an instant query, and returns a list of series, each with {@code metric} and {@code value}. */
   public JsonNode query(String expression) {
     return http.getJson(url + "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8), LIMIT)
         .path("data").path("result");
   }
 
-  /** The alerts that fire now, by name. */
+  /** Returns the names of the alerts that are currently firing. */
   public Set<String> firing() {
     Set<String> names = new TreeSet<>();
     query("ALERTS{alertstate=\"firing\"}").forEach(one -> names.add(one.path("metric").path("alertname").asText()));

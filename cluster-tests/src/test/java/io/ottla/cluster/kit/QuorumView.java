@@ -6,14 +6,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A controller as it describes itself.
+ * The status that a controller reports.
  *
- * @param directoryId of its metadata directory; null when it has none that it can read
- * @param state where it is on its way, {@code RUNNING} when it takes part
- * @param detail what is wrong and what to do, when something is
- * @param role empty unless it runs
- * @param voters node and directory ids of the voters it knows, as {@link #voter} writes them
- * @param imageDigest of the metadata at {@code appliedIndex}; null before it runs
+ * @param directoryId the id of its metadata directory, or null if it has no readable directory
+ * @param state its lifecycle state, which is {@code RUNNING} while it participates in the quorum
+ * @param detail a description of the problem and its remedy, if there is a problem
+ * @param role its Raft role, which is empty unless the controller is running
+ * @param voters the node ids and directory ids of the voters that it knows, in the format of {@link #voter}
+ * @param imageDigest the digest of the metadata at {@code appliedIndex}, or null until the controller is running
  */
 public record QuorumView(int nodeId, @Nullable UUID directoryId, String state, String detail, String role, long term,
     int leaderId, List<String> voters, long commitIndex, long appliedIndex, @Nullable String imageDigest) {
@@ -25,12 +25,12 @@ public record QuorumView(int nodeId, @Nullable UUID directoryId, String state, S
         status.commitIndex(), status.appliedIndex(), status.imageDigest());
   }
 
-  /** A voter as text. */
+  /** Formats a voter's node id and directory id. */
   public static String voter(int nodeId, @Nullable UUID directoryId) {
     return nodeId + "/" + directoryId;
   }
 
-  /** This controller as a voter. */
+  /** Returns this controller's ids in the format of {@link #voter}. */
   public String self() {
     return voter(nodeId, directoryId);
   }

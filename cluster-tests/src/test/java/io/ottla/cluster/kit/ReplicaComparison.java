@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares what brokers say about their replicas of a topic. */
+/** Compares the status that brokers report for their replicas of a topic. */
 public final class ReplicaComparison {
   private ReplicaComparison() {
   }
 
-  /** The log end of each partition when every broker holds the same; null while they differ. */
+  /** Returns the log end offset of each partition if all replicas are equal, or null if they differ. */
   public static @Nullable Map<Integer, Long> agreedEnds(List<ReplicaStatusResponse> brokers, String topic,
       int partitions) {
     Map<Integer, Long> ends = new TreeMap<>();

@@ -13,18 +13,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of one node's connections to another, through this process: it forwards, until it is told to do what networks
- * do. Answers come back on the connection of their request, so each connection has two directions, which can be held up
- * apart from each other. What is held up is not lost but late, as with a real connection whose packets get lost for a
- * while: it arrives once the direction is free again, if the connection still lives. Virtual threads; its methods may
- * be called by any thread.
+ * A TCP proxy that injects network faults into the connections from one node to another. A response returns on the
+ * connection of its request, so each connection has two directions, which can be blocked independently. Blocked bytes
+ * are delayed rather than lost, as on a real connection with temporary packet loss: they arrive when the direction is
+ * unblocked, if the connection is still open. The proxy runs on virtual threads, and is thread-safe.
  */
 public final class TcpLink implements AutoCloseable {
-  /** Where bytes go on a connection. */
+  /** The direction of traffic on a connection. */
   public enum Direction {
-    /** From the side that connected: requests. */
+    /** Requests, from the side that opened the connection. */
     FORTH,
-    /** To the side that connected: answers. */
+    /** Responses, to the side that opened the connection. */
     BACK
   }
 
@@ -39,7 +38,7 @@ public final class TcpLink implements AutoCloseable {
   private @Nullable ServerSocket listener;
   private @Nullable Thread accepting;
 
-  /** Lets bytes of one direction pass, or not, or later. */
+  /** Forwards, blocks or delays the bytes of one direction. */
   private static final class Gate {
     private boolean held;
     private boolean closed;
@@ -59,7 +58,7 @@ public final class TcpLink implements AutoCloseable {
       notifyAll();
     }
 
-    /** Waits until bytes may pass; false when they never will. */
+    /** Waits until bytes may be forwarded. Returns false if they never will be. */
     boolean pass() throws InterruptedException {
       long delay;
       synchronized (this) {
@@ -77,7 +76,7 @@ public final class TcpLink implements AutoCloseable {
     }
   }
 
-  /** Listens at the port and forwards to the target, which need not be there yet. */
+  /** Listens on the port and forwards connections to the target, which need not be listening yet. */
   public TcpLink(int port, InetSocketAddress target) {
     this.port = port;
     this.target = target;
@@ -95,19 +94,17 @@ public final class TcpLink implements AutoCloseable {
     return java.util.Objects.requireNonNull(gates.get(direction));
   }
 
-  /**
-   * From now on nothing gets through in that direction, not even the end of a connection; new connections are accepted.
-   */
+  /** Blocks all traffic in the direction, including the closing of connections. New connections are still accepted. */
   public void hold(Direction direction) {
     gate(direction).hold(true);
   }
 
-  /** Each piece of up to 64 KiB in that direction takes that much longer. */
+  /** Delays each chunk of up to 64 KiB in the direction by the given time. */
   public void delay(Direction direction, long milliseconds) {
     gate(direction).delay(milliseconds);
   }
 
-  /** Resets all connections, as a middlebox does that forgot them; new ones are welcome. */
+  /** Resets all connections, like a middlebox that has lost its state. New connections are still accepted. */
   public void reset() {
     open.forEach(TcpLink::abort);
   }
@@ -123,7 +120,7 @@ public final class TcpLink implements AutoCloseable {
     reset();
   }
 
-  /** A socket listens until the thread that accepts from it has let go of it. */
+  /** Waits for the accepting thread to exit. A closed socket keeps listening until that thread has released it. */
   private static void awaitEnd(@Nullable Thread thread) {
     try {
       if (thread != null) {
@@ -134,7 +131,7 @@ public final class TcpLink implements AutoCloseable {
     }
   }
 
-  /** Forwards again, and delivers what was held up. */
+  /** Resumes forwarding, and delivers the bytes that were blocked. */
   public synchronized void heal() {
     gates.values().forEach(gate -> {
       gate.delay(0);
@@ -171,7 +168,7 @@ public final class TcpLink implements AutoCloseable {
     }
   }
 
-  /** The target hears of a connection only when bytes can reach it. */
+  /** Connects to the target only when the direction towards it is not blocked. */
   private void connect(Socket client) {
     Socket server = new Socket();
     open.add(server);
@@ -186,7 +183,7 @@ public final class TcpLink implements AutoCloseable {
       pump(client, server, Direction.FORTH);
       back.join();
     } catch (IOException e) {
-      abort(client); // no listener
+      abort(client); // the target is not listening
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -209,7 +206,7 @@ public final class TcpLink implements AutoCloseable {
         to.getOutputStream().write(chunk, 0, count);
       }
     } catch (IOException e) {
-      // One side is gone, so the other has to go.
+      // One side has disconnected, so close the other side too.
       abort(from);
       abort(to);
     } catch (InterruptedException e) {
@@ -221,7 +218,7 @@ public final class TcpLink implements AutoCloseable {
     try {
       socket.setSoLinger(true, 0); // closing then sends a reset
     } catch (IOException e) {
-      // It is closed already.
+      // The socket is already closed.
     }
     close(socket);
   }

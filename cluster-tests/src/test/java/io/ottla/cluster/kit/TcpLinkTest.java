@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A link does to connections what it is told to, with a server behind it that says back what it hears. */
+/** Tests each fault of a link against an echo server. */
 class TcpLinkTest {
   private static final int SILENCE_MS = 100;
   private static final int PATIENCE_MS = 10_000;

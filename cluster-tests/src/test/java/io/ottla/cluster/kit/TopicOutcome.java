@@ -1,13 +1,13 @@
 package io.ottla.cluster.kit;
 
-/** What a client knows about a change that it asked for: a topic created or deleted. */
+/** The outcome of a request to create or delete a topic, as the client observed it. */
 public record TopicOutcome(Kind kind, String detail) {
   public enum Kind {
-    /** Committed. */
+    /** The change is committed. */
     ACKNOWLEDGED,
-    /** Certainly not done, now or ever. */
+    /** The change was rejected and will never be applied. */
     REFUSED,
-    /** May be done, now or later. */
+    /** The change may have been applied, or may be applied later. */
     UNKNOWN
   }
 }

@@ -1,6 +1,6 @@
 package io.ottla.cluster.kit;
 
-/** A node gave no answer, or not the one a status or read call needs; asking again later may help. */
+/** Thrown if a status or read request gets no response or an unexpected response. A retry may succeed. */
 public final class UnansweredException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -6,19 +6,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Bounded waits of the black-box tests. */
+/** Polling waits with timeouts, for the black-box tests. */
 public final class Waiting {
   private static final long STEP_MS = 50;
 
   private Waiting() {
   }
 
-  /** Waits until the condition holds; fails with the description and what was last seen. */
+  /** Waits until the condition holds. On a timeout, fails with the description and the last exception. */
   public static void until(String description, Duration limit, BooleanSupplier condition) {
     until(description, limit, () -> condition.getAsBoolean() ? Boolean.TRUE : null, () -> "");
   }
 
-  /** Waits until a value is there, and not false, and returns it. */
+  /** Waits until the supplier returns a value other than null or false, and returns that value. */
   public static <T> T until(String description, Duration limit, Supplier<@Nullable T> value,
       Supplier<String> lastSeen) {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -38,7 +38,7 @@ public final class Waiting {
     throw new AssertionError("not within " + limit.toSeconds() + " s: " + description + "; " + lastSeen.get(), last);
   }
 
-  /** Waits until the condition holds; false when it does not in that time. */
+  /** Waits until the condition holds. Returns false if the wait times out. */
   public static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
     long deadline = System.nanoTime() + limit.toNanos();
     while (System.nanoTime() < deadline) {
@@ -47,7 +47,7 @@ public final class Waiting {
           return true;
         }
       } catch (UnansweredException | CommandFailure e) {
-        // Perhaps the next time.
+        // Retry after the pause.
       }
       pause(STEP_MS);
     }

@@ -1,19 +1,19 @@
 package io.ottla.cluster.kit;
 
-/** What a client knows about one attempt to write one record. */
+/** The outcome of one attempt to produce one record, as the client observed it. */
 public sealed interface WriteOutcome {
-  /** Accepted at exactly this place. */
+  /** The record was written at exactly this partition and offset. */
   record Acknowledged(int partition, long offset) implements WriteOutcome {}
 
-  /** No success. */
+  /** The record was not acknowledged. */
   sealed interface Unacknowledged extends WriteOutcome {
-    /** In the server's words, or the network's. */
+    /** Returns the error message from the server or the network. */
     String why();
   }
 
-  /** Certainly without effect: it may be tried again. */
+  /** The attempt had no effect, so the client may retry it. */
   record Refused(String why) implements Unacknowledged {}
 
-  /** May have taken effect, now or at any later time: never tried again. */
+  /** The attempt may have taken effect, or may take effect later, so the client never retries it. */
   record Unknown(String why) implements Unacknowledged {}
 }

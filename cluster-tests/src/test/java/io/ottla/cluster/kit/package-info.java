@@ -1,6 +1,5 @@
 /**
- * What tests on real processes stand on: clusters that the command line's own launcher starts, and calls to their
- * nodes.
+ * Infrastructure for tests on real processes: clusters that the CLI's own launcher starts, and clients for their nodes.
  */
 @NullMarked
 package io.ottla.cluster.kit;
