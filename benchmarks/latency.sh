@@ -9,7 +9,7 @@ set -euo pipefail
 # The test, the name that it prints after "[latency]", and the target in milliseconds.
 targets='CoordinatorFailoverIT coordinator-failover-median 300
 CoordinatorFailoverIT coordinator-failover 1000
-SickFollowerIT produce-without-faulty-follower 500
+FaultyFollowerIT produce-without-faulty-follower 500
 LeadershipTransferIT controller-transfer 1500
 PartitionIT election-after-partition 3000
 PartitionIT resignation-after-election 3000

@@ -49,7 +49,7 @@ public enum ReplicaBug {
   },
 
   /** The high watermark leaves out a member that has not fetched yet in this epoch. */
-  HIGH_WATERMARK_WITHOUT_THE_SILENT {
+  HIGH_WATERMARK_IGNORES_MEMBER_WITHOUT_FETCH {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -79,7 +79,7 @@ public enum ReplicaBug {
   },
 
   /** The leader counts its own log before it is forced (P18, P33). */
-  LEADER_COUNTS_ITSELF_BEFORE_FORCE {
+  LEADER_COUNTS_ITSELF_BEFORE_FLUSH {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -92,7 +92,7 @@ public enum ReplicaBug {
   },
 
   /** A proposal without an answer is taken for one that was refused (P24). */
-  NO_ANSWER_IS_A_REFUSAL {
+  NO_RESPONSE_IS_A_REJECTION {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -107,7 +107,7 @@ public enum ReplicaBug {
   },
 
   /** NOT_CONTROLLER is taken for proof that no controller has applied the proposal (P24). */
-  NOT_CONTROLLER_IS_A_REFUSAL {
+  NOT_CONTROLLER_IS_A_REJECTION {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -120,7 +120,7 @@ public enum ReplicaBug {
   },
 
   /** A refusal ends the proposal under way, also a late one of an earlier proposal (P24). */
-  LATE_REFUSAL_COUNTS {
+  LATE_REJECTION_COUNTS {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -143,7 +143,7 @@ public enum ReplicaBug {
   /**
    * The answer ends the proposal, also that it was accepted, before the metadata says what came of it (KAFKA-12686).
    */
-  ANSWER_ENDS_THE_PROPOSAL {
+  RESPONSE_ENDS_THE_PROPOSAL {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -156,7 +156,7 @@ public enum ReplicaBug {
   },
 
   /** An accepted ISR is in force at once, whatever else the metadata says that has not arrived yet (M27). */
-  ISR_FROM_THE_ANSWER {
+  ISR_FROM_THE_RESPONSE {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -182,7 +182,7 @@ public enum ReplicaBug {
   },
 
   /** Replicas are known by their brokers' ids alone, whichever of their processes fetched (M26, P11, KAFKA-14139). */
-  LEADERS_KNOW_NO_BROKER_EPOCHS {
+  LEADERS_IGNORE_BROKER_EPOCHS {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -202,7 +202,7 @@ public enum ReplicaBug {
   },
 
   /** The local high watermark is told to be the end before this leadership has proven it (P20). */
-  TELLS_AN_UNPROVEN_END {
+  REPORTS_UNCONFIRMED_END_OFFSET {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -248,7 +248,7 @@ public enum ReplicaBug {
   },
 
   /** Records are served from the offset asked for, whatever the follower has before it (P12). */
-  DIVERGENCE_IS_NOT_LOOKED_FOR {
+  DIVERGENCE_IS_NOT_CHECKED {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
@@ -329,7 +329,7 @@ public enum ReplicaBug {
   },
 
   /** A follower says that everything it has is forced (P10, P33). */
-  FOLLOWER_CLAIMS_UNFORCED {
+  FOLLOWER_ACKNOWLEDGES_BEFORE_FLUSH {
     @Override
     FollowerReplica follower(ReplicaContext context, PartitionView view) {
       return new FollowerReplica(context, view) {

@@ -4,7 +4,7 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
-import io.ottla.broker.runtime.BrokerTurns;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
@@ -179,7 +179,7 @@ final class Clients extends SimProcess {
     PartitionHistory history = cluster.checker().history(id);
     SimBroker to = someBroker(id);
     cluster.streams().<AppendOutcome>call(this, to, PATIENCE_MS, answer -> {
-      BrokerTurns replicas = to.turns();
+      SteppedBroker replicas = to.turns();
       if (replicas == null) {
         answer.accept(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "starting"));
         return;
@@ -195,7 +195,7 @@ final class Clients extends SimProcess {
         : new AppendOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "not sent")));
   }
 
-  private static void noteWriter(PartitionHistory history, SimBroker to, BrokerTurns.Hosted one) {
+  private static void noteWriter(PartitionHistory history, SimBroker to, SteppedBroker.Hosted one) {
     var leader = one.replica().leader();
     if (leader != null && one.log().logEndOffset() > leader.leaderEpochStart()) {
       history.wrote(to.id(), leader.leaderEpoch());
@@ -243,7 +243,7 @@ final class Clients extends SimProcess {
   private void read(TopicIdPartition id, long offset, SimBroker from, boolean goesOn) {
     int maxBytes = random.oneOf(1, 300, 2_000);
     cluster.calls().<ReadOutcome>call(this, from, PATIENCE_MS, answer -> {
-      BrokerTurns replicas = from.turns();
+      SteppedBroker replicas = from.turns();
       if (replicas != null) {
         ReadOutcome beyond = beyond(replicas, id, offset);
         if (beyond == null) {
@@ -273,8 +273,8 @@ final class Clients extends SimProcess {
   }
 
   /** What a broken broker would serve; null from one that is not. */
-  private @Nullable ReadOutcome beyond(BrokerTurns replicas, TopicIdPartition id, long offset) {
-    for (BrokerTurns.Hosted one : replicas.hosted()) {
+  private @Nullable ReadOutcome beyond(SteppedBroker replicas, TopicIdPartition id, long offset) {
+    for (SteppedBroker.Hosted one : replicas.hosted()) {
       long end = one.id().equals(id) && one.replica().leader() != null ? cluster.production().readableEnd(one) : -1;
       if (end > offset && offset >= one.log().logStartOffset()) {
         return new ReadOutcome.Ok(offset, one.log().verified(one.log().read(offset, 2_000, end)), end,
@@ -300,8 +300,8 @@ final class Clients extends SimProcess {
 
   /** A broker woke up: clients that waited for it ask at once, and again, for what it led when it fell asleep. */
   void askWhoWokeUp(SimBroker broker) {
-    BrokerTurns replicas = broker.turns();
-    for (BrokerTurns.Hosted one : replicas == null ? List.<BrokerTurns.Hosted>of() : replicas.hosted()) {
+    SteppedBroker replicas = broker.turns();
+    for (SteppedBroker.Hosted one : replicas == null ? List.<SteppedBroker.Hosted>of() : replicas.hosted()) {
       for (int i = 0; one.replica().leader() != null && i < WAITING; i++) {
         soon(i * WAITING_GAP_MS, () -> askForLatest(one.id(), broker));
       }
@@ -312,7 +312,7 @@ final class Clients extends SimProcess {
     PartitionHistory history = cluster.checker().history(id);
     long known = history.acknowledgedEnd();
     cluster.calls().<Long>call(this, from, PATIENCE_MS, answer -> {
-      BrokerTurns replicas = from.turns();
+      SteppedBroker replicas = from.turns();
       if (replicas != null
           && replicas.manager().read(id, OffsetSpec.latest(), Isolation.READ_COMMITTED, 1, 0, 0, HeldMemory.unlimited())
               .join() instanceof ReadOutcome.Ok ok) {

@@ -4,8 +4,8 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.ReplicaRole;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
-import io.ottla.broker.runtime.BrokerTurns;
-import io.ottla.broker.runtime.BrokerTurns.Hosted;
+import io.ottla.broker.runtime.SteppedBroker;
+import io.ottla.broker.runtime.SteppedBroker.Hosted;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataDelta;
@@ -96,7 +96,7 @@ final class ClusterChecker {
   String describe(TopicIdPartition id) {
     StringBuilder text = new StringBuilder();
     for (SimBroker broker : cluster.brokers()) {
-      BrokerTurns turns = broker.turns();
+      SteppedBroker turns = broker.turns();
       for (Hosted one : turns == null ? List.<Hosted>of() : turns.hosted()) {
         if (one.id().equals(id)) {
           ReplicaRole role = one.replica().role();
@@ -145,7 +145,7 @@ final class ClusterChecker {
   /**
    * A broker died in the middle of something; what it has called committed until then may have been told to clients.
    */
-  void lastWords(SimBroker broker, BrokerTurns turns) {
+  void lastWords(SimBroker broker, SteppedBroker turns) {
     for (Hosted hosted : turns.hosted()) {
       PartitionHistory history = history(hosted.id());
       if (hosted.replica().leader() != null && hosted.replica().highWatermark() > history.end()) {
@@ -155,7 +155,7 @@ final class ClusterChecker {
   }
 
   /** A broker did something. */
-  void look(SimBroker broker, BrokerTurns turns) {
+  void look(SimBroker broker, SteppedBroker turns) {
     if (turns.manager().metadata().isReconciled()) {
       registeredDisks.add(broker.disk().directoryId());
     }
@@ -257,7 +257,7 @@ final class ClusterChecker {
   }
 
   private void checkCandidate(TopicIdPartition id, SimBroker broker, PartitionState state) {
-    BrokerTurns turns = broker.turns();
+    SteppedBroker turns = broker.turns();
     long registered = cluster.truth().newest().broker(broker.id()).map(BrokerRegistration::brokerEpoch).orElse(-1L);
     if (turns == null || broker.brokerEpoch() != registered || !turns.manager().metadata().isReconciled()) {
       return;

@@ -1,6 +1,6 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.broker.runtime.BrokerTurns;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.PartitionState;
@@ -361,9 +361,10 @@ final class ClusterFaults {
   }
 
   private boolean has(SimBroker broker, TopicIdPartition id, long end) {
-    BrokerTurns turns = broker.turns();
+    SteppedBroker turns = broker.turns();
     long registered = cluster.truth().newest().broker(broker.id()).map(BrokerRegistration::brokerEpoch).orElse(-1L);
-    List<BrokerTurns.Hosted> hosted = turns == null || broker.brokerEpoch() != registered ? List.of() : turns.hosted();
+    List<SteppedBroker.Hosted> hosted =
+        turns == null || broker.brokerEpoch() != registered ? List.of() : turns.hosted();
     return hosted.stream().anyMatch(one -> one.id().equals(id) && one.log().durableOffset() >= end);
   }
 }

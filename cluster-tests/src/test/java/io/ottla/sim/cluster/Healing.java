@@ -1,7 +1,7 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.broker.runtime.BrokerTurns;
-import io.ottla.broker.runtime.BrokerTurns.Hosted;
+import io.ottla.broker.runtime.SteppedBroker;
+import io.ottla.broker.runtime.SteppedBroker.Hosted;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.sim.InvariantViolation;
@@ -109,7 +109,7 @@ final class Healing {
   }
 
   private @Nullable Hosted hosted(TopicIdPartition id, int brokerId) {
-    BrokerTurns turns = cluster.broker(brokerId).turns();
+    SteppedBroker turns = cluster.broker(brokerId).turns();
     return turns == null ? null : turns.hosted().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
   }
 

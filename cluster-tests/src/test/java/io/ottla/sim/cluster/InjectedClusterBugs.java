@@ -5,7 +5,7 @@ import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.UnflushedTailPolicy;
 import io.ottla.broker.replica.ReplicaBug;
-import io.ottla.broker.runtime.BrokerTurns;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.time.TimeInterval;
@@ -35,14 +35,14 @@ final class InjectedClusterBugs {
   private static Stream<Named<Production>> replicas() {
     return Arrays.stream(ReplicaBug.values()).map(bug -> Named.of(bug.name(), new Production() {
       @Override
-      BrokerTurns.Replicas replicas(SimCluster cluster, int brokerId) {
+      SteppedBroker.Replicas replicas(SimCluster cluster, int brokerId) {
         return (id, log, highWatermark, settings, alarms) -> bug.make(id, log, highWatermark, settings,
             (kind, detail) -> cluster.checker().alarm(brokerId, kind, detail));
       }
 
       @Override
       boolean followersForce() {
-        return bug != ReplicaBug.FOLLOWER_CLAIMS_UNFORCED;
+        return bug != ReplicaBug.FOLLOWER_ACKNOWLEDGES_BEFORE_FLUSH;
       }
     }));
   }
@@ -59,11 +59,11 @@ final class InjectedClusterBugs {
   private static Stream<Named<Production>> drivers() {
     return Stream.of(Named.of("RETENTION_PASSES_HIGH_WATERMARK", new Production() {
       @Override
-      void retain(BrokerTurns replicas) {
+      void retain(SteppedBroker replicas) {
         replicas.hosted().stream().filter(one -> one.replica().leader() != null)
             .forEach(one -> one.log().raiseLogStart(one.log().logEndOffset(), one.log().logEndOffset()));
       }
-    }), Named.of("RETENTION_BELIEVES_THE_WALL_CLOCK", new Production() {
+    }), Named.of("RETENTION_TRUSTS_THE_WALL_CLOCK", new Production() {
       @Override
       BrokerClock clock(MonotonicClock monotonic, LongSupplier wall, DirectoryState noted) {
         return new BrokerClock(monotonic, wall, List.of(noted)) {
@@ -83,28 +83,28 @@ final class InjectedClusterBugs {
           }
         };
       }
-    }), Named.of("LEADER_EPOCHS_ARE_NOT_FORCED", new Production() {
+    }), Named.of("LEADER_EPOCHS_ARE_NOT_FLUSHED", new Production() {
       @Override
       MemoryDisk disk(UUID id) {
         MemoryDisk disk = new MemoryDisk(id);
         disk.doesNotForce("leader-epoch-checkpoint");
         return disk;
       }
-    }), Named.of("FILES_OF_NEW_LOGS_ARE_NOT_FORCED", new Production() {
+    }), Named.of("FILES_OF_NEW_LOGS_ARE_NOT_FLUSHED", new Production() {
       @Override
       MemoryDisk disk(UUID id) {
         MemoryDisk disk = new MemoryDisk(id);
         disk.forgetsNewFiles();
         return disk;
       }
-    }), Named.of("JOURNAL_IS_NOT_FORCED", new Production() {
+    }), Named.of("JOURNAL_IS_NOT_FLUSHED", new Production() {
       @Override
       MemoryDisk disk(UUID id) {
         MemoryDisk disk = new MemoryDisk(id);
         disk.doesNotForceJournal();
         return disk;
       }
-    }), Named.of("REMAINS_ARE_FORCED_IN_PLACE", new Production() {
+    }), Named.of("UNFLUSHED_TAIL_IS_FLUSHED_IN_PLACE", new Production() {
       @Override
       UnflushedTailPolicy remains() {
         return UnflushedTailPolicy.FLUSH;
@@ -114,7 +114,7 @@ final class InjectedClusterBugs {
       boolean leavesController() {
         return false;
       }
-    }), Named.of("WHO_SLEPT_TRUSTS_ITS_METADATA", new Production() {
+    }), Named.of("PAUSED_BROKER_TRUSTS_STALE_METADATA", new Production() {
       @Override
       HeartbeatResponse heartbeat(HeartbeatResponse answer) {
         return new HeartbeatResponse(answer.fenced(), answer.shouldShutdown(), answer.caughtUp(), answer.term(), 0,
@@ -125,19 +125,19 @@ final class InjectedClusterBugs {
       FetchRequest counted(FetchRequest request, FetchRequest newest) {
         return request.requestSeq() == newest.requestSeq() ? request : OlderFetch.asIfNew(request, newest);
       }
-    }), Named.of("CALLS_ARE_SERVED_AGAIN_AFTER_A_RECONNECT", new Production() {
+    }), Named.of("REQUESTS_ARE_SERVED_AGAIN_AFTER_A_RECONNECT", new Production() {
       @Override
       boolean repeatsAfterReconnect() {
         return true;
       }
-    }), Named.of("ANSWERS_GO_TO_THE_OLDEST_CALL", new Production() {
+    }), Named.of("RESPONSES_GO_TO_THE_OLDEST_REQUEST", new Production() {
       @Override
       long answeredCall(long call, List<Long> unanswered) {
         return unanswered.isEmpty() ? call : unanswered.getFirst();
       }
     }), Named.of("READS_REACH_THE_LOG_END", new Production() {
       @Override
-      long readableEnd(BrokerTurns.Hosted hosted) {
+      long readableEnd(SteppedBroker.Hosted hosted) {
         return hosted.log().logEndOffset();
       }
     }));

@@ -5,7 +5,7 @@ import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.UnflushedTailPolicy;
 import io.ottla.broker.replica.PartitionReplica;
-import io.ottla.broker.runtime.BrokerTurns;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.broker.HeartbeatResponse;
@@ -26,7 +26,7 @@ class Production {
   }
 
   /** The cores of a broker's replicas. */
-  BrokerTurns.Replicas replicas(SimCluster cluster, int brokerId) {
+  SteppedBroker.Replicas replicas(SimCluster cluster, int brokerId) {
     return (id, log, highWatermark, settings, alarms) -> new PartitionReplica(id, log, highWatermark, settings,
         (kind, detail) -> cluster.checker().alarm(brokerId, kind, detail));
   }
@@ -57,7 +57,7 @@ class Production {
   }
 
   /** Lets a broker's logs lose what is too old or too much. */
-  void retain(BrokerTurns replicas) {
+  void retain(SteppedBroker replicas) {
     replicas.retain();
   }
 
@@ -86,7 +86,7 @@ class Production {
   }
 
   /** How far consumers may read; negative for as far as production lets them. */
-  long readableEnd(BrokerTurns.Hosted hosted) {
+  long readableEnd(SteppedBroker.Hosted hosted) {
     return -1;
   }
 }

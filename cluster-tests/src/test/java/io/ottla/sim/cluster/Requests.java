@@ -2,7 +2,7 @@ package io.ottla.sim.cluster;
 
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
-import io.ottla.broker.runtime.BrokerTurns;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.broker.runtime.LeaderFetchCalls;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -68,7 +68,7 @@ final class Requests {
 
   static Service<Answer<LeaderFetchCalls.Reply>> fetch(SimBroker at, FetchRequest request) {
     return to -> {
-      BrokerTurns replicas = at.turns();
+      SteppedBroker replicas = at.turns();
       if (replicas == null) {
         to.accept(Answer.failed(error(ErrorCode.NOT_LEADER)));
         return;

@@ -1,13 +1,13 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.broker.catalog.CatalogTurns;
+import io.ottla.broker.catalog.SteppedCatalog;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
 import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
-import io.ottla.broker.lifecycle.SessionTurns;
+import io.ottla.broker.lifecycle.SteppedSession;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
@@ -15,7 +15,7 @@ import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.partition.LogDir;
-import io.ottla.broker.runtime.BrokerTurns;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.broker.runtime.LeaderFetchCalls;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
@@ -68,10 +68,10 @@ final class SimBroker extends SimProcess {
   /** What one process has in memory. */
   private static final class Life {
     private final LogStore store;
-    private final SessionTurns session;
-    private final CatalogTurns catalog;
-    private @Nullable BrokerTurns turns;
-    private final Map<Integer, BrokerTurns.Fetch> fetching = new HashMap<>();
+    private final SteppedSession session;
+    private final SteppedCatalog catalog;
+    private @Nullable SteppedBroker turns;
+    private final Map<Integer, SteppedBroker.Fetch> fetching = new HashMap<>();
     private final Map<Integer, FetchRequest> newestFetches = new HashMap<>();
     private int controller;
     private boolean asksForMetadata;
@@ -85,7 +85,7 @@ final class SimBroker extends SimProcess {
     private long deafUntilMs;
     private long isrCheckedAtMs;
 
-    Life(LogStore store, SessionTurns session, CatalogTurns catalog) {
+    Life(LogStore store, SteppedSession session, SteppedCatalog catalog) {
       this.store = store;
       this.session = session;
       this.catalog = catalog;
@@ -121,7 +121,7 @@ final class SimBroker extends SimProcess {
 
   /** Its replicas, once it acts on metadata; null before, or while down. */
   @Nullable
-  BrokerTurns turns() {
+  SteppedBroker turns() {
     return life == null ? null : life.turns;
   }
 
@@ -169,8 +169,8 @@ final class SimBroker extends SimProcess {
     RestartClass restart = Registrar.restartClass(started);
     cluster.note(id, "broker starts as " + restart + " with " + report.recoveries());
     cluster.checker().restarted(this, restart, store.logs());
-    CatalogTurns catalog = new CatalogTurns(delta -> {
-      BrokerTurns replicas = turns();
+    SteppedCatalog catalog = new SteppedCatalog(delta -> {
+      SteppedBroker replicas = turns();
       if (replicas != null) {
         replicas.manager().metadata().onDelta(delta);
         // A page has many entries, and a leader can become one and commit in one and be none in the next.
@@ -178,12 +178,12 @@ final class SimBroker extends SimProcess {
       }
     }, () -> life().session.session().clusterId(), this::fail);
     BrokerClock clock = cluster.production().clock(clock(), this::wallMs, record);
-    SessionTurns session = new SessionTurns(config, clock, SimCluster.CLUSTER, started, own.nextUuid(),
+    SteppedSession session = new SteppedSession(config, clock, SimCluster.CLUSTER, started, own.nextUuid(),
         restart, catalog.catalog(), this::isReconciled, this::storageReport);
     Life now = new Life(store, session, catalog);
     now.controller = own.nextInt(cluster.controllers().size());
     life = now;
-    BrokerTurns.Parts parts = new BrokerTurns.Parts(
+    SteppedBroker.Parts parts = new SteppedBroker.Parts(
         new LogDir("disk", disk.directoryId(), store, record, found), logs, config, session.session(), clock,
         own, this::timer, cluster.production().replicas(cluster, id),
         cluster.production().followersForce(),
@@ -192,12 +192,12 @@ final class SimBroker extends SimProcess {
   }
 
   private StorageReport storageReport() {
-    BrokerTurns replicas = turns();
+    SteppedBroker replicas = turns();
     return replicas == null ? StorageReport.NONE : replicas.manager().storageReport();
   }
 
   private boolean isReconciled() {
-    BrokerTurns replicas = turns();
+    SteppedBroker replicas = turns();
     return replicas != null && replicas.manager().metadata().isReconciled();
   }
 
@@ -229,14 +229,14 @@ final class SimBroker extends SimProcess {
     return fired;
   }
 
-  private void register(Life now, BrokerTurns.Parts parts) {
+  private void register(Life now, SteppedBroker.Parts parts) {
     SimController to = cluster.controllers().get(now.controller);
     cluster.calls().call(this, to, ANSWER_MS,
         Requests.register(to, now.session.registration()), answer -> {
           if (answer != null && answer.error() == null) {
             now.session.registered(answer.value());
             cluster.note(id, "broker registered as " + brokerEpoch());
-            now.turns = new BrokerTurns(parts);
+            now.turns = new SteppedBroker(parts);
             serve(now);
           } else {
             nextController(now);
@@ -260,7 +260,7 @@ final class SimBroker extends SimProcess {
     every(() -> random.between(200, 1_500), () -> cluster.production().retain(turns(now)));
   }
 
-  private static BrokerTurns turns(Life now) {
+  private static SteppedBroker turns(Life now) {
     if (now.turns == null) {
       throw new IllegalStateException("not registered yet");
     }
@@ -321,7 +321,7 @@ final class SimBroker extends SimProcess {
   @Override
   protected void died() {
     cluster.note(id, "broker dies inside a step" + (powerGoes ? ", without power" : ""));
-    BrokerTurns replicas = turns();
+    SteppedBroker replicas = turns();
     if (replicas != null) {
       cluster.checker().lastWords(this, replicas);
     }
@@ -374,7 +374,7 @@ final class SimBroker extends SimProcess {
       end(now);
       return;
     }
-    BrokerTurns replicas = now.turns;
+    SteppedBroker replicas = now.turns;
     if (replicas != null) {
       force(now, replicas);
       propose(now, replicas);
@@ -394,7 +394,7 @@ final class SimBroker extends SimProcess {
 
   // ---- turns
 
-  private void force(Life now, BrokerTurns replicas) {
+  private void force(Life now, SteppedBroker replicas) {
     if (!now.forcing && replicas.forceWaits()) {
       now.forcing = true;
       later(speed.forceUs(), () -> act(() -> {
@@ -434,13 +434,13 @@ final class SimBroker extends SimProcess {
       return;
     }
     now.heartbeating = true;
-    SessionTurns.Acknowledged beat = now.session.heartbeat();
+    SteppedSession.Acknowledged beat = now.session.heartbeat();
     SimController to = cluster.activeOr(now.controller);
     cluster.calls().call(this, to, ANSWER_MS, Requests.heartbeat(to, beat.request()), answer -> {
       now.heartbeating = false;
       if (answer != null && answer.error() == null) {
         beat.answered(cluster.production().heartbeat(answer.value()));
-      } else if (answer != null && SessionTurns.isOver(answer.code())) {
+      } else if (answer != null && SteppedSession.isOver(answer.code())) {
         cluster.note(id, "broker has lost its registration: " + answer.code());
         now.over = true;
       } else {
@@ -450,14 +450,14 @@ final class SimBroker extends SimProcess {
   }
 
   private void fetch(Life now) {
-    BrokerTurns replicas = turns(now);
+    SteppedBroker replicas = turns(now);
     for (int leader : replicas.leaders()) {
       if (replicas.takeChange(leader) && random.chance(0.5)) {
         // The fetch under way is given up, unless its answer is here already.
         now.fetching.remove(leader);
       }
       if (!now.fetching.containsKey(leader)) {
-        BrokerTurns.Fetch fetch = replicas.ask(leader);
+        SteppedBroker.Fetch fetch = replicas.ask(leader);
         if (fetch != null) {
           send(now, replicas, leader, fetch);
         }
@@ -465,7 +465,7 @@ final class SimBroker extends SimProcess {
     }
   }
 
-  private void send(Life now, BrokerTurns replicas, int leader, BrokerTurns.Fetch fetch) {
+  private void send(Life now, SteppedBroker replicas, int leader, SteppedBroker.Fetch fetch) {
     now.fetching.put(leader, fetch);
     SimBroker to = cluster.broker(leader);
     Consumer<@Nullable Answer<LeaderFetchCalls.Reply>> heard = answer -> {
@@ -498,8 +498,8 @@ final class SimBroker extends SimProcess {
     turns(now).checkIsr();
   }
 
-  private void propose(Life now, BrokerTurns replicas) {
-    BrokerTurns.Proposed proposed = now.proposing ? null : replicas.takeProposals();
+  private void propose(Life now, SteppedBroker replicas) {
+    SteppedBroker.Proposed proposed = now.proposing ? null : replicas.takeProposals();
     if (proposed == null) {
       return;
     }
@@ -515,7 +515,7 @@ final class SimBroker extends SimProcess {
   /**
    * Late, repeated, and now and then to two controllers: which production does not do, but its core must not rely on.
    */
-  private void send(Life now, BrokerTurns.Proposed proposed) {
+  private void send(Life now, SteppedBroker.Proposed proposed) {
     SimController to = cluster.activeOr(now.controller);
     cluster.calls().call(this, to, ANSWER_MS, Requests.alter(to, proposed.request()), answer -> {
       now.proposing = false;
@@ -537,7 +537,7 @@ final class SimBroker extends SimProcess {
         });
   }
 
-  private static void heard(Life now, BrokerTurns.Proposed proposed, Answer<AlterPartitionsResponse> answer) {
+  private static void heard(Life now, SteppedBroker.Proposed proposed, Answer<AlterPartitionsResponse> answer) {
     OttlaException refusal = answer.error();
     Runnable said = refusal == null ? () -> proposed.answered(answer.value()) : () -> proposed.failed(refusal);
     now.heard = said;

@@ -9,7 +9,7 @@ import io.ottla.controller.raft.RaftMessage;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.Controller.SnapshotPolicy;
-import io.ottla.controller.runtime.ControllerTurns;
+import io.ottla.controller.runtime.SteppedController;
 import io.ottla.controller.runtime.RaftTransport;
 import io.ottla.sim.SeededRandom;
 import io.ottla.sim.SimClock;
@@ -29,7 +29,7 @@ final class SimController extends SimProcess {
   private final SimDisk speed;
   private final SeededRandom random;
   private final ControllerDisk disk = new ControllerDisk();
-  private @Nullable ControllerTurns turns;
+  private @Nullable SteppedController turns;
   private boolean storing;
   private boolean writingSnapshot;
   private boolean powerGoes;
@@ -66,7 +66,7 @@ final class SimController extends SimProcess {
     Voter address = new Voter(identity.self(), "sim", 1 + address());
     ControlSettings control = cluster.controlSettings();
     ClusterControl core = cluster.production().control(control, own);
-    turns = new ControllerTurns(identity,
+    turns = new SteppedController(identity,
         new Controller.Settings(address, RAFT, control, new SnapshotPolicy(20_000, 3_000)),
         new Controller.Storage(disk.log(), disk.snapshots(), disk.votes(), () -> {}), new Transport(), own, clock(),
         core);
@@ -98,7 +98,7 @@ final class SimController extends SimProcess {
 
   @Override
   protected void settle() {
-    ControllerTurns now = turns;
+    SteppedController now = turns;
     if (now == null) {
       return;
     }
@@ -132,7 +132,7 @@ final class SimController extends SimProcess {
     }
   }
 
-  private ControllerTurns turns() {
+  private SteppedController turns() {
     if (turns == null) {
       throw new IllegalStateException("controller " + address() + " is down");
     }

@@ -97,7 +97,7 @@ enum InjectedBug {
   }),
 
   /** A follower acknowledges entries that are not durable yet (Q21 f). */
-  ACKNOWLEDGES_BEFORE_FORCE(new BrokenRules() {
+  ACKNOWLEDGES_BEFORE_FLUSH(new BrokenRules() {
     @Override
     public long acknowledgedIndex(long verifiedIndex, long durableIndex) {
       return verifiedIndex;
@@ -113,7 +113,7 @@ enum InjectedBug {
   }),
 
   /** A leader answers reads without asking whether it still leads (Q30). */
-  ANSWERS_READS_UNCONFIRMED(new BrokenRules() {
+  SERVES_READS_UNCONFIRMED(new BrokenRules() {
     @Override
     public boolean confirmsRead(int confirmations, VoterSet voters) {
       return true;
@@ -129,7 +129,7 @@ enum InjectedBug {
   }),
 
   /** A voter that loses patience campaigns without asking first (Q10). */
-  CAMPAIGNS_WITHOUT_ASKING(new BrokenRules() {
+  CAMPAIGNS_WITHOUT_PRE_VOTE(new BrokenRules() {
     @Override
     public boolean requiresPreVote(boolean leaderIsGone) {
       return false;
@@ -137,7 +137,7 @@ enum InjectedBug {
   }),
 
   /** A hint that the leader is gone is taken for proof (Q10). */
-  TAKES_HINTS_FOR_PROOF(new BrokenRules() {
+  FAILURE_SUSPICION_SKIPS_PRE_VOTE(new BrokenRules() {
     @Override
     public boolean requiresPreVote(boolean leaderIsGone) {
       return !leaderIsGone;
@@ -185,7 +185,7 @@ enum InjectedBug {
   }),
 
   /** Two changes of the voters are under way at once (Q37). */
-  CHANGES_VOTERS_TWICE_AT_ONCE(new BrokenRules() {
+  CHANGES_VOTERS_CONCURRENTLY(new BrokenRules() {
     @Override
     public boolean mayChangeVoters(boolean termHasCommitted, boolean changeIsPending) {
       return termHasCommitted;
@@ -209,7 +209,7 @@ enum InjectedBug {
   }),
 
   /** Pieces of a snapshot are put together as they come (Q34). */
-  PIECES_IN_ANY_ORDER(new BrokenRules() {
+  SNAPSHOT_CHUNKS_IN_ANY_ORDER(new BrokenRules() {
     @Override
     public boolean chunkFits(long receivedBytes, long position) {
       return true;
@@ -217,7 +217,7 @@ enum InjectedBug {
   }),
 
   /** The log is dropped as far as the snapshot says, whether it is durable there or not (Q33). */
-  DROPS_WHAT_IS_NOT_DURABLE(new BrokenRules() {
+  DROPS_UNFLUSHED_ENTRIES(new BrokenRules() {
     @Override
     public long droppableTo(SnapshotId snapshot, long durableIndex, int tailEntries) {
       return snapshot.lastIndex() - tailEntries;
@@ -243,7 +243,7 @@ enum InjectedBug {
   }),
 
   /** The driver reports a write as durable before it has forced it. */
-  REPORTS_BEFORE_FORCE(new DriverOrder() {
+  REPORTS_BEFORE_FLUSH(new DriverOrder() {
     @Override
     public List<StorageStep> storageSteps(List<StorageTask> tasks) {
       return moved(DriverOrder.PRODUCTION.storageSteps(tasks), StorageStep.ReportPersisted.class,
@@ -252,7 +252,7 @@ enum InjectedBug {
   }),
 
   /** The driver never forces the log at all. */
-  NEVER_FORCES(new DriverOrder() {
+  NEVER_FLUSHES(new DriverOrder() {
     @Override
     public List<StorageStep> storageSteps(List<StorageTask> tasks) {
       return without(DriverOrder.PRODUCTION.storageSteps(tasks), StorageStep.Flush.class);
@@ -260,7 +260,7 @@ enum InjectedBug {
   }),
 
   /** New entries are written before a truncation is forced (Q40). */
-  APPENDS_BEFORE_TRUNCATION_IS_FORCED(new DriverOrder() {
+  APPENDS_BEFORE_TRUNCATION_IS_FLUSHED(new DriverOrder() {
     @Override
     public List<StorageStep> storageSteps(List<StorageTask> tasks) {
       return withoutFirstForce(DriverOrder.PRODUCTION.storageSteps(tasks));
@@ -284,7 +284,7 @@ enum InjectedBug {
   }),
 
   /** A snapshot gets its name before its content is forced, and the content never is (Q32). */
-  RENAMES_SNAPSHOT_BEFORE_FORCE(new DriverOrder() {
+  RENAMES_SNAPSHOT_BEFORE_FLUSH(new DriverOrder() {
     @Override
     public List<Publication> written() {
       return List.of(Publication.RENAME, Publication.FORCE_DIRECTORY, Publication.REPORT);
@@ -345,7 +345,7 @@ enum InjectedBug {
   }),
 
   /** What a start finds is built upon before it is forced. */
-  BUILDS_ON_UNFORCED_REMAINS(new Recovery() {
+  BUILDS_ON_UNFLUSHED_TAIL(new Recovery() {
     @Override
     public boolean copies() {
       return false;
@@ -358,7 +358,7 @@ enum InjectedBug {
   }),
 
   /** What a start finds is forced where it is, which writes nothing after a force that failed (Q42). */
-  FORCES_REMAINS_IN_PLACE(new Recovery() {
+  FLUSHES_RECOVERED_TAIL_IN_PLACE(new Recovery() {
     @Override
     public boolean copies() {
       return false;
@@ -374,7 +374,7 @@ enum InjectedBug {
   }),
 
   /** A start keeps a log that ends before the newest snapshot (Q34). */
-  START_KEEPS_OUTRUN_LOG(new Recovery() {
+  START_KEEPS_LOG_OLDER_THAN_SNAPSHOT(new Recovery() {
     @Override
     public boolean discardsOutrunLog() {
       return false;

@@ -71,10 +71,10 @@ final class SimConsumer {
         partition -> !autoCommit || at != confirmedTo || !sim.checks().isClaimedBy(partition, name));
     confirmed.clear();
     sim.checks().onProcessed(name);
-    CoordinatorResult<Poll> respond = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
-    switch (respond.result()) {
+    CoordinatorResult<Poll> response = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
+    switch (response.result()) {
       case Accepted<Poll>(Poll poll) -> {
-        sim.call(at, _ -> respond,
+        sim.call(at, _ -> response,
             result -> worked.forEach((partition, position) -> sim.checks().onCommit(name, partition,
                 position.offset(), result == null ? null : true)));
         read(at, poll, sim.nowMs() + POLL_MS);

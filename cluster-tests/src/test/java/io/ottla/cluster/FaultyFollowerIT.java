@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A follower that is slow, hangs or has no room delays the partitions that it holds, and no other of the same leader.
  */
 @Tag("group-2")
-class SickFollowerIT {
+class FaultyFollowerIT {
   private static final String BESIDE = "beside";
   private static final String SHARED = "shared";
   private static final String LATENCY = "produce-without-faulty-follower";

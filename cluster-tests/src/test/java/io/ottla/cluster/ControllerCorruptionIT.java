@@ -1,12 +1,12 @@
 package io.ottla.cluster;
 
-import static io.ottla.cluster.ControllerDamageIT.Target.IDENTITY;
-import static io.ottla.cluster.ControllerDamageIT.Target.LOG_MIDDLE;
-import static io.ottla.cluster.ControllerDamageIT.Target.LOG_TAIL;
-import static io.ottla.cluster.ControllerDamageIT.Target.LOG_TAIL_CONFIRMED;
-import static io.ottla.cluster.ControllerDamageIT.Target.LOG_TAIL_FORCED;
-import static io.ottla.cluster.ControllerDamageIT.Target.SNAPSHOT;
-import static io.ottla.cluster.ControllerDamageIT.Target.TERM_AND_VOTE;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.IDENTITY;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.LOG_MIDDLE;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.LOG_TAIL;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.LOG_TAIL_CONFIRMED;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.LOG_TAIL_FORCED;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.SNAPSHOT;
+import static io.ottla.cluster.ControllerCorruptionIT.Target.TERM_AND_VOTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.kit.ClusterHarness;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What only one controller holds is put back between two refusals; it took no part in between.
  */
 @Tag("group-1")
-class ControllerDamageIT {
+class ControllerCorruptionIT {
   private static final Duration CALL = Duration.ofSeconds(5);
   private static final Duration RECOVERY = Duration.ofMinutes(1);
   private static final int SOME_TOPICS = 15;

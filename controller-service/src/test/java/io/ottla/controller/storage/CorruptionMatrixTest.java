@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every kind of file of a controller times every kind of damage, on real files (Q41, Q44, Q45): the start heals, and
  * what is then there is all that had been, or it refuses. The operators' page has the same table.
  */
-final class DamageMatrixTest {
+final class CorruptionMatrixTest {
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(5, 6));
   private static final VoterSet VOTERS = new VoterSet(List.of(new Voter(SELF, "one.example", 9090)));
   private static final int PAYLOAD_BYTES = 20;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader with real logs and threads gets the same batch of an idempotent producer again (P9, P37). */
-class RepeatedBatchTest {
+class RetriedBatchTest {
   @TempDir
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(2);

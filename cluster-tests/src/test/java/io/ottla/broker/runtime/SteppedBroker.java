@@ -4,7 +4,7 @@ import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.DirectoryState;
-import io.ottla.broker.lifecycle.SessionTurns;
+import io.ottla.broker.lifecycle.SteppedSession;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;
@@ -45,8 +45,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of a broker, production code, without its threads: its owner takes their turns, one at a time. */
-public final class BrokerTurns {
+/** A broker's production replicas without its threads. The caller runs one iteration of a thread's loop at a time. */
+public final class SteppedBroker {
   private final ReplicaManager manager;
   private final LogStore store;
   private final DirectoryState record;
@@ -86,7 +86,7 @@ public final class BrokerTurns {
       boolean followersForce, Consumer<Throwable> fatal) {}
 
   /** Replicas that act on nothing before the metadata holds their broker's registration. */
-  public BrokerTurns(Parts parts) {
+  public SteppedBroker(Parts parts) {
     this.store = parts.dir().store();
     this.record = parts.dir().manifest();
     this.session = parts.session();
@@ -105,7 +105,7 @@ public final class BrokerTurns {
       }
     };
     this.manager = new ReplicaManager(
-        new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SessionTurns.NOBODY,
+        new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SteppedSession.NOBODY,
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
             parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop,
             (_, _, _, _) -> new CompletableFuture<>(), parts.config().cleaner(), HeapAccount.unlimited()),

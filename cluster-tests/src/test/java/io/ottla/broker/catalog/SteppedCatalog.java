@@ -9,15 +9,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A production metadata follower without its thread: what a controller said is handed in, and taken over in one turn.
+ * A production metadata follower without its thread. The caller passes in a response, which one step applies.
  */
-public final class CatalogTurns {
+public final class SteppedCatalog {
   private final MetadataCatalog catalog = new MetadataCatalog();
   private final Answers answers = new Answers();
   private final MetadataFollower follower;
 
   /** Parameters as those of {@link MetadataFollower}. */
-  public CatalogTurns(MetadataListener listener, Supplier<String> clusterId, Consumer<Throwable> fatal) {
+  public SteppedCatalog(MetadataListener listener, Supplier<String> clusterId, Consumer<Throwable> fatal) {
     this.follower = new MetadataFollower(answers, catalog, listener, clusterId, fatal);
   }
 

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A broker's registration and heartbeats, production code, without the threads that would wait for answers. */
-public final class SessionTurns {
+public final class SteppedSession {
   /** Controllers without a network: requests and answers are carried by the code that takes the turns. */
   public static final ControllerCalls NOBODY = new ControllerCalls() {
     @Override
@@ -67,7 +67,7 @@ public final class SessionTurns {
   private final HeartbeatLoop heartbeats;
 
   /** A process that starts with this directory. */
-  public SessionTurns(NodeConfig config, BrokerClock clock, String clusterId,
+  public SteppedSession(NodeConfig config, BrokerClock clock, String clusterId,
       List<StartedDirectory> directories, UUID incarnation, RestartClass restartClass, MetadataCatalog catalog,
       BooleanSupplier ready, Supplier<StorageReport> storage) {
     this.config = config;

@@ -6,12 +6,12 @@ import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.raft.RaftIdentity;
 import java.io.IOException;
 
-/** A production controller without its threads: its owner takes their turns, one at a time. */
-public final class ControllerTurns {
+/** A production controller without its threads. The caller runs one iteration of a thread's loop at a time. */
+public final class SteppedController {
   private final Controller controller;
 
   /** A controller that has not begun; its control may be a broken one. */
-  public ControllerTurns(RaftIdentity identity, Controller.Settings settings, Controller.Storage storage,
+  public SteppedController(RaftIdentity identity, Controller.Settings settings, Controller.Storage storage,
       RaftTransport transport, RandomSource random, MonotonicClock clock, ClusterControl control) {
     this.controller = new Controller(identity, settings, storage, transport, RuntimeObserver.NONE, random, clock,
         (thread, cause) -> {
