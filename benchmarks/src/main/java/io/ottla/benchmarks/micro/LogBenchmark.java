@@ -69,9 +69,9 @@ public class LogBenchmark {
   /** Starts each iteration with an empty log, so that the disk does not fill. */
   @Setup(Level.Iteration)
   public void empty() {
-    log.resetTo(0);
+    log.truncation().resetTo(0);
     log.startEpoch(1);
-    log.appendAsLeader(batch, 1, NOW);
+    log.appender().appendAsLeader(batch, 1, NOW);
   }
 
   @TearDown
@@ -89,19 +89,19 @@ public class LogBenchmark {
   /** Appends a batch to the page cache, without a flush. */
   @Benchmark
   public AppendResult append() {
-    return log.appendAsLeader(batch, 1, NOW);
+    return log.appender().appendAsLeader(batch, 1, NOW);
   }
 
   /** Flushes after every append, which is the worst case for {@code durability=sync} (fsync before acknowledging). */
   @Benchmark
   public long appendAndForce() {
-    log.appendAsLeader(batch, 1, NOW);
+    log.appender().appendAsLeader(batch, 1, NOW);
     return log.flush();
   }
 
   /** Reads the last batch, as a caught-up follower does. */
   @Benchmark
   public LogSlice readLastBatch() {
-    return log.read(log.logEndOffset() - 1, 1024 * 1024, log.logEndOffset());
+    return log.reader().read(log.logEndOffset() - 1, 1024 * 1024, log.logEndOffset());
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The cleaner checkpoint of a log: how far the log has been compacted, and its {@linkplain ReplicaLog#removalHorizon
+ * The cleaner checkpoint of a log: how far the log has been compacted, and its {@linkplain LogDeletion#removalHorizon
  * removal horizon}. The compacted offset may be too low, which is safe because compacting a range twice does no harm.
  * Only the appending thread changes the values; any thread may read them.
  */

@@ -1,23 +1,149 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.RecordBatches;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
- * Locates whole batches in a view of a log, with an index lookup followed by a scan to the exact offset. This class is
- * stateless and thread-safe.
+ * Reads the local segments of a {@link PartitionLog} by offset or timestamp, and the aborted transactions in them. A
+ * batch is located with an index lookup followed by a scan to the exact offset. This class is thread-safe, and the
+ * failure rules of the log apply.
  */
-final class LogReader {
-  private LogReader() {
+public final class LogReader {
+  private static final int DIGEST_CHUNK_BYTES = 1024 * 1024;
+
+  private final LogSegments segments;
+  private final ProducerTracker producers;
+
+  LogReader(LogSegments segments, ProducerTracker producers) {
+    this.segments = segments;
+    this.producers = producers;
   }
 
-  /** Implements {@link PartitionLog#read}. Throws {@link MalformedBatchException} if a stored batch is invalid. */
-  static LogSlice read(LogView view, long startOffset, int maxBytes, long upTo) throws IOException {
+  /**
+   * Returns whole batches, starting with the batch that contains {@code startOffset}. All offsets in the slice are
+   * below {@code upTo}. The slice holds about {@code maxBytes}, but at least one batch if one is available. An empty
+   * slice indicates the end of the range; a short slice does not.
+   *
+   * @param upTo the high watermark for consumers, or the log end offset for followers
+   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED if {@code startOffset} is below the log start offset,
+   *     or OFFSET_OUT_OF_RANGE if it is above the log end offset
+   */
+  public LogSlice read(long startOffset, int maxBytes, long upTo) {
+    return segments.reading("cannot read at offset " + startOffset,
+        snapshot -> locate(snapshot, startOffset, maxBytes, upTo));
+  }
+
+  /**
+   * Skips the batches that compaction has left without records for consumers, and reads only their headers. Returns the
+   * offset of the next batch with records, or else the offset of the last batch below {@code upTo}.
+   */
+  public long skipEmpty(long startOffset, long upTo) {
+    return segments.reading("cannot read at offset " + startOffset,
+        snapshot -> skipEmptyIn(snapshot, startOffset, upTo));
+  }
+
+  /**
+   * Reads the batches of a slice for a client or a follower, and verifies every checksum. An invalid batch marks the
+   * log as failed.
+   *
+   * @throws SliceGoneException if the log has been truncated since the slice was created
+   */
+  public ByteBuffer verified(LogSlice slice) {
+    ByteBuffer bytes = slice.readFully();
+    try {
+      RecordBatches.verify(bytes);
+      return bytes;
+    } catch (MalformedBatchException e) {
+      if (!slice.isEmpty() && slice.generation() != segments.view().generation()) {
+        throw new SliceGoneException(slice + " was truncated while being read", e);
+      }
+      throw segments.failed("invalid batch in " + slice, e);
+    }
+  }
+
+  /**
+   * Returns the first record below {@code upTo} whose timestamp is at least {@code timestamp}, or empty if there is
+   * none. For consumers, {@code upTo} is the high watermark. The timestamps in a log need not be in order.
+   */
+  public Optional<OffsetAtTimestamp> offsetForTimestamp(long timestamp, long upTo) {
+    return segments.reading("cannot look up timestamp " + timestamp,
+        snapshot -> TimestampSearch.find(snapshot, timestamp, upTo, segments.config().budget().searches()));
+  }
+
+  /** Returns the first of the records below {@code upTo} that have the largest timestamp, or empty if there is none. */
+  public Optional<OffsetAtTimestamp> offsetOfMaxTimestamp(long upTo) {
+    return segments.reading("cannot look up the largest timestamp",
+        snapshot -> TimestampSearch.findLargest(snapshot, upTo, segments.config().budget().searches()));
+  }
+
+  /**
+   * Returns a CRC32C for comparing replicas. It covers the batch that contains {@code fromOffset} and the following
+   * batches, as far as they end at or before {@code toOffset}.
+   */
+  public long digest(long fromOffset, long toOffset) {
+    CRC32C crc = new CRC32C();
+    ByteBuffer buffer = ByteBuffer.allocate(DIGEST_CHUNK_BYTES);
+    long offset = fromOffset;
+    while (true) {
+      LogSlice slice = read(offset, DIGEST_CHUNK_BYTES, toOffset);
+      if (slice.isEmpty()) {
+        return crc.getValue();
+      }
+      if (slice.sizeInBytes() > buffer.capacity()) {
+        buffer = ByteBuffer.allocate(slice.sizeInBytes());
+      }
+      slice.readInto(buffer.clear());
+      crc.update(buffer.flip());
+      offset = slice.nextOffset();
+    }
+  }
+
+  /**
+   * Returns the aborted transactions that overlap {@code [fromOffset, toOffset)}, in the order of their markers. The
+   * list is complete if {@code toOffset} is at most a last stable offset that was read before this call. May read a
+   * file, unless the log has no aborts at or after {@code fromOffset}.
+   *
+   * @param fromOffset the start of the range, which may be the base offset of the batch at the log start offset
+   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED if entries of the range have been deleted
+   */
+  public List<AbortedTransaction> abortedTransactions(long fromOffset, long toOffset) {
+    segments.checkUsable();
+    try {
+      return producers.aborts().overlapping(fromOffset, toOffset);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot read the aborted transactions from offset " + fromOffset, e);
+    }
+  }
+
+  /**
+   * Like {@link #abortedTransactions}, for a slice that the caller has read. The range starts at the slice's first
+   * transactional records, because the index can still list earlier transactions whose markers have been removed.
+   *
+   * @param firstOffset the last offset of the slice's first batch with transactional records
+   * @throws SliceGoneException if that batch has been compacted meanwhile, and its entry may be gone
+   */
+  public List<AbortedTransaction> abortedTransactionsOf(long firstOffset, LogSlice slice) {
+    List<AbortedTransaction> found = abortedTransactions(firstOffset, slice.nextOffset());
+    if (firstOffset < producers.aborts().compactedBelow()) {
+      throw new SliceGoneException(slice + " was compacted while being read");
+    }
+    return found;
+  }
+
+  /** Implements {@link #read}. Throws {@link MalformedBatchException} if a stored batch is invalid. */
+  private static LogSlice locate(LogView view, long startOffset, int maxBytes, long upTo) throws IOException {
     checkRange(view, startOffset);
     long limit = Math.min(upTo, view.logEndOffset());
     if (startOffset >= limit) {
@@ -33,8 +159,8 @@ final class LogReader {
     return walk.lastOffset() >= limit ? LogSlice.empty(startOffset) : extend(view, i, walk, maxBytes, limit);
   }
 
-  /** Implements {@link PartitionLog#skipEmpty}. It stops at an invalid header, which the next read reports. */
-  static long skipEmpty(LogView view, long startOffset, long upTo) throws IOException {
+  /** Implements {@link #skipEmpty}. It stops at an invalid header, which the next read reports. */
+  private static long skipEmptyIn(LogView view, long startOffset, long upTo) throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());
     long offset = startOffset;
     while (offset >= view.logStartOffset() && offset < limit) {

@@ -74,6 +74,14 @@ public final class LogSegments {
     return view;
   }
 
+  long logStartOffset() {
+    return view.logStartOffset();
+  }
+
+  long logEndOffset() {
+    return view.logEndOffset();
+  }
+
   long durableOffset() {
     return durableOffset;
   }

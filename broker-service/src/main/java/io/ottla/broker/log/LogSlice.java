@@ -56,7 +56,7 @@ public final class LogSlice {
     return size == 0;
   }
 
-  /** Reads the batches into a new heap buffer. Does not verify checksums; {@link PartitionLog#verified} does. */
+  /** Reads the batches into a new heap buffer. Does not verify checksums; {@link LogReader#verified} does. */
   public ByteBuffer readFully() {
     ByteBuffer target = ByteBuffer.allocate(size);
     readInto(target);

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Truncates a {@link PartitionLog}, or resets it to an empty log at another offset. The order of the steps keeps the
  * log recoverable after a crash or a full disk at any point. The threading rules of the log apply.
  */
-final class LogTruncation {
+public final class LogTruncation implements ReplicaLog.Truncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
   private final LogSegments segments;
@@ -61,8 +61,8 @@ final class LogTruncation {
     return resetPending;
   }
 
-  /** See {@link ReplicaLog#truncateTo}. */
-  void truncateTo(long offset) {
+  @Override
+  public long truncateTo(long offset) {
     segments.checkUsable();
     LogView before = segments.view();
     if (offset > before.logEndOffset()) {
@@ -71,7 +71,7 @@ final class LogTruncation {
     }
     if (offset < before.logStartOffset()) {
       resetTo(offset);
-      return;
+      return segments.logEndOffset();
     }
     try {
       if (offset < before.logEndOffset()) {
@@ -85,6 +85,7 @@ final class LogTruncation {
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot truncate to " + offset, e);
     }
+    return segments.logEndOffset();
   }
 
   private void truncateBatches(LogView before, long offset) throws IOException {
@@ -122,8 +123,8 @@ final class LogTruncation {
     cleaned.lower(newEnd);
   }
 
-  /** See {@link ReplicaLog#resetTo}. */
-  void resetTo(long newStartOffset) {
+  @Override
+  public void resetTo(long newStartOffset) {
     resetTo(newStartOffset, OnReset.DROP);
   }
 

@@ -37,107 +37,129 @@ public interface ReplicaLog {
    */
   void startEpoch(int epoch);
 
-  /**
-   * Detects a retry by an idempotent producer. Returns the earlier copy of the batch in the log, which may not be
-   * committed yet, or null if the batch is not a known duplicate.
-   *
-   * @param batch the batch as received from the producer, not yet validated
-   */
-  @Nullable
-  ProducerBatch duplicateOf(ByteBuffer batch);
-
-  /**
-   * Appends produced batches atomically. Validates every batch and its records, and then sets the offsets, the leader
-   * epoch and, if the topic uses log append time, the timestamps in the buffer itself. A batch of an idempotent
-   * producer must be the only batch and must continue the producer's sequence. The caller must first check for a retry
-   * with {@link #duplicateOf}.
-   *
-   * @param batches whole batches between the buffer's position and limit; the position is not changed
-   * @param leaderEpoch the leader's epoch, which must have been started with {@link #startEpoch}
-   * @param nowMs the current time, used to validate or replace record timestamps
-   * @throws io.ottla.common.error.OttlaException if a batch is rejected; nothing is appended in that case
-   */
-  AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch, long nowMs);
-
-  /**
-   * Appends batches from the leader unchanged. An empty log also accepts a first batch that starts before the log end
-   * offset and contains it, because the leader's log start offset lies inside that batch. The log then starts at that
-   * batch until the caller raises the log start offset again.
-   *
-   * @param leaderEpoch the epoch of that leader; no batch may have a higher epoch
-   * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH if a batch is invalid, the batches do not continue
-   *     exactly at the log end offset, or their epochs decrease
-   */
-  AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch);
-
-  /**
-   * Removes all batches that contain an offset at or above {@code offset}, and all epochs that start at or after the
-   * new end. A batch that straddles the offset is removed entirely. If the offset is below the log start offset, resets
-   * the log to that offset. The change is durable on return.
-   *
-   * @return the new log end offset
-   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space for a checkpoint; the log is
-   *     unchanged
-   */
-  long truncateTo(long offset);
-
-  /**
-   * Durably advances the log start offset, and schedules the segments entirely below it for deletion. The new offset
-   * may lie inside a batch. An offset below the current log start offset has no effect.
-   *
-   * @param highWatermark the high watermark, which {@code offset} must not exceed
-   * @return the resulting log start offset
-   */
-  long raiseLogStart(long offset, long highWatermark);
-
-  /**
-   * Deletes all records and restarts the log, empty, at the given offset. The reset is durable on return, and recovery
-   * completes it if a crash interrupts it.
-   *
-   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space for a checkpoint; the log is
-   *     unchanged
-   */
-  void resetTo(long offset);
-
-  /**
-   * Stores a page of the leader's producers or sessions for {@link #resetWithStagedProducers}. The log's own records
-   * and producer state are unchanged. The first page discards the pages of an earlier transfer.
-   *
-   * @return the cursor of the next page
-   * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH or STORAGE_FULL; the transfer must then start again
-   */
-  ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page);
-
-  /** Like {@link #resetTo}, and replaces the producer state with the staged pages in the same atomic step. */
-  void resetWithStagedProducers(long offset);
-
   /** Tells a follower's log its leader's high watermark, below which appended batches are not recent writes. */
   default void onLeaderHighWatermark(long offset) {
   }
 
-  /**
-   * Returns the removal horizon. Below it, the log may lack tombstones and transaction markers, and has no record that
-   * depends on them. From it on, the log lacks none. The horizon exceeds the log end offset only while a follower
-   * copies a compacted log, and {@link #startEpoch} lowers it to that offset.
-   */
-  long removalHorizon();
-
-  /**
-   * Durably sets the removal horizon of a follower's log before it copies records from below the leader's horizon.
-   *
-   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space; the horizon is unchanged
-   */
-  void setRemovalHorizon(long offset);
-
-  /**
-   * Durably advances the removal horizon towards an offset, as far as the log has been compacted.
-   *
-   * @return whether the horizon has advanced
-   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space; the horizon is unchanged
-   */
-  boolean advanceRemovalHorizon(long offset);
-
   /** Tells the log the high watermark, so that it can drop state that only a truncation would need. */
   default void onCommitted(long highWatermark) {
+  }
+
+  Appender appender();
+
+  Producers producers();
+
+  Truncation truncation();
+
+  Deletion deletion();
+
+  /** Appends batches as the leader or as a follower. */
+  interface Appender {
+    /**
+     * Detects a retry by an idempotent producer. Returns the earlier copy of the batch in the log, which may not be
+     * committed yet, or null if the batch is not a known duplicate.
+     *
+     * @param batch the batch as received from the producer, not yet validated
+     */
+    @Nullable
+    ProducerBatch duplicateOf(ByteBuffer batch);
+
+    /**
+     * Appends produced batches atomically. Validates every batch and its records, and then sets the offsets, the leader
+     * epoch and, if the topic uses log append time, the timestamps in the buffer itself. A batch of an idempotent
+     * producer must be the only batch and must continue the producer's sequence. The caller must first check for a
+     * retry with {@link #duplicateOf}.
+     *
+     * @param batches whole batches between the buffer's position and limit; the position is not changed
+     * @param leaderEpoch the leader's epoch, which must have been started with {@link ReplicaLog#startEpoch}
+     * @param nowMs the current time, used to validate or replace record timestamps
+     * @throws io.ottla.common.error.OttlaException if a batch is rejected; nothing is appended in that case
+     */
+    AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch, long nowMs);
+
+    /**
+     * Appends batches from the leader unchanged. An empty log also accepts a first batch that starts before the log end
+     * offset and contains it, because the leader's log start offset lies inside that batch. The log then starts at that
+     * batch until the caller raises the log start offset again.
+     *
+     * @param leaderEpoch the epoch of that leader; no batch may have a higher epoch
+     * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH if a batch is invalid, the batches do not continue
+     *     exactly at the log end offset, or their epochs decrease
+     */
+    AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch);
+  }
+
+  /** Replaces a follower's producer state with its leader's. */
+  interface Producers {
+    /**
+     * Stores a page of the leader's producers or sessions for {@link #resetWithStagedProducers}. The log's own records
+     * and producer state are unchanged. The first page discards the pages of an earlier transfer.
+     *
+     * @return the cursor of the next page
+     * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH or STORAGE_FULL; the transfer must then start again
+     */
+    ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page);
+
+    /**
+     * Like {@link Truncation#resetTo}, and replaces the producer state with the staged pages in the same atomic step.
+     */
+    void resetWithStagedProducers(long offset);
+  }
+
+  /** Removes the newest records of the log, or all of them. */
+  interface Truncation {
+    /**
+     * Removes all batches that contain an offset at or above {@code offset}, and all epochs that start at or after the
+     * new end. A batch that straddles the offset is removed entirely. If the offset is below the log start offset,
+     * resets the log to that offset. The change is durable on return.
+     *
+     * @return the new log end offset
+     * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space for a checkpoint; the log is
+     *     unchanged
+     */
+    long truncateTo(long offset);
+
+    /**
+     * Deletes all records and restarts the log, empty, at the given offset. The reset is durable on return, and
+     * recovery completes it if a crash interrupts it.
+     *
+     * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space for a checkpoint; the log is
+     *     unchanged
+     */
+    void resetTo(long offset);
+  }
+
+  /** Moves the log start offset and the removal horizon. */
+  interface Deletion {
+    /**
+     * Durably advances the log start offset, and schedules the segments entirely below it for deletion. The new offset
+     * may lie inside a batch. An offset below the current log start offset has no effect.
+     *
+     * @param highWatermark the high watermark, which {@code offset} must not exceed
+     * @return the resulting log start offset
+     */
+    long raiseLogStart(long offset, long highWatermark);
+
+    /**
+     * Returns the removal horizon. Below it, the log may lack tombstones and transaction markers, and has no record
+     * that depends on them. From it on, the log lacks none. The horizon exceeds the log end offset only while a
+     * follower copies a compacted log, and {@link ReplicaLog#startEpoch} lowers it to that offset.
+     */
+    long removalHorizon();
+
+    /**
+     * Durably sets the removal horizon of a follower's log before it copies records from below the leader's horizon.
+     *
+     * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space; the horizon is unchanged
+     */
+    void setRemovalHorizon(long offset);
+
+    /**
+     * Durably advances the removal horizon towards an offset, as far as the log has been compacted.
+     *
+     * @return whether the horizon has advanced
+     * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space; the horizon is unchanged
+     */
+    boolean advanceRemovalHorizon(long offset);
   }
 }

@@ -21,7 +21,7 @@ final class TimestampSearch {
   private TimestampSearch() {
   }
 
-  /** Implements {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} on an invalid batch. */
+  /** Implements {@link LogReader#offsetForTimestamp}. Throws {@link MalformedBatchException} on an invalid batch. */
   static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo, RecordMemory memory)
       throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());

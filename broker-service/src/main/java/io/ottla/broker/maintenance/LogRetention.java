@@ -49,9 +49,9 @@ public final class LogRetention implements AutoCloseable {
             retain(replica, plan);
           }
         }
-        if (replica.log().hasOnlyDeletedRecords()) {
+        if (replica.log().deletion().hasOnlyDeletedRecords()) {
           replica.changeLog(_ -> {
-            replica.log().dropDeletedRecords();
+            replica.log().deletion().dropDeletedRecords();
             return false;
           });
         }
@@ -59,7 +59,7 @@ public final class LogRetention implements AutoCloseable {
       replica.log().guards().expire(clock.now().earliestMs());
       // This is a separate step because deleting files needs no disk space, so it must run even if the steps above
       // failed on a full disk.
-      replica.maintain("retention", () -> replica.log().removeRetired(clock.millis()));
+      replica.maintain("retention", () -> replica.log().deletion().removeRetired(clock.millis()));
     }
   }
 

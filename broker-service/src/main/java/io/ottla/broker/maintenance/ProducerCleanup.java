@@ -40,11 +40,12 @@ public final class ProducerCleanup implements AutoCloseable {
     while (thread.pause(PERIOD_MS)) {
       period++;
       long expiryCutoff = budget.expiryCutoff();
-      long evictionCutoff = budget.evictionCutoff(all.get().stream().map(one -> one.log().producers()).toList());
+      long evictionCutoff =
+          budget.evictionCutoff(all.get().stream().map(one -> one.log().producers().states()).toList());
       for (LocalReplica replica : own.get()) {
-        if (replica.log().needsProducerCleanup(evictionCutoff, expiryCutoff) && thread.pause(0)) {
+        if (replica.log().producers().needsCleanup(evictionCutoff, expiryCutoff) && thread.pause(0)) {
           replica.maintain("producer_cleanup", () -> replica.changeLog(_ -> {
-            replica.log().expireProducers(expiryCutoff);
+            replica.log().producers().expire(expiryCutoff);
             evict(replica, evictionCutoff);
             return false;
           }));
@@ -56,7 +57,7 @@ public final class ProducerCleanup implements AutoCloseable {
   /** A full disk rejects the evictions of all its replicas in every period, so most rejections are not reported. */
   private void evict(LocalReplica replica, long cutoffMs) {
     try {
-      replica.log().evictProducers(cutoffMs);
+      replica.log().producers().evict(cutoffMs);
     } catch (OttlaException e) {
       if (period >= nextWarningPeriod) {
         nextWarningPeriod = period + PERIODS_PER_WARNING;

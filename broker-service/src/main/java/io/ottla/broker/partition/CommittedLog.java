@@ -37,7 +37,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
       case OffsetSpec.At at -> at.offset();
       case OffsetSpec.Earliest _ -> logStart;
       case OffsetSpec.BeforeEnd end -> Math.max(logStart, end(isolation) - end.count());
-      case OffsetSpec.AtTime time -> log.offsetForTimestamp(time.timestamp(), limit(isolation))
+      case OffsetSpec.AtTime time -> log.reader().offsetForTimestamp(time.timestamp(), limit(isolation))
           .map(OffsetAtTimestamp::offset).orElseGet(() -> end(isolation));
     };
     if (offset < logStart) {
@@ -96,7 +96,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     }
     int page = memory.page(maxBytes);
     try {
-      LogSlice slice = log.read(offset, page, limit(isolation));
+      LogSlice slice = log.reader().read(offset, page, limit(isolation));
       if (slice.sizeInBytes() < Math.min(minBytes, page)) {
         return null;
       }
@@ -113,8 +113,8 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    * compaction, and lie inside a placeholder that it has merged. A slice has only whole batches, so it is then empty.
    */
   ByteBuffer vacancyBelowLimit(long offset, Isolation isolation) {
-    LogSlice slice = log.read(offset, 1, logEnd);
-    ByteBuffer batch = slice.sizeInBytes() == BatchFormat.RECORDS ? log.verified(slice) : null;
+    LogSlice slice = log.reader().read(offset, 1, logEnd);
+    ByteBuffer batch = slice.sizeInBytes() == BatchFormat.RECORDS ? log.reader().verified(slice) : null;
     if (batch == null || offset >= limit(isolation) || !BatchCleaning.isVacancy(batch, batch.position())) {
       return ByteBuffer.allocate(0);
     }
@@ -128,13 +128,13 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    * hidden batch.
    */
   private ByteBuffer visible(LogSlice slice, Isolation isolation, HeldMemory memory) {
-    ByteBuffer batches = log.verified(slice);
+    ByteBuffer batches = log.reader().verified(slice);
     AbortedRanges aborted = aborted(batches, slice, isolation);
     if (!BatchFilter.vacateHidden(batches, aborted) || RecordBatches.anyData(batches)) {
       return batches;
     }
     long base = slice.baseOffset();
-    long next = aborted.isEmpty() ? log.skipEmpty(slice.nextOffset(), limit(isolation))
+    long next = aborted.isEmpty() ? log.reader().skipEmpty(slice.nextOffset(), limit(isolation))
         : skipAborted(slice.nextOffset(), memory);
     return BatchCleaning.vacancy(base, Math.min(next - 1, base + Integer.MAX_VALUE),
         BatchFormat.partitionLeaderEpoch(batches, batches.position()));
@@ -144,12 +144,12 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
   private long skipAborted(long from, HeldMemory memory) {
     long next = from;
     for (long skipped = 0; next < lastStable && skipped < MAX_SKIPPED_BYTES;) {
-      LogSlice slice = log.read(next, SKIP_PAGE_BYTES, lastStable);
+      LogSlice slice = log.reader().read(next, SKIP_PAGE_BYTES, lastStable);
       if (slice.isEmpty() || !memory.tryAdd(slice.sizeInBytes())) {
         break;
       }
       try {
-        ByteBuffer batches = log.verified(slice);
+        ByteBuffer batches = log.reader().verified(slice);
         long visible = BatchFilter.firstVisible(batches, aborted(batches, slice, Isolation.READ_COMMITTED));
         if (visible >= 0) {
           return Math.max(next, visible);
@@ -178,7 +178,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
       return AbortedRanges.NONE;
     }
     List<AbortedTransaction> overlapping =
-        log.abortedTransactionsOf(BatchFilter.firstTransactional(batches), slice);
+        log.reader().abortedTransactionsOf(BatchFilter.firstTransactional(batches), slice);
     return new AbortedRanges(overlapping.stream().filter(one -> producers.contains(one.producerId())).toList());
   }
 

@@ -141,7 +141,7 @@ public final class DirectPartition {
       long timeoutMs) {
     CompletableFuture<AppendOutcome> result = appendControl(timeoutMs,
         epoch -> {
-          ProducerEntry entry = log.producers().entry(producerId);
+          ProducerEntry entry = log.producers().states().entry(producerId);
           if (entry == null || entry.openOffset() != firstOffset) {
             throw ErrorCode.INVALID_TXN_STATE
                 .exception("Producer " + producerId + " has no open transaction at offset " + firstOffset + ".");
@@ -168,7 +168,7 @@ public final class DirectPartition {
   }
 
   private boolean isInLog(ByteBuffer batch) {
-    return io().request(() -> reading(() -> log.duplicateOf(batch) != null));
+    return io().request(() -> reading(() -> log.appender().duplicateOf(batch) != null));
   }
 
   private static @Nullable OttlaException failureOf(Consumer<ByteBuffer> check, ByteBuffer batch) {
@@ -187,8 +187,9 @@ public final class DirectPartition {
       if (invalid != null) {
         throw invalid;
       }
-      Supplier<AppendResult> append = () -> log.appendValidated(batch, epoch, context.clock().forRecords(), oldest,
-          guard == null ? 0 : guard.serial());
+      Supplier<AppendResult> append =
+          () -> log.appender().appendValidated(batch, epoch, context.clock().forRecords(), oldest,
+              guard == null ? 0 : guard.serial());
       // The log itself rejects an unverified batch, after its more specific checks of the epoch and the sequence.
       return guard == null ? append.get() : guards.appendBatch(batch, guard, epoch, append);
     });
@@ -214,9 +215,10 @@ public final class DirectPartition {
       case OffsetQuery.Latest _ ->
           Optional.of(new OffsetAtTimestamp(end.getAsLong(), TimestampRules.NONE, committed.leaderEpoch()));
       case OffsetQuery.InRemoteStorage _ -> Optional.empty();
-      case OffsetQuery.MaxTimestamp _ -> search(decompression, () -> log.offsetOfMaxTimestamp(end.getAsLong()));
+      case OffsetQuery.MaxTimestamp _ ->
+          search(decompression, () -> log.reader().offsetOfMaxTimestamp(end.getAsLong()));
       case OffsetQuery.AtTime(long timestamp) ->
-          search(decompression, () -> log.offsetForTimestamp(timestamp, end.getAsLong()));
+          search(decompression, () -> log.reader().offsetForTimestamp(timestamp, end.getAsLong()));
     };
   }
 
@@ -235,7 +237,7 @@ public final class DirectPartition {
 
   /** Returns the state of the partition's idempotent producers. */
   public ProducerStates producers() {
-    return committed(NO_EPOCH).log().producers();
+    return committed(NO_EPOCH).log().producers().states();
   }
 
   /** See {@link Partition#deleteRecords}. */

@@ -129,18 +129,18 @@ public final class FetchAttempt {
         }
         return nothing(source);
       }
-      ByteBuffer batches = source.committed().log().verified(slice);
+      ByteBuffer batches = source.committed().log().reader().verified(slice);
       if (BatchFilter.removeEmpty(batches) || slice.nextOffset() >= source.limit()) {
         return found(source.committed(), batches,
             source.committed().aborted(batches, slice, source.position().isolation()));
       }
       memory.hold(held);
-      offset = source.committed().log().skipEmpty(slice.nextOffset(), source.limit());
+      offset = source.committed().log().reader().skipEmpty(slice.nextOffset(), source.limit());
     }
   }
 
   private static LogSlice slice(Source source, long offset, int maxBytes) {
-    return source.committed().log().read(offset, maxBytes, source.limit());
+    return source.committed().log().reader().read(offset, maxBytes, source.limit());
   }
 
   private static FetchResult.Ok nothing(Source source) {

@@ -54,7 +54,7 @@ final class LocalLeadership implements Leadership {
     try {
       long offset = log.logStartOffset();
       while (offset < start) {
-        ByteBuffer batches = log.verified(log.read(offset, PAGE_BYTES, start));
+        ByteBuffer batches = log.reader().verified(log.reader().read(offset, PAGE_BYTES, start));
         List<RecordBatch> found = RecordBatches.verified(batches);
         if (found.isEmpty()) {
           throw leadershipEnded();

@@ -83,7 +83,8 @@ public final class Partition {
   /** Appends a batch of an atomic write. The guard is null if the batch needed no verification when it arrived. */
   CompletableFuture<AppendOutcome> appendVerified(ByteBuffer sent, @Nullable VerificationGuard guard, long timeoutMs) {
     return append(sent, -1, timeoutMs, (leader, batch) -> leader.append(batch, -1, epoch -> direct.guards()
-        .appendBatch(batch, guard, epoch, () -> log.appendAsLeader(batch, epoch, context.clock().forRecords()))));
+        .appendBatch(batch, guard, epoch,
+            () -> log.appender().appendAsLeader(batch, epoch, context.clock().forRecords()))));
   }
 
   private CompletableFuture<AppendOutcome> append(ByteBuffer sent, int acks, long timeoutMs,
@@ -211,9 +212,9 @@ public final class Partition {
   AssignedTimestamp timeOfOriginal(@Nullable ByteBuffer sent, long baseOffset) {
     try {
       return io.<@Nullable AssignedTimestamp>request(() -> {
-        LogSlice slice = log.read(baseOffset, 1, Long.MAX_VALUE);
+        LogSlice slice = log.reader().read(baseOffset, 1, Long.MAX_VALUE);
         return slice.isEmpty() ? null
-            : AssignedTimestamp.ofOriginal(sent, slice.readHeader(), () -> log.verified(slice));
+            : AssignedTimestamp.ofOriginal(sent, slice.readHeader(), () -> log.reader().verified(slice));
       });
     } catch (OttlaException | SliceGoneException | LogClosedException e) {
       return null;
@@ -406,7 +407,7 @@ public final class Partition {
           "offset " + offset + " is not between 0 and the high watermark " + end);
     }
     try {
-      long start = log.raiseLogStart(offset, end);
+      long start = log.deletion().raiseLogStart(offset, end);
       LOG.info("event=records_deleted partition={} topic={} asked={} logStart={}", id, replica.topic(), offset, start);
       DelayedDeletion deletion = new DelayedDeletion(context.purgatory(), start);
       replica.waiters().add(deletion);
@@ -468,7 +469,7 @@ public final class Partition {
     replica.waiters().add(fetch);
     FetchRequest.Partition requested = fetch.requested();
     if (replica.highWatermark() > requested.knownHighWatermark() || log.logStartOffset() > requested.logStartOffset()
-        || requested.lacksRemovalHorizon(log.removalHorizon())) {
+        || requested.lacksRemovalHorizon(log.deletion().removalHorizon())) {
       fetch.wakeSoon();
     }
     return null;
@@ -517,11 +518,11 @@ public final class Partition {
         int pageBytes = Math.max(maxBytes, MIN_PRODUCER_PAGE_BYTES);
         return pageBytes > abortAboveBytes ? null : withProducers(part, cursor, pageBytes);
       }
-      LogSlice slice = log.read(fromOffset, maxBytes, Long.MAX_VALUE);
+      LogSlice slice = log.reader().read(fromOffset, maxBytes, Long.MAX_VALUE);
       if (slice.sizeInBytes() > abortAboveBytes) {
         return null;
       }
-      return slice.isEmpty() ? part : part.with(log.verified(slice));
+      return slice.isEmpty() ? part : part.with(log.reader().verified(slice));
     } catch (SliceGoneException | LogClosedException | OttlaException e) {
       // The log was truncated or closed concurrently, which means that the leadership has ended.
       return part.failed(ErrorCode.NOT_LEADER);
@@ -535,7 +536,7 @@ public final class Partition {
     return replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
       LeaderReplica leader = replica.leader();
       return leader == null || leader.leaderEpoch() != part.leaderEpoch() ? part.failed(ErrorCode.NOT_LEADER)
-          : part.with(log.producerPage(cursor, replica.highWatermark(), maxBytes));
+          : part.with(log.producers().page(cursor, replica.highWatermark(), maxBytes));
     }, () -> part.failed(ErrorCode.BUSY));
   }
 
@@ -545,7 +546,7 @@ public final class Partition {
     rotation.isr(leader.maximalIsr());
     return new FetchedPartition(id.topicId(), id.partition(), error, leader.leaderEpoch(), replica.highWatermark(),
         log.logStartOffset(), diverged, null,
-        requested.lacksRemovalHorizon(log.removalHorizon()) ? log.removalHorizon() : null,
+        requested.lacksRemovalHorizon(log.deletion().removalHorizon()) ? log.deletion().removalHorizon() : null,
         page == null ? null : new ProducerCursor(page.startOffset(), page.sinceOffset(), page.afterId()));
   }
 }

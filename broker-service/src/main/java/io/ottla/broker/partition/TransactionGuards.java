@@ -1,6 +1,7 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.log.AppendResult;
+import io.ottla.broker.log.LogAppender;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.common.error.ErrorCode;
@@ -49,7 +50,7 @@ final class TransactionGuards {
   /** Returns a guard if the batch would open a transaction, and otherwise null. The batch may be invalid. */
   @Nullable
   VerificationGuard guardFor(ByteBuffer batch) {
-    if (!log.needsVerification(batch)) {
+    if (!log.appender().needsVerification(batch)) {
       return null;
     }
     VerificationGuard guard = new VerificationGuard(BatchFormat.producerId(batch, batch.position()), log.latestEpoch());
@@ -70,7 +71,7 @@ final class TransactionGuards {
   AppendResult appendBatch(ByteBuffer batch, @Nullable VerificationGuard guard, int leaderEpoch,
       Supplier<AppendResult> append) {
     if (guard == null) {
-      if (log.needsVerification(batch)) {
+      if (log.appender().needsVerification(batch)) {
         throw ended(BatchFormat.producerId(batch, batch.position()));
       }
       return append.get();
@@ -84,7 +85,7 @@ final class TransactionGuards {
     return result;
   }
 
-  /** Appends a coordinator's marker like {@link PartitionLog#appendMarker}, which also describes the result. */
+  /** Appends a coordinator's marker like {@link LogAppender#appendMarker}, which also describes the result. */
   AppendResult appendMarker(TransactionMarker marker, @Nullable VerificationGuard guard, int leaderEpoch, long nowMs) {
     onMarker(marker);
     if (marker.serial() < openSerial(marker.producerId(), leaderEpoch)) {
@@ -93,8 +94,8 @@ final class TransactionGuards {
     if (isAmbiguous(marker, leaderEpoch)) {
       requireEpoch(guard, leaderEpoch);
     }
-    ProducerEntry known = log.producers().entry(marker.producerId());
-    AppendResult result = ending(marker.producerId(), log.appendMarker(marker, leaderEpoch, nowMs));
+    ProducerEntry known = log.producers().states().entry(marker.producerId());
+    AppendResult result = ending(marker.producerId(), log.appender().appendMarker(marker, leaderEpoch, nowMs));
     // A transaction's own marker raises its epoch by at most one, so this marker belongs to a later transaction.
     if (result.batches() > 0 && known != null && known.hasOpenTransaction()
         && marker.producerEpoch() > known.epoch() + 1) {
@@ -106,13 +107,13 @@ final class TransactionGuards {
     return result;
   }
 
-  /** See {@link PartitionLog#abortHanging}. */
+  /** See {@link LogAppender#abortHanging}. */
   AppendResult abortHanging(long producerId, short producerEpoch, int leaderEpoch, long nowMs) {
-    return ending(producerId, log.abortHanging(producerId, producerEpoch, leaderEpoch, nowMs));
+    return ending(producerId, log.appender().abortHanging(producerId, producerEpoch, leaderEpoch, nowMs));
   }
 
   private boolean isAmbiguous(TransactionMarker marker, int leaderEpoch) {
-    ProducerEntry known = log.producers().entry(marker.producerId());
+    ProducerEntry known = log.producers().states().entry(marker.producerId());
     return known != null && known.hasOpenTransaction() && known.epoch() == marker.producerEpoch()
         && known.serial() < marker.serial() && openSerial(marker.producerId(), leaderEpoch) == 0;
   }

@@ -131,7 +131,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    * committed records, so it is not in the ISR.
    */
   boolean missedRemovals(long horizon) {
-    return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.removalHorizon()) < horizon;
+    return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.deletion().removalHorizon()) < horizon;
   }
 
   /** Empties the log and returns {@code step}, or starts the transfer that must precede the reset. */
@@ -140,7 +140,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
       transfer = new Transfer(ProducerCursor.first(start), 1, response.removalHorizon(), step);
       return FollowerStep.COPYING_PRODUCERS;
     }
-    log.resetTo(start);
+    log.truncation().resetTo(start);
     afterReset(start, response.removalHorizon());
     return step;
   }
@@ -161,13 +161,13 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   }
 
   private FollowerStep applyPage(Transfer current, LeaderResponse response) {
-    ProducerCursor next = log.stageProducers(current.cursor(), response.batches());
+    ProducerCursor next = log.producers().stageProducers(current.cursor(), response.batches());
     long start = next.startOffset();
     long horizon = response.removalHorizon();
     if (!next.endsPass()) {
       transfer = new Transfer(next, current.pass(), current.horizon(), current.step());
     } else if (response.logStartOffset() <= start && horizon <= Math.max(start, current.horizon())) {
-      log.resetWithStagedProducers(start);
+      log.producers().resetWithStagedProducers(start);
       afterReset(start, horizon);
       return current.step();
     } else if (current.pass() < MAX_PASSES) {
@@ -182,10 +182,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   private void freeDiskSpace(Transfer current, LeaderResponse response) {
     boolean lacksCommitted = current.step() == FollowerStep.RESET || log.logEndOffset() < response.logStartOffset();
     if (lacksCommitted) { // not in the ISR; the log becomes that of a new replica
-      log.resetTo(0);
+      log.truncation().resetTo(0);
       afterReset(0, response.removalHorizon());
     } else {
-      log.raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
+      log.deletion().raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
     }
   }
 
@@ -199,21 +199,21 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   /** The records that a follower is about to copy are only as complete, and as compacted, as the leader's. */
   private void followHorizon(long horizon) {
     long end = log.logEndOffset();
-    if (end < Math.max(horizon, log.removalHorizon())) {
-      log.setRemovalHorizon(Math.max(horizon, end));
+    if (end < Math.max(horizon, log.deletion().removalHorizon())) {
+      log.deletion().setRemovalHorizon(Math.max(horizon, end));
     }
     leaderHorizon = horizon;
   }
 
   /** Advances the log's removal horizon towards the leader's, and returns whether it has advanced. */
   public boolean advanceRemovalHorizon() {
-    return log.advanceRemovalHorizon(leaderHorizon);
+    return log.deletion().advanceRemovalHorizon(leaderHorizon);
   }
 
   private void append(LeaderResponse response) {
     try {
       log.onLeaderHighWatermark(response.highWatermark());
-      log.appendAsFollower(response.batches(), leaderEpoch());
+      log.appender().appendAsFollower(response.batches(), leaderEpoch());
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.STORAGE_FULL) {
         followOffsets(response); // a follower frees disk space only by following its leader's log start
@@ -227,7 +227,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     log.onCommitted(highWatermark.value());
     // The leader's log start offset may exceed this replica's high watermark. Later responses then raise the log start
     // further.
-    log.raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
+    log.deletion().raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
   }
 
   /**
@@ -269,7 +269,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     if (target < log.logStartOffset() && response.transfersProducers()) {
       return reset(target, response, FollowerStep.TRUNCATED); // after an unclean election
     }
-    log.truncateTo(target);
+    log.truncation().truncateTo(target);
     highWatermark.limitTo(log.logEndOffset());
     if (log.logEndOffset() == before && log.lastEpoch() == epochBefore) {
       alarms.raise(Kind.DIVERGENCE_WITHOUT_PROGRESS,

@@ -121,7 +121,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * @throws io.ottla.common.error.OttlaException if the batch is invalid
    */
   public AppendDecision append(ByteBuffer batch, int acks, long nowMs) {
-    return append(batch, acks, epoch -> context.log().appendAsLeader(batch, epoch, nowMs));
+    return append(batch, acks, epoch -> context.log().appender().appendAsLeader(batch, epoch, nowMs));
   }
 
   /** Like {@link #append(ByteBuffer, int, long)}, but {@code write} appends the batch in the given leader epoch. */
@@ -150,7 +150,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   /** Returns the log's earlier copy of a retried batch, or null. Tests override this method to inject a bug. */
   @Nullable
   ProducerBatch duplicateOf(ByteBuffer batch) {
-    return context.log().duplicateOf(batch);
+    return context.log().appender().duplicateOf(batch);
   }
 
   /** Returns the acknowledgement state of an append, which the caller has checked belongs to this leader epoch. */
@@ -239,7 +239,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       progress.markCaughtUpAt(lastStallEndMs);
       followers.put(fetch.brokerId(), progress);
     }
-    boolean mayHaveReset = progress.fetchOffset() < context.log().removalHorizon();
+    boolean mayHaveReset = progress.fetchOffset() < context.log().deletion().removalHorizon();
     if (!progress.update(fetch, context.log().logEndOffset(), nowMs) && !mayHaveReset) {
       context.alarms().raise(Kind.FOLLOWER_WENT_BACK, "follower " + fetch.brokerId() + " now at " + fetch);
     }
@@ -376,7 +376,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
         reached = Math.min(reached, progress == null ? 0 : progress.durableOffset());
       }
     }
-    return context.log().advanceRemovalHorizon(reached);
+    return context.log().deletion().advanceRemovalHorizon(reached);
   }
 
   /** Applies the result of a proposal. Ignores the result unless it belongs to the in-flight proposal. */

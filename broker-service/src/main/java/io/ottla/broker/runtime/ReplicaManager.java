@@ -368,7 +368,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   /** Returns the digest of a replica's committed records, or an empty string if they are removed meanwhile. */
   private static String digest(LocalReplica hosted, LocalReplica.Snapshot at) {
     try {
-      return Long.toHexString(hosted.log().digest(at.logStartOffset(), at.highWatermark()));
+      return Long.toHexString(hosted.log().reader().digest(at.logStartOffset(), at.highWatermark()));
     } catch (LogClosedException | SliceGoneException e) {
       return "";
     }
@@ -426,7 +426,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     long oldestMs = nowMs;
     for (LocalReplica hosted : partitions.replicas()) {
       if (hosted.leads()) {
-        oldestMs = Math.min(oldestMs, hosted.log().oldestOpenTransactionMs().orElse(nowMs));
+        oldestMs = Math.min(oldestMs, hosted.log().producers().oldestOpenTransactionMs().orElse(nowMs));
       }
     }
     return nowMs - oldestMs;
@@ -451,7 +451,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     long nowMs = clock.now().latestMs();
     long oldestMs = nowMs;
     for (LocalReplica hosted : partitions.replicas()) {
-      remembered += hosted.log().producers().size();
+      remembered += hosted.log().producers().states().size();
       GuardState.Stats guards = hosted.log().guards().stats();
       keys += guards.keys();
       sessions += guards.sessions();

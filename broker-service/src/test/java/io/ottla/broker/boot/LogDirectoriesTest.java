@@ -74,7 +74,7 @@ class LogDirectoriesTest {
     for (int i = 0; i < records; i++) {
       BatchBuilder batch = new BatchBuilder(200);
       batch.add(1_000, null, new byte[10], List.of());
-      log.appendAsLeader(batch.build(), 0, 1_000);
+      log.appender().appendAsLeader(batch.build(), 0, 1_000);
     }
     log.flush();
     return log;

@@ -107,7 +107,7 @@ public final class Batches {
     List<String> values = new ArrayList<>();
     long offset = from;
     while (true) {
-      LogSlice slice = log.read(offset, 100, to);
+      LogSlice slice = log.reader().read(offset, 100, to);
       if (slice.isEmpty()) {
         return values;
       }

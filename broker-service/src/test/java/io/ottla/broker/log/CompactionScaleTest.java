@@ -40,7 +40,7 @@ class CompactionScaleTest {
 
   private void write(int count, int perBatch, IntFunction<String> record) {
     for (int from = 0; from < count; from += perBatch) {
-      log.appendAsLeader(Batches.keyed(Compression.NONE, Batches.NOW,
+      log.appender().appendAsLeader(Batches.keyed(Compression.NONE, Batches.NOW,
           IntStream.range(from, Math.min(count, from + perBatch)).mapToObj(record).toArray(String[]::new)), 1,
           Batches.NOW);
     }

@@ -56,7 +56,7 @@ class CompactionTest {
 
   private void append(Compression compression, long timestamp, String... records) {
     ByteBuffer batch = Batches.keyed(compression, timestamp, records);
-    log.appendAsLeader(batch, log.latestEpoch(), NOW);
+    log.appender().appendAsLeader(batch, log.latestEpoch(), NOW);
     RecordBatches.records(batch, 0, Long.MAX_VALUE).forEach(record -> written.put(record.offset(), record));
   }
 
@@ -75,7 +75,7 @@ class CompactionTest {
       groups++;
     }
     cleaning.finish();
-    log.advanceRemovalHorizon(log.logEndOffset());
+    log.deletion().advanceRemovalHorizon(log.logEndOffset());
     return groups;
   }
 
@@ -83,7 +83,7 @@ class CompactionTest {
     List<Record> records = new ArrayList<>();
     long offset = log.logStartOffset();
     while (offset < log.logEndOffset()) {
-      LogSlice slice = log.read(offset, 300, log.logEndOffset());
+      LogSlice slice = log.reader().read(offset, 300, log.logEndOffset());
       assertThat(slice.isEmpty()).as("batches follow one another without a hole").isFalse();
       records.addAll(RecordBatches.records(slice.readFully(), offset, Long.MAX_VALUE));
       offset = slice.nextOffset();
@@ -117,7 +117,7 @@ class CompactionTest {
     List<RecordBatch> batches = new ArrayList<>();
     long offset = log.logStartOffset();
     while (offset < log.logEndOffset()) {
-      LogSlice slice = log.read(offset, 1, log.logEndOffset());
+      LogSlice slice = log.reader().read(offset, 1, log.logEndOffset());
       batches.addAll(RecordBatches.verified(slice.readFully()));
       offset = slice.nextOffset();
     }
@@ -167,8 +167,8 @@ class CompactionTest {
     assertThat(shown(records(log))).containsExactly("3:c=1", "4:a=3", "5:b=2", "6:d=1", "7:active=segment");
     assertThat(log.logStartOffset()).isZero();
     assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).isEqualTo(-1);
-    assertThat(log.read(0, 100, 8).baseOffset()).isZero();
-    assertThat(log.offsetForTimestamp(NOW, 8).map(OffsetAtTimestamp::offset)).contains(3L);
+    assertThat(log.reader().read(0, 100, 8).baseOffset()).isZero();
+    assertThat(log.reader().offsetForTimestamp(NOW, 8).map(OffsetAtTimestamp::offset)).contains(3L);
     restart();
     assertThat(shown(records(log))).hasSize(5);
     assertThat(CleaningStatus.of(log, log.logEndOffset(), NOW).priority()).as("how far it was cleaned is known")
@@ -238,7 +238,7 @@ class CompactionTest {
     for (int i = 0; i < 4; i++) {
       ByteBuffer batch = Batches.keyed(Compression.ZSTD, NOW + i, "a=" + i, "b=" + i);
       BatchFormat.stampProducer(batch, 0, 700 + i / 3, (short) 2, 2 * i);
-      log.appendAsLeader(batch, 1, NOW);
+      log.appender().appendAsLeader(batch, 1, NOW);
     }
     roll();
     clean(log, NOW + 5, UNLIMITED);
@@ -254,11 +254,11 @@ class CompactionTest {
     clean(log, NOW + 10 * ProducerBudget.DEFAULT_EXPIRY_MS, UNLIMITED);
     assertThat(batches()).as("the cleaner expires no producer").extracting(RecordBatch::producerId)
         .contains(700L);
-    log.expireProducers(Long.MAX_VALUE);
+    log.producers().expire(Long.MAX_VALUE);
     for (int i = 0; i < 2; i++) {
       ByteBuffer later = Batches.keyed(Compression.NONE, NOW + 3, "a=5");
       BatchFormat.stampProducer(later, 0, 702, (short) 0, i);
-      log.appendAsLeader(later, 1, NOW);
+      log.appender().appendAsLeader(later, 1, NOW);
     }
     roll();
     clean(log, NOW + 5, UNLIMITED);
@@ -316,7 +316,7 @@ class CompactionTest {
         restart();
         assertThat(log.epochs()).as("epochs start where they did").isEqualTo(epochs);
       }
-      log.removeRetired(round * 1_000_000L);
+      log.deletion().removeRetired(round * 1_000_000L);
     }
     assertThat(directory().list()).filteredOn(name -> name.endsWith(".log")).hasSizeLessThan(25);
   }
@@ -332,7 +332,7 @@ class CompactionTest {
     append("a=1", "b=1");
     append("a=2");
     roll();
-    LogSlice slice = log.read(0, 1_000, log.logEndOffset());
+    LogSlice slice = log.reader().read(0, 1_000, log.logEndOffset());
     ByteBuffer before = slice.readFully();
     clean(log, NOW, UNLIMITED);
     assertThat(slice.readFully()).isEqualTo(before);
@@ -345,7 +345,7 @@ class CompactionTest {
     roll();
     Cleaning cleaning = Cleaning.begin(log, log.logEndOffset(), TimeInterval.exactly(NOW), UNLIMITED).orElseThrow();
     CleanedGroup group = cleaning.next().orElseThrow();
-    log.resetTo(0);
+    log.truncation().resetTo(0);
     log.startEpoch(5);
     append("z=1");
     assertThat(cleaning.swap(group)).isFalse();
@@ -391,10 +391,11 @@ class CompactionTest {
       other.start();
       PartitionLog follower = other.create(Batches.METADATA);
       for (int i = 0; i < have; i++) {
-        follower.appendAsFollower(originals.get(i).duplicate(), 1);
+        follower.appender().appendAsFollower(originals.get(i).duplicate(), 1);
       }
       while (follower.logEndOffset() < log.logEndOffset()) {
-        follower.appendAsFollower(log.read(follower.logEndOffset(), 200, log.logEndOffset()).readFully(), 1);
+        follower.appender()
+            .appendAsFollower(log.reader().read(follower.logEndOffset(), 200, log.logEndOffset()).readFully(), 1);
       }
       assertThat(state(records(follower))).isEqualTo(state(written.values()));
       assertThat(follower.epochs()).isEqualTo(log.epochs());
@@ -405,11 +406,12 @@ class CompactionTest {
   void aFollowerStillRefusesBatchesThatLeaveAHole() {
     append("a=1", "a=2");
     append("b=1");
-    ByteBuffer later = log.read(2, 100, 3).readFully();
+    ByteBuffer later = log.reader().read(2, 100, 3).readFully();
     LogStore other = new LogStore(new MemoryDisk(), CONFIG);
     other.start();
     PartitionLog follower = other.create(Batches.METADATA);
-    assertThatThrownBy(() -> follower.appendAsFollower(later, 1)).isInstanceOfSatisfying(OttlaException.class,
+    assertThatThrownBy(() -> follower.appender().appendAsFollower(later, 1)).isInstanceOfSatisfying(
+        OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT_BATCH));
   }
 
@@ -432,8 +434,8 @@ class CompactionTest {
         disk.planPowerCut(step);
         try {
           clean(log, NOW, UNLIMITED);
-          log.removeRetired(0);
-          log.removeRetired(100_000);
+          log.deletion().removeRetired(0);
+          log.deletion().removeRetired(100_000);
           more = false;
         } catch (MemoryDisk.PowerCut e) {
           steps++;
@@ -463,7 +465,7 @@ class CompactionTest {
     append("k=1", "other=x");
     append("k=2");
     log.segments().roll();
-    LogSlice slice = log.read(0, 1_000, log.logEndOffset());
+    LogSlice slice = log.reader().read(0, 1_000, log.logEndOffset());
     clean(log, NOW, UNLIMITED);
     assertThat(slice.readFully().remaining()).isEqualTo(slice.sizeInBytes());
 

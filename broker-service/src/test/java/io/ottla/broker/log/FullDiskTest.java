@@ -57,7 +57,7 @@ final class FullDiskTest {
   }
 
   private void append(String value) {
-    log.appendAsLeader(Batches.of(value), log.latestEpoch(), Batches.NOW);
+    log.appender().appendAsLeader(Batches.of(value), log.latestEpoch(), Batches.NOW);
   }
 
   private void restartAfterPowerCut() {
@@ -78,7 +78,7 @@ final class FullDiskTest {
     disk.setRoom(MARGIN + 2 * MIB);
     assertFull(() -> {
       for (int i = 0; i < 100; i++) {
-        log.appendAsLeader(Batches.sized(1, 50_000), 0, Batches.NOW);
+        log.appender().appendAsLeader(Batches.sized(1, 50_000), 0, Batches.NOW);
         store.flushTogether(List.of(log));
       }
     });
@@ -99,8 +99,8 @@ final class FullDiskTest {
     assertFull(() -> append("rejected"));
     assertFull(store::requireSpaceForAppends);
 
-    log.raiseLogStart(log.logEndOffset(), log.logEndOffset());
-    log.dropDeletedRecords();
+    log.deletion().raiseLogStart(log.logEndOffset(), log.logEndOffset());
+    log.deletion().dropDeletedRecords();
     assertThat(log.sizeInBytes()).as("the active segment is dropped too").isZero();
 
     disk.setRoom(MARGIN + MIB);
@@ -113,10 +113,10 @@ final class FullDiskTest {
   void committedOffsetsAndNewLogsMayUseHalfOfTheMargin() {
     fillToTheMargin();
     PartitionLog offsets = create(1, "__consumer_offsets");
-    offsets.appendAsLeader(Batches.of("commit"), 0, Batches.NOW);
+    offsets.appender().appendAsLeader(Batches.of("commit"), 0, Batches.NOW);
 
     disk.setRoom(MARGIN / 2);
-    assertFull(() -> offsets.appendAsLeader(Batches.of("commit"), 0, Batches.NOW));
+    assertFull(() -> offsets.appender().appendAsLeader(Batches.of("commit"), 0, Batches.NOW));
     assertFull(() -> create(2, "late"));
   }
 
@@ -172,9 +172,10 @@ final class FullDiskTest {
     log.flush();
     store.checkpointRecoveryPoints();
     disk.setRoom(freeBytes);
-    retryOnceIfFull(() -> log.truncateTo(2));
+    retryOnceIfFull(() -> log.truncation().truncateTo(2));
 
-    log.appendAsFollower(Batches.join(Batches.stamped(Batches.of("x"), 2, 0), Batches.stamped(Batches.of("y"), 3, 0)),
+    log.appender().appendAsFollower(
+        Batches.join(Batches.stamped(Batches.of("x"), 2, 0), Batches.stamped(Batches.of("y"), 3, 0)),
         6);
     log.segments().roll(); // recovery takes the epochs of sealed segments from the checkpoint
     restartAfterPowerCut();
@@ -187,9 +188,9 @@ final class FullDiskTest {
   void aResetEitherSucceedsOrLeavesTheLogUnchanged(int freeBytes) {
     store.checkpointRecoveryPoints();
     disk.setRoom(freeBytes);
-    retryOnceIfFull(() -> log.resetTo(1));
+    retryOnceIfFull(() -> log.truncation().resetTo(1));
 
-    log.appendAsFollower(Batches.stamped(Batches.of("x"), 1, 4), 4);
+    log.appender().appendAsFollower(Batches.stamped(Batches.of("x"), 1, 4), 4);
     log.flush();
     restartAfterPowerCut();
     assertThat(Batches.values(log)).containsExactly("x");
@@ -225,12 +226,12 @@ final class FullDiskTest {
   @Test
   void aResetThatCannotCreateItsSegmentIsFinishedByTheNextAppend() {
     disk.refuseToOpen(SegmentNames.log(9));
-    log.resetTo(9);
+    log.truncation().resetTo(9);
     assertThat(Batches.values(log)).isEmpty();
-    assertFull(() -> log.appendAsFollower(Batches.stamped(Batches.of("x"), 9, 1), 1));
+    assertFull(() -> log.appender().appendAsFollower(Batches.stamped(Batches.of("x"), 9, 1), 1));
 
     disk.refuseToOpen("");
-    log.appendAsFollower(Batches.stamped(Batches.of("x"), 9, 1), 1);
+    log.appender().appendAsFollower(Batches.stamped(Batches.of("x"), 9, 1), 1);
     log.flush();
     restartAfterPowerCut();
     assertThat(Batches.values(log)).containsExactly("x");

@@ -43,7 +43,7 @@ class GuardRecoveryTest {
     BatchBuilder batch = new BatchBuilder(0);
     batch.guard(guard);
     batch.add(Batches.NOW, null, new byte[1], List.of());
-    log.appendAsLeader(batch.build(), log.latestEpoch(), Batches.NOW);
+    log.appender().appendAsLeader(batch.build(), log.latestEpoch(), Batches.NOW);
   }
 
   private void appendKeys(PartitionLog log, int count) {
@@ -61,7 +61,8 @@ class GuardRecoveryTest {
   private static List<GuardEntry> inLog(PartitionLog log) {
     List<GuardEntry> entries = new ArrayList<>();
     for (long offset = log.logStartOffset(); offset < log.logEndOffset();) {
-      for (RecordBatch batch : RecordBatches.verified(log.verified(log.read(offset, 1 << 20, Long.MAX_VALUE)))) {
+      for (RecordBatch batch : RecordBatches
+          .verified(log.reader().verified(log.reader().read(offset, 1 << 20, Long.MAX_VALUE)))) {
         WriteGuard guard = batch.guard();
         if (guard != null) {
           entries.add(new GuardEntry(guard, batch.baseOffset(), batch.count()));
@@ -95,17 +96,17 @@ class GuardRecoveryTest {
     if (kind < 70) {
       appendKeys(log, 1);
     } else if (kind < 80) {
-      log.appendAsLeader(Batches.of("plain"), log.latestEpoch(), Batches.NOW);
+      log.appender().appendAsLeader(Batches.of("plain"), log.latestEpoch(), Batches.NOW);
     } else if (kind < 87) {
-      log.raiseLogStart(log.logStartOffset() + some, log.logEndOffset());
+      log.deletion().raiseLogStart(log.logStartOffset() + some, log.logEndOffset());
     } else if (kind < 94) {
       log.flush();
     } else {
       int epoch = log.latestEpoch();
       if (kind < 99) {
-        log.truncateTo(log.logEndOffset() - some);
+        log.truncation().truncateTo(log.logEndOffset() - some);
       } else {
-        log.resetTo(log.logEndOffset() + some);
+        log.truncation().resetTo(log.logEndOffset() + some);
       }
       log.startEpoch(epoch + 1);
     }
@@ -114,7 +115,7 @@ class GuardRecoveryTest {
   @Test
   void aLogWithoutGuardedBatchesHasNoFile() throws IOException {
     PartitionLog log = open(SMALL);
-    log.appendAsLeader(Batches.of("plain"), log.latestEpoch(), Batches.NOW);
+    log.appender().appendAsLeader(Batches.of("plain"), log.latestEpoch(), Batches.NOW);
     log.close();
     assertThat(log.segments().directory().list()).doesNotContain(FILE);
   }
@@ -173,7 +174,7 @@ class GuardRecoveryTest {
     PartitionLog log = open(LogConfig.DEFAULT);
     append(log, new WriteGuard.Session(new UUID(1, 1), Batches.NOW, 0, 0));
     appendKeys(log, 500);
-    log.raiseLogStart(499, 501);
+    log.deletion().raiseLogStart(499, 501);
     List<GuardEntry> kept = inState(log);
     assertThat(kept).as("the session and two keys").hasSize(3);
     assertThat(disk.size(Batches.ID, FILE)).as("three entries and a mark").isEqualTo(4 * 64);
@@ -187,8 +188,8 @@ class GuardRecoveryTest {
     PartitionLog log = open(SMALL);
     WriteGuard session = new WriteGuard.Session(new UUID(0, 1), Batches.NOW, 0, 0);
     append(log, session);
-    log.raiseLogStart(1, 1);
-    log.dropDeletedRecords();
+    log.deletion().raiseLogStart(1, 1);
+    log.deletion().dropDeletedRecords();
     assertThat(inState(open(SMALL))).containsExactly(new GuardEntry(session, 0, 1));
   }
 
@@ -199,8 +200,8 @@ class GuardRecoveryTest {
       PartitionLog log = open(SMALL);
       WriteGuard session = new WriteGuard.Session(new UUID(0, 1), Batches.NOW, 0, sequence);
       append(log, session);
-      log.raiseLogStart(sequence + 1, sequence + 1);
-      log.dropDeletedRecords();
+      log.deletion().raiseLogStart(sequence + 1, sequence + 1);
+      log.deletion().dropDeletedRecords();
       disk.losePower(random);
       assertThat(inState(open(SMALL))).endsWith(new GuardEntry(session, sequence, 1));
     }
@@ -247,7 +248,7 @@ class GuardRecoveryTest {
 
     log = open(withTinyBudget(Batches.NOW + 60_000));
     assertThat(inState(log)).hasSize(10);
-    log.truncateTo(199); // rewrites the file without the evicted keys
+    log.truncation().truncateTo(199); // rewrites the file without the evicted keys
     log.close();
     assertThat(open(LogConfig.DEFAULT).guards().windowMs(Batches.NOW + 70_000)).isEqualTo(70_000);
   }
@@ -268,7 +269,7 @@ class GuardRecoveryTest {
     PartitionLog log = open(SMALL);
     appendKeys(log, 20);
     disk.refuseToOpen(FILE + ".new");
-    log.truncateTo(5);
+    log.truncation().truncateTo(5);
     log.startEpoch(9);
     assertThatThrownBy(() -> appendKeys(log, 1)).isInstanceOf(OttlaException.class);
     disk.refuseToOpen("");

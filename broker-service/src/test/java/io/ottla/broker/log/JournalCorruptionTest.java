@@ -44,7 +44,7 @@ final class JournalCorruptionTest {
     }
 
     void commit(int log, String value) {
-      logs.get(log).appendAsLeader(Batches.of(value), 0, Batches.NOW);
+      logs.get(log).appender().appendAsLeader(Batches.of(value), 0, Batches.NOW);
       assertThat(store.flushTogether(List.of(logs.get(log)))).isEmpty();
     }
 
@@ -152,7 +152,8 @@ final class JournalCorruptionTest {
       broker.disk.planPowerCut(seed % 100);
       try {
         while (true) {
-          broker.logs.forEach(log -> log.appendAsLeader(Batches.sized(1, random.nextInt(90)), 0, Batches.NOW));
+          broker.logs
+              .forEach(log -> log.appender().appendAsLeader(Batches.sized(1, random.nextInt(90)), 0, Batches.NOW));
           broker.store.flushTogether(broker.logs);
           acknowledged++;
           if (random.nextInt(3) == 0) {
@@ -218,7 +219,7 @@ final class JournalCorruptionTest {
   void aGapBeforeAnEntryIsCorruption(boolean segmentMissing) throws IOException {
     Broker broker = new Broker();
     PartitionLog log = broker.logs.getFirst();
-    log.appendAsLeader(Batches.of("a"), 0, Batches.NOW);
+    log.appender().appendAsLeader(Batches.of("a"), 0, Batches.NOW);
     log.flush();
     broker.commit(0, "b");
     if (segmentMissing) {

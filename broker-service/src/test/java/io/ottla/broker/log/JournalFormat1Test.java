@@ -27,7 +27,7 @@ final class JournalFormat1Test {
   JournalFormat1Test() {
     store.start();
     PartitionLog log = store.create(new PartitionMetadata(Batches.ID, "text", INCARNATION));
-    log.appendAsFollower(Batches.stamped(Batches.of(FIRST), 0, 1), 1);
+    log.appender().appendAsFollower(Batches.stamped(Batches.of(FIRST), 0, 1), 1);
     log.flush();
   }
 

@@ -36,7 +36,7 @@ final class JournalTest {
   }
 
   private static void append(PartitionLog log, String value) {
-    log.appendAsLeader(Batches.of(value), 0, Batches.NOW);
+    log.appender().appendAsLeader(Batches.of(value), 0, Batches.NOW);
   }
 
   private void commit(PartitionLog log, String value) {
@@ -82,7 +82,7 @@ final class JournalTest {
     commit(first, "a");
     commit(first, "b");
     commit(second, "c");
-    first.truncateTo(1);
+    first.truncation().truncateTo(1);
     losePower(run);
     assertThat(found(first)).containsExactly("a");
     assertThat(found(second)).containsExactly("c");
@@ -92,7 +92,7 @@ final class JournalTest {
   @RepeatedTest(3)
   void whatAResetDroppedDoesNotComeBack(RepetitionInfo run) {
     commit(first, "a");
-    first.resetTo(0);
+    first.truncation().resetTo(0);
     losePower(run);
     assertThat(found(first)).isEmpty();
   }
@@ -102,7 +102,7 @@ final class JournalTest {
   void aRoundEndsWhereAnEarlierOneShowsInItsFile(RepetitionInfo run) {
     commit(second, "x");
     commit(first, "a");
-    first.truncateTo(0);
+    first.truncation().truncateTo(0);
     commit(second, "y");
     store.checkpointRecoveryPoints();
     commit(second, "z");
@@ -142,7 +142,8 @@ final class JournalTest {
     List.of(first, second, third).forEach(log -> commit(log, "a"));
     store.delete(List.of(first.id()));
     disk.rot(second.id(), SegmentNames.log(0), 65);
-    assertThatThrownBy(() -> second.verified(second.read(0, 1, 1))).isInstanceOf(LogFailedException.class);
+    assertThatThrownBy(() -> second.reader().verified(second.reader().read(0, 1, 1)))
+        .isInstanceOf(LogFailedException.class);
     store.checkpointRecoveryPoints();
     commit(third, "b");
     disk.losePower(new Random(run.getCurrentRepetition()));
@@ -187,7 +188,8 @@ final class JournalTest {
     first.segments().roll();
     commit(first, "b");
     disk.rot(first.id(), SegmentNames.log(0), 65);
-    assertThatThrownBy(() -> first.verified(first.read(0, 1, 1))).isInstanceOf(LogFailedException.class);
+    assertThatThrownBy(() -> first.reader().verified(first.reader().read(0, 1, 1)))
+        .isInstanceOf(LogFailedException.class);
     store.checkpointRecoveryPoints();
     losePower(run);
     assertThat(store.log(first.id()).orElseThrow().logEndOffset()).isEqualTo(2);
@@ -224,7 +226,7 @@ final class JournalTest {
     disk.setRoom(0);
     assertThat(store.flushTogether(List.of(first))).containsExactly(first);
     assertThat(first.durableOffset()).isEqualTo(2);
-    first.truncateTo(1);
+    first.truncation().truncateTo(1);
     disk.setRoom(Long.MAX_VALUE);
     losePower(run);
     assertThat(found(first)).containsExactly("a");
@@ -232,7 +234,7 @@ final class JournalTest {
 
   @Test
   void largeAppendsAreNotCopied() {
-    first.appendAsLeader(Batches.sized(1, JournalEntry.MAX_BATCH_BYTES), 0, Batches.NOW);
+    first.appender().appendAsLeader(Batches.sized(1, JournalEntry.MAX_BATCH_BYTES), 0, Batches.NOW);
     append(second, "small");
     assertThat(store.flushTogether(List.of(first, second))).containsExactly(first);
     assertThat(List.of(first.durableOffset(), second.durableOffset())).containsExactly(0L, 1L);

@@ -31,7 +31,7 @@ class LogRecoveryTest {
       if (i % 10 == 7) {
         log.startEpoch(i);
       }
-      log.appendAsLeader(Batches.of("first" + i, "second" + i), log.latestEpoch(), Batches.NOW);
+      log.appender().appendAsLeader(Batches.of("first" + i, "second" + i), log.latestEpoch(), Batches.NOW);
       batchEnds.add(log.logEndOffset());
       positions.add(directory().file(lastLog()).current.length);
     }
@@ -93,7 +93,7 @@ class LogRecoveryTest {
       assertThat(Batches.values(log)).isEqualTo(expected(log.logEndOffset()));
       assertThat(log.durableOffset()).isEqualTo(log.logEndOffset());
       log.startEpoch(100 + cut);
-      log.appendAsLeader(Batches.of("next"), 100 + cut, Batches.NOW);
+      log.appender().appendAsLeader(Batches.of("next"), 100 + cut, Batches.NOW);
       assertThat(Batches.values(log)).hasSize((int) log.logEndOffset()).endsWith("next");
     }
   }
@@ -277,7 +277,7 @@ class LogRecoveryTest {
     PartitionLog log = open(recover(directory, 0, LogRecovery.OnCorruption.LEAVE));
     long end = log.logEndOffset();
     log.startEpoch(50);
-    log.appendAsLeader(Batches.of("torn"), 50, Batches.NOW);
+    log.appender().appendAsLeader(Batches.of("torn"), 50, Batches.NOW);
     log.startEpoch(51);
     MemoryFile file = directory.file(lastLog());
     file.current = Arrays.copyOf(file.current, file.current.length - 1);
@@ -302,7 +302,7 @@ class LogRecoveryTest {
       PartitionLog log = store.create(Batches.METADATA);
       log.startEpoch(1);
       for (int i = 0; i < 5; i++) {
-        log.appendAsLeader(Batches.of("first" + i, "second" + i), 1, Batches.NOW);
+        log.appender().appendAsLeader(Batches.of("first" + i, "second" + i), 1, Batches.NOW);
         if (i + 1 == durable) {
           log.flush();
           store.checkpointRecoveryPoints();

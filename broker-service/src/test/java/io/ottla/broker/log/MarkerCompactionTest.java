@@ -65,16 +65,17 @@ class MarkerCompactionTest {
   }
 
   private void plain(long timestamp, String... records) {
-    log.appendAsLeader(Batches.keyed(Compression.NONE, timestamp, records), 1, NOW);
+    log.appender().appendAsLeader(Batches.keyed(Compression.NONE, timestamp, records), 1, NOW);
   }
 
   private void write(long producer, String record) {
-    log.appendAsLeader(TransactionalLogs.batch(producer, 0, sequences.merge(producer, 1, Integer::sum) - 1, record), 1,
+    log.appender().appendAsLeader(
+        TransactionalLogs.batch(producer, 0, sequences.merge(producer, 1, Integer::sum) - 1, record), 1,
         NOW);
   }
 
   private void end(long producer, boolean commit) {
-    log.appendMarker(new TransactionMarker(producer, (short) 0, 0, ++serial, commit), 1, NOW);
+    log.appender().appendMarker(new TransactionMarker(producer, (short) 0, 0, ++serial, commit), 1, NOW);
   }
 
   private void transaction(String record, boolean commit) {
@@ -108,7 +109,7 @@ class MarkerCompactionTest {
     for (; status(nowMs).isDue(); passes++) {
       assertThat(passes).isLessThan(100);
       pass(nowMs);
-      log.advanceRemovalHorizon(Long.MAX_VALUE);
+      log.deletion().advanceRemovalHorizon(Long.MAX_VALUE);
     }
     return passes;
   }
@@ -164,13 +165,13 @@ class MarkerCompactionTest {
     transaction("e=1", true);
     log.segments().roll();
     pass(NOW);
-    log.advanceRemovalHorizon(3);
+    log.deletion().advanceRemovalHorizon(3);
     restart();
     assertThat(status(NOW + RETENTION_MS)).matches(status -> status.awaitsReplicas() && !status.isDue());
     pass(NOW + RETENTION_MS);
     assertThat(committed()).containsExactly("d", "e=1");
     assertThat(TransactionalLogs.markers(log)).containsExactly(4L, 7L);
-    log.advanceRemovalHorizon(8);
+    log.deletion().advanceRemovalHorizon(8);
     assertThat(drain(NOW + RETENTION_MS)).isOne();
     assertThat(committed()).containsExactly("e=1");
     assertThat(TransactionalLogs.markers(log)).containsExactly(7L);
@@ -196,9 +197,9 @@ class MarkerCompactionTest {
     directory().writeCheckpoint("cleaner-checkpoint", ChecksummedText.encode("cleaner", List.of("2")));
     restart();
     assertThat(log.cleaned().offset()).isEqualTo(2);
-    assertThat(log.advanceRemovalHorizon(2)).isFalse();
+    assertThat(log.deletion().advanceRemovalHorizon(2)).isFalse();
     pass(NOW);
-    assertThat(log.advanceRemovalHorizon(2)).isTrue();
+    assertThat(log.deletion().advanceRemovalHorizon(2)).isTrue();
     assertThat(ChecksummedText.decode("cleaner", directory().readCheckpoint("cleaner-checkpoint")))
         .containsExactly("2", "2", "2", "-1", "-1", "-1", "0");
   }
@@ -206,14 +207,14 @@ class MarkerCompactionTest {
   @Test
   void aLeaderNeverHasAHorizonAboveItsLogEnd() {
     plain(NOW, "a=1");
-    log.setRemovalHorizon(100);
+    log.deletion().setRemovalHorizon(100);
     log.flush();
     restart();
-    assertThat(log.removalHorizon()).as("a follower continues its copy").isEqualTo(100);
+    assertThat(log.deletion().removalHorizon()).as("a follower continues its copy").isEqualTo(100);
     log.startEpoch(2);
-    log.appendAsLeader(Batches.keyed(Compression.NONE, NOW, "a"), 2, NOW);
+    log.appender().appendAsLeader(Batches.keyed(Compression.NONE, NOW, "a"), 2, NOW);
     restart();
-    assertThat(log.removalHorizon()).isOne();
+    assertThat(log.deletion().removalHorizon()).isOne();
   }
 
   @Test
@@ -261,7 +262,7 @@ class MarkerCompactionTest {
     drain(NOW);
     drain(NOW + RETENTION_MS);
     assertThat(TransactionalLogs.markers(log)).containsExactly(1L);
-    log.expireProducers(Long.MAX_VALUE);
+    log.producers().expire(Long.MAX_VALUE);
     assertThat(drain(NOW + RETENTION_MS)).isOne();
     assertThat(log.sizeInBytes()).as("one placeholder").isEqualTo(BatchFormat.RECORDS);
 
@@ -275,11 +276,11 @@ class MarkerCompactionTest {
   void aReaderThatOutlastsTheIndexEntryOfItsRecordsMustReadAgain() {
     transaction("a=aborted", false);
     log.segments().roll();
-    LogSlice slice = log.read(0, 1_000, 2);
+    LogSlice slice = log.reader().read(0, 1_000, 2);
     pass(NOW);
-    assertThat(log.abortedTransactionsOf(0, slice)).hasSize(1);
-    log.advanceRemovalHorizon(2);
-    assertThatThrownBy(() -> log.abortedTransactionsOf(0, slice)).isInstanceOf(SliceGoneException.class);
+    assertThat(log.reader().abortedTransactionsOf(0, slice)).hasSize(1);
+    log.deletion().advanceRemovalHorizon(2);
+    assertThatThrownBy(() -> log.reader().abortedTransactionsOf(0, slice)).isInstanceOf(SliceGoneException.class);
   }
 
   @Test
@@ -292,12 +293,12 @@ class MarkerCompactionTest {
       transaction("b=1", true);
     }
     pass(60, NOW);
-    log.advanceRemovalHorizon(60);
-    log.truncateTo(60);
+    log.deletion().advanceRemovalHorizon(60);
+    log.truncation().truncateTo(60);
     drain(NOW + RETENTION_MS);
     assertThat(TransactionalLogs.markers(log)).containsExactly(59L);
-    assertThat(log.read(58, 1, 60).baseOffset()).as("the header at offset 58").isEqualTo(58);
-    assertThat(log.read(57, 1, 60).baseOffset()).as("one placeholder for the rest").isZero();
+    assertThat(log.reader().read(58, 1, 60).baseOffset()).as("the header at offset 58").isEqualTo(58);
+    assertThat(log.reader().read(57, 1, 60).baseOffset()).as("one placeholder for the rest").isZero();
   }
 
   @Test
@@ -352,7 +353,7 @@ class MarkerCompactionTest {
     Cleaning cleaning = Cleaning.begin(log, 2, TimeInterval.exactly(NOW), new CleaningLimits(1 << 20, _ -> true))
         .orElseThrow();
     CleanedGroup group = cleaning.next().orElseThrow();
-    log.truncateTo(2);
+    log.truncation().truncateTo(2);
     plain(NOW, "b=1");
     assertThat(cleaning.swap(group)).isFalse();
     assertThat(committed()).containsExactly("a=1", "a=2", "b=1");

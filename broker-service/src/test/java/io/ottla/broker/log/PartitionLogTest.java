@@ -36,7 +36,7 @@ class PartitionLogTest {
   }
 
   private AppendResult append(ByteBuffer batches) {
-    return log.appendAsLeader(batches, log.latestEpoch(), Batches.NOW);
+    return log.appender().appendAsLeader(batches, log.latestEpoch(), Batches.NOW);
   }
 
   private void reopen() {
@@ -55,9 +55,9 @@ class PartitionLogTest {
     assertThat(log.logEndOffset()).isZero();
     assertThat(log.durableOffset()).isZero();
     assertThat(log.sizeInBytes()).isZero();
-    assertThat(log.read(0, 100, Long.MAX_VALUE).isEmpty()).isTrue();
+    assertThat(log.reader().read(0, 100, Long.MAX_VALUE).isEmpty()).isTrue();
     assertThat(log.incarnation()).isEqualTo(Batches.METADATA.replicaIncarnation());
-    assertThat(log.digest(0, 10)).isZero();
+    assertThat(log.reader().digest(0, 10)).isZero();
   }
 
   @Test
@@ -70,7 +70,7 @@ class PartitionLogTest {
     assertThat(result.batches()).isEqualTo(2);
     assertThat(log.logEndOffset()).isEqualTo(4);
     assertThat(Batches.values(log)).containsExactly("a", "b", "c", "d");
-    List<RecordBatch> batches = RecordBatches.verified(log.read(0, 1_000, 4).readFully());
+    List<RecordBatch> batches = RecordBatches.verified(log.reader().read(0, 1_000, 4).readFully());
     assertThat(batches).extracting(RecordBatch::baseOffset).containsExactly(0L, 1L, 3L);
     assertThat(batches).extracting(RecordBatch::partitionLeaderEpoch).containsOnly(1);
   }
@@ -94,9 +94,9 @@ class PartitionLogTest {
     MemoryDisk.Directory directory = (MemoryDisk.Directory) disk.scan().partitions().getFirst();
     byte[] stored = directory.file("00000000000000000000.log").current;
     stored[stored.length - 1] ^= 1;
-    assertThat(log.verified(log.read(0, 10, 2)).remaining()).isPositive();
-    LogSlice bad = log.read(1, 100, 2);
-    assertThatThrownBy(() -> log.verified(bad)).isInstanceOfSatisfying(LogFailedException.class,
+    assertThat(log.reader().verified(log.reader().read(0, 10, 2)).remaining()).isPositive();
+    LogSlice bad = log.reader().read(1, 100, 2);
+    assertThatThrownBy(() -> log.reader().verified(bad)).isInstanceOfSatisfying(LogFailedException.class,
         e -> assertThat(e.scope()).isEqualTo(LogFailedException.Scope.REPLICA));
     assertThat(log.hasFailed()).isTrue();
   }
@@ -113,49 +113,53 @@ class PartitionLogTest {
   void aSliceThatWasCutAndWrittenOverIsGoneAndNoDamage() {
     append(Batches.of("a", "b", "c"));
     append(Batches.of("some longer value than before"));
-    LogSlice slice = log.read(0, 1_000, 4);
-    log.truncateTo(3);
+    LogSlice slice = log.reader().read(0, 1_000, 4);
+    log.truncation().truncateTo(3);
     log.startEpoch(2);
     append(Batches.of("x"));
     append(Batches.of("y"));
-    assertThatThrownBy(() -> log.verified(slice)).isInstanceOf(SliceGoneException.class);
+    assertThatThrownBy(() -> log.reader().verified(slice)).isInstanceOf(SliceGoneException.class);
     assertThat(log.hasFailed()).isFalse();
   }
 
   @Test
   void appendingInAnotherEpochThanTheOneStartedIsABug() {
-    assertThatThrownBy(() -> log.appendAsLeader(Batches.of("a"), 2, Batches.NOW))
+    assertThatThrownBy(() -> log.appender().appendAsLeader(Batches.of("a"), 2, Batches.NOW))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
   void aFollowerStoresTheLeadersBytesVerbatim() {
     append(Batches.join(Batches.of("a", "b"), Batches.of("c")));
-    ByteBuffer sent = log.read(0, 1_000, 3).readFully();
+    ByteBuffer sent = log.reader().read(0, 1_000, 3).readFully();
     MemoryDisk otherDisk = new MemoryDisk();
     LogStore otherStore = new LogStore(otherDisk, CONFIG);
     otherStore.start();
     PartitionLog follower = otherStore.create(Batches.METADATA);
 
-    AppendResult result = follower.appendAsFollower(sent.duplicate(), 5);
+    AppendResult result = follower.appender().appendAsFollower(sent.duplicate(), 5);
 
     assertThat(result.nextOffset()).isEqualTo(3);
-    assertThat(follower.read(0, 1_000, 3).readFully()).isEqualTo(sent);
-    assertThat(follower.digest(0, 3)).isEqualTo(log.digest(0, 3)).isNotZero();
+    assertThat(follower.reader().read(0, 1_000, 3).readFully()).isEqualTo(sent);
+    assertThat(follower.reader().digest(0, 3)).isEqualTo(log.reader().digest(0, 3)).isNotZero();
     assertThat(follower.epochs()).containsExactly(new EpochEntry(1, 0));
   }
 
   @Test
   void aFollowerRefusesGapsFallingOrFutureEpochsAndDamage() {
-    log.appendAsFollower(Batches.stamped(Batches.of("a"), 0, 3), 4);
+    log.appender().appendAsFollower(Batches.stamped(Batches.of("a"), 0, 3), 4);
 
-    assertRefused(ErrorCode.CORRUPT_BATCH, () -> log.appendAsFollower(Batches.stamped(Batches.of("b"), 2, 3), 4));
-    assertRefused(ErrorCode.CORRUPT_BATCH, () -> log.appendAsFollower(Batches.stamped(Batches.of("b"), 0, 3), 4));
-    assertRefused(ErrorCode.CORRUPT_BATCH, () -> log.appendAsFollower(Batches.stamped(Batches.of("b"), 1, 2), 4));
-    assertRefused(ErrorCode.CORRUPT_BATCH, () -> log.appendAsFollower(Batches.stamped(Batches.of("b"), 1, 5), 4));
+    assertRefused(ErrorCode.CORRUPT_BATCH,
+        () -> log.appender().appendAsFollower(Batches.stamped(Batches.of("b"), 2, 3), 4));
+    assertRefused(ErrorCode.CORRUPT_BATCH,
+        () -> log.appender().appendAsFollower(Batches.stamped(Batches.of("b"), 0, 3), 4));
+    assertRefused(ErrorCode.CORRUPT_BATCH,
+        () -> log.appender().appendAsFollower(Batches.stamped(Batches.of("b"), 1, 2), 4));
+    assertRefused(ErrorCode.CORRUPT_BATCH,
+        () -> log.appender().appendAsFollower(Batches.stamped(Batches.of("b"), 1, 5), 4));
     ByteBuffer damaged = Batches.stamped(Batches.of("b"), 1, 3);
     damaged.put(BatchFormat.RECORDS, (byte) 1);
-    assertRefused(ErrorCode.CORRUPT_BATCH, () -> log.appendAsFollower(damaged, 4));
+    assertRefused(ErrorCode.CORRUPT_BATCH, () -> log.appender().appendAsFollower(damaged, 4));
     assertThat(Batches.values(log)).containsExactly("a");
   }
 
@@ -179,7 +183,7 @@ class PartitionLogTest {
     append(Batches.of("b"));
 
     assertThat(directory().list()).contains("00000000000000000001.log", "00000000000000000002.log");
-    assertThat(log.read(1, 10, 3).sizeInBytes()).isGreaterThan(1_000);
+    assertThat(log.reader().read(1, 10, 3).sizeInBytes()).isGreaterThan(1_000);
   }
 
   @Test
@@ -201,12 +205,12 @@ class PartitionLogTest {
     int size = Batches.of("aa").limit();
     append(Batches.join(Batches.of("aa"), Batches.of("bb"), Batches.of("cc")));
 
-    assertThat(log.read(0, 2 * size, 3).sizeInBytes()).isEqualTo(2 * size);
-    assertThat(log.read(0, 2 * size - 1, 3).sizeInBytes()).isEqualTo(size);
-    assertThat(log.read(0, 1, 3).sizeInBytes()).isEqualTo(size);
-    assertThat(log.read(0, 1_000, 2).nextOffset()).isEqualTo(2);
-    assertThat(log.read(2, 1_000, 2).isEmpty()).isTrue();
-    assertThat(log.read(3, 1_000, 99).isEmpty()).isTrue();
+    assertThat(log.reader().read(0, 2 * size, 3).sizeInBytes()).isEqualTo(2 * size);
+    assertThat(log.reader().read(0, 2 * size - 1, 3).sizeInBytes()).isEqualTo(size);
+    assertThat(log.reader().read(0, 1, 3).sizeInBytes()).isEqualTo(size);
+    assertThat(log.reader().read(0, 1_000, 2).nextOffset()).isEqualTo(2);
+    assertThat(log.reader().read(2, 1_000, 2).isEmpty()).isTrue();
+    assertThat(log.reader().read(3, 1_000, 99).isEmpty()).isTrue();
   }
 
   @Test
@@ -214,21 +218,21 @@ class PartitionLogTest {
     append(Batches.of("a", "b", "c"));
     append(Batches.of("d"));
 
-    LogSlice slice = log.read(1, 1_000, 4);
+    LogSlice slice = log.reader().read(1, 1_000, 4);
     assertThat(slice.baseOffset()).isZero();
     assertThat(slice.nextOffset()).isEqualTo(4);
-    assertThat(log.read(1, 1_000, 2).isEmpty()).as("the batch ends above the limit").isTrue();
+    assertThat(log.reader().read(1, 1_000, 2).isEmpty()).as("the batch ends above the limit").isTrue();
   }
 
   @Test
   void readsOutsideTheLogAreRefused() {
-    log.resetTo(10);
+    log.truncation().resetTo(10);
     log.startEpoch(2);
     append(Batches.of("a"));
 
-    assertRefused(ErrorCode.OFFSET_TRIMMED, () -> log.read(9, 100, 11));
-    assertRefused(ErrorCode.OFFSET_OUT_OF_RANGE, () -> log.read(12, 100, 11));
-    assertThat(log.read(11, 100, 11).isEmpty()).isTrue();
+    assertRefused(ErrorCode.OFFSET_TRIMMED, () -> log.reader().read(9, 100, 11));
+    assertRefused(ErrorCode.OFFSET_OUT_OF_RANGE, () -> log.reader().read(12, 100, 11));
+    assertThat(log.reader().read(11, 100, 11).isEmpty()).isTrue();
   }
 
   @Test
@@ -244,7 +248,7 @@ class PartitionLogTest {
     append(Batches.of("a"));
     append(Batches.of("b", "c", "d"));
     disk.duringNextForce(() -> {
-      log.truncateTo(1);
+      log.truncation().truncateTo(1);
       log.startEpoch(2);
       append(Batches.of("x"));
     });
@@ -275,7 +279,7 @@ class PartitionLogTest {
     assertThat(log.durableOffset()).isZero();
     assertThatThrownBy(log::flush).isInstanceOf(LogFailedException.class);
     assertThatThrownBy(() -> append(Batches.of("b"))).isInstanceOf(LogFailedException.class);
-    assertThatThrownBy(() -> log.read(0, 100, 1)).isInstanceOf(LogFailedException.class);
+    assertThatThrownBy(() -> log.reader().read(0, 100, 1)).isInstanceOf(LogFailedException.class);
   }
 
   @Test
@@ -288,18 +292,18 @@ class PartitionLogTest {
       try {
         append(many);
         assertThat(room).isGreaterThanOrEqualTo(many.limit());
-        log.truncateTo(1);
+        log.truncation().truncateTo(1);
         log.startEpoch(1);
       } catch (OttlaException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FULL);
       }
       disk.setRoom(Long.MAX_VALUE);
       assertThat(log.logEndOffset()).isEqualTo(1);
-      log.appendAsFollower(Batches.stamped(Batches.of("b" + room), 1, 1), 1);
+      log.appender().appendAsFollower(Batches.stamped(Batches.of("b" + room), 1, 1), 1);
       assertThat(Batches.values(log)).containsExactly("a", "b" + room);
       reopen();
       assertThat(Batches.values(log)).containsExactly("a", "b" + room);
-      log.truncateTo(1);
+      log.truncation().truncateTo(1);
     }
   }
 
@@ -357,7 +361,8 @@ class PartitionLogTest {
     append(Batches.of("a"));
     log.startEpoch(2);
 
-    log.appendAsFollower(Batches.join(Batches.stamped(Batches.of("b"), 1, 1), Batches.stamped(Batches.of("c"), 2, 3)),
+    log.appender().appendAsFollower(
+        Batches.join(Batches.stamped(Batches.of("b"), 1, 1), Batches.stamped(Batches.of("c"), 2, 3)),
         3);
 
     assertThat(log.epochs()).containsExactly(new EpochEntry(1, 0), new EpochEntry(3, 2));
@@ -365,7 +370,7 @@ class PartitionLogTest {
 
   @Test
   void aFreshLogHasFetchedNoEpoch() {
-    log.resetTo(5);
+    log.truncation().resetTo(5);
     assertThat(log.lastEpoch()).isEqualTo(-1);
     assertThat(log.latestEpoch()).isEqualTo(-1);
     assertThat(log.endOffsetForEpoch(3)).isEqualTo(new EpochEnd(3, 5));
@@ -382,7 +387,7 @@ class PartitionLogTest {
     append(Batches.of("w"));
     log.startEpoch(3);
 
-    assertThat(log.truncateTo(7)).isEqualTo(7);
+    assertThat(log.truncation().truncateTo(7)).isEqualTo(7);
     assertThat(log.epochs()).containsExactly(new EpochEntry(1, 0));
     assertThat(log.durableOffset()).isEqualTo(7);
     log.startEpoch(4);
@@ -398,7 +403,7 @@ class PartitionLogTest {
     append(Batches.of("a"));
     log.startEpoch(2);
 
-    assertThat(log.truncateTo(1)).isEqualTo(1);
+    assertThat(log.truncation().truncateTo(1)).isEqualTo(1);
     assertThat(log.epochs()).containsExactly(new EpochEntry(1, 0));
   }
 
@@ -407,7 +412,7 @@ class PartitionLogTest {
     append(Batches.of("a", "b"));
     append(Batches.of("c", "d", "e"));
 
-    assertThat(log.truncateTo(3)).isEqualTo(2);
+    assertThat(log.truncation().truncateTo(3)).isEqualTo(2);
     assertThat(Batches.values(log)).containsExactly("a", "b");
   }
 
@@ -416,7 +421,7 @@ class PartitionLogTest {
     append(Batches.of("a"));
     append(Batches.of("b", "c"));
 
-    assertThatThrownBy(() -> log.truncateTo(4)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> log.truncation().truncateTo(4)).isInstanceOf(IllegalArgumentException.class);
     assertThat(Batches.values(log)).containsExactly("a", "b", "c");
   }
 
@@ -437,28 +442,28 @@ class PartitionLogTest {
     for (int i = 0; i < 20; i++) {
       append(Batches.of("v" + i));
     }
-    log.resetTo(100);
+    log.truncation().resetTo(100);
     assertThat(log.logStartOffset()).isEqualTo(100);
     assertThat(log.durableOffset()).isEqualTo(100);
-    log.appendAsFollower(Batches.stamped(Batches.of("x"), 100, 5), 5);
+    log.appender().appendAsFollower(Batches.stamped(Batches.of("x"), 100, 5), 5);
     assertThat(Batches.values(log)).containsExactly("x");
     reopen();
     assertThat(log.logStartOffset()).isEqualTo(100);
     assertThat(Batches.values(log)).containsExactly("x");
-    log.resetTo(0);
+    log.truncation().resetTo(0);
     assertThat(log.logEndOffset()).isZero();
-    assertThat(log.truncateTo(0)).isZero();
+    assertThat(log.truncation().truncateTo(0)).isZero();
     reopen();
     assertThat(log.logStartOffset()).isZero();
   }
 
   @Test
   void truncatingBelowTheLogStartIsAReset() {
-    log.resetTo(50);
+    log.truncation().resetTo(50);
     log.startEpoch(2);
     append(Batches.of("a"));
 
-    assertThat(log.truncateTo(20)).isEqualTo(20);
+    assertThat(log.truncation().truncateTo(20)).isEqualTo(20);
     assertThat(log.logStartOffset()).isEqualTo(20);
     assertThat(log.epochs()).isEmpty();
   }
@@ -468,8 +473,8 @@ class PartitionLogTest {
     for (int i = 0; i < 20; i++) {
       append(Batches.of("v" + i));
     }
-    LogSlice slice = log.read(18, 1_000, 20);
-    log.truncateTo(2);
+    LogSlice slice = log.reader().read(18, 1_000, 20);
+    log.truncation().truncateTo(2);
 
     assertThatThrownBy(slice::readFully).isInstanceOf(SliceGoneException.class);
   }
@@ -481,7 +486,7 @@ class PartitionLogTest {
     log.close();
 
     assertThatThrownBy(() -> append(Batches.of("b"))).isInstanceOf(LogClosedException.class);
-    assertThatThrownBy(() -> log.read(0, 10, 1)).isInstanceOf(LogClosedException.class);
+    assertThatThrownBy(() -> log.reader().read(0, 10, 1)).isInstanceOf(LogClosedException.class);
     assertThat(log.flush()).isEqualTo(1);
   }
 

@@ -98,7 +98,7 @@ class PowerCutTest {
   private static long endAfterPowerCut(MemoryDisk disk, int seed) {
     PartitionLog log = start(disk);
     log.startEpoch(1);
-    log.appendAsLeader(Batches.at(Batches.NOW, "first"), 1, Batches.NOW);
+    log.appender().appendAsLeader(Batches.at(Batches.NOW, "first"), 1, Batches.NOW);
     assertThat(log.flush()).isOne();
     disk.losePower(new Random(seed * 7_919L));
     return start(disk).logEndOffset();
@@ -203,7 +203,7 @@ class PowerCutTest {
     }
     model.records.addAll(values);
     assertThat(model.timestamps).hasSameSizeAs(model.records);
-    log.appendAsLeader(Batches.join(batches), model.epoch, Batches.NOW + 10_000_000);
+    log.appender().appendAsLeader(Batches.join(batches), model.epoch, Batches.NOW + 10_000_000);
   }
 
   private static void noteEpoch(PartitionLog log, Model model, int by) {
@@ -219,7 +219,7 @@ class PowerCutTest {
   private static void truncate(PartitionLog log, Model model, Random random) {
     long offset = model.start + (model.records.isEmpty() ? 0 : random.nextInt(model.records.size() + 1));
     model.openTruncation = offset;
-    long end = log.truncateTo(offset);
+    long end = log.truncation().truncateTo(offset);
     assertThat(end).isLessThanOrEqualTo(offset);
     if (end < model.start) {
       model.reset(end); // the log started inside the batch that went
@@ -232,7 +232,7 @@ class PowerCutTest {
 
   private static void moveStart(PartitionLog log, Model model, Random random) {
     long offset = model.start + random.nextInt((int) Math.min(20, model.end() - model.start + 1));
-    startAt(model, offset, () -> log.raiseLogStart(offset, log.logEndOffset()));
+    startAt(model, offset, () -> log.deletion().raiseLogStart(offset, log.logEndOffset()));
   }
 
   private static void startAt(Model model, long offset, LongSupplier change) {
@@ -255,12 +255,12 @@ class PowerCutTest {
       assertThat(model.timestamps.get((int) (offset - model.start))).isLessThan(now - maxAgeMs);
     }
     startAt(model, plan.startOffset(), () -> plan.apply(log, highWatermark));
-    log.removeRetired(model.end());
+    log.deletion().removeRetired(model.end());
   }
 
   private static void reset(PartitionLog log, Model model, long offset) {
     model.openReset = offset;
-    log.resetTo(offset);
+    log.truncation().resetTo(offset);
     model.reset(offset);
     model.openReset = -1;
     model.epoch = -1;
@@ -309,7 +309,7 @@ class PowerCutTest {
       while (first < model.timestamps.size() && model.timestamps.get(first) < timestamp) {
         first++;
       }
-      assertThat(log.offsetForTimestamp(timestamp, log.logEndOffset()).map(OffsetAtTimestamp::offset)
+      assertThat(log.reader().offsetForTimestamp(timestamp, log.logEndOffset()).map(OffsetAtTimestamp::offset)
           .orElse(log.logEndOffset())).isEqualTo(model.start + first);
     }
   }
@@ -318,7 +318,7 @@ class PowerCutTest {
     List<String> values = new ArrayList<>();
     long offset = log.logStartOffset();
     while (offset < log.logEndOffset()) {
-      LogSlice slice = log.read(offset, 300, log.logEndOffset());
+      LogSlice slice = log.reader().read(offset, 300, log.logEndOffset());
       for (Record record : RecordBatches.records(slice.readFully(), offset, Long.MAX_VALUE)) {
         assertThat(record.offset()).isEqualTo(log.logStartOffset() + values.size());
         byte[] value = record.value();

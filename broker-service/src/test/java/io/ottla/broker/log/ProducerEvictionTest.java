@@ -37,8 +37,8 @@ class ProducerEvictionTest {
   private final ProducerFixture broker = new ProducerFixture(CONFIG, 1_000);
 
   private void evict() {
-    broker.log().evictProducers(Long.MAX_VALUE);
-    assertThat(broker.log().producers().size()).isZero();
+    broker.log().producers().evict(Long.MAX_VALUE);
+    assertThat(broker.log().producers().states().size()).isZero();
   }
 
   @ParameterizedTest
@@ -52,7 +52,7 @@ class ProducerEvictionTest {
     }
     evict();
     assertThat(broker.send(broker.log(), Batches.produced(timestamp, 1, 0, 0, "once"))).isEqualTo(1);
-    assertThat(broker.log().appendValidated(broker.batch(1, 1), 1, Batches.NOW, false, 0).baseOffset())
+    assertThat(broker.log().appender().appendValidated(broker.batch(1, 1), 1, Batches.NOW, false, 0).baseOffset())
         .as("the next batch needs no retry").isEqualTo(10_102);
   }
 
@@ -61,12 +61,12 @@ class ProducerEvictionTest {
     broker.send(1, 0);
     broker.send(2, 0);
     evict();
-    broker.log().raiseLogStart(2, 2);
-    broker.log().dropDeletedRecords();
+    broker.log().deletion().raiseLogStart(2, 2);
+    broker.log().deletion().dropDeletedRecords();
     broker.restart(() -> {});
-    assertThat(broker.log().producers().size()).isZero();
+    assertThat(broker.log().producers().states().size()).isZero();
     assertThat(broker.send(1, 0)).isZero();
-    assertThat(broker.log().appendAsLeader(broker.batch(2, 1), 1, Batches.NOW).baseOffset()).isEqualTo(2);
+    assertThat(broker.log().appender().appendAsLeader(broker.batch(2, 1), 1, Batches.NOW).baseOffset()).isEqualTo(2);
     assertThat(broker.send(2, 0)).isEqualTo(1);
   }
 
@@ -75,8 +75,8 @@ class ProducerEvictionTest {
     broker.send(1, 0);
     evict();
     broker.send(1, 1);
-    broker.log().raiseLogStart(2, 2);
-    broker.log().dropDeletedRecords();
+    broker.log().deletion().raiseLogStart(2, 2);
+    broker.log().deletion().dropDeletedRecords();
     broker.crash();
     assertThat(broker.send(1, 1)).isEqualTo(1);
   }
@@ -87,8 +87,8 @@ class ProducerEvictionTest {
     broker.restart(() -> {});
     broker.send(1, 1);
     evict();
-    broker.log().raiseLogStart(2, 2);
-    broker.log().dropDeletedRecords();
+    broker.log().deletion().raiseLogStart(2, 2);
+    broker.log().deletion().dropDeletedRecords();
     broker.crash();
     assertThat(broker.send(1, 1)).isEqualTo(1);
   }
@@ -96,7 +96,7 @@ class ProducerEvictionTest {
   @Test
   void theStoredFormOfAnEvictedEntryNeverChanges() {
     broker.send(broker.log(), Batches.produced(Batches.NOW, 7, 2, 0, "a", "b"));
-    broker.log().appendMarker(new TransactionMarker(7, (short) 2, 3, 9, true), 1, Batches.NOW);
+    broker.log().appender().appendMarker(new TransactionMarker(7, (short) 2, 3, 9, true), 1, Batches.NOW);
     evict();
     byte[] run = broker.directory().file("00000000000000000000.evicted").current;
     assertThat(HexFormat.of().formatHex(run)).isEqualTo(
@@ -150,14 +150,15 @@ class ProducerEvictionTest {
   void aReplicaOfACompactedLogKnowsTheLastBatchOfAnEvictedProducer() {
     ProducerFixture copy = copyAfterCompaction(this::evict);
     assertThat(copy.send(copy.log(), keyed(1, 1, "B=1"))).isEqualTo(1);
-    assertThat(copy.log().appendValidated(keyed(1, 2, "C=1"), 1, Batches.NOW, false, 0).baseOffset()).isEqualTo(3);
+    assertThat(copy.log().appender().appendValidated(keyed(1, 2, "C=1"), 1, Batches.NOW, false, 0).baseOffset())
+        .isEqualTo(3);
   }
 
   @Test
   void anExpiredProducerContinuesOnAReplicaThatHasOnlyItsEarlierBatch() {
     ProducerFixture copy = copyAfterCompaction(() -> broker.tick(2 * DEFAULT_EXPIRY_MS));
-    assertThat(copy.log().duplicateOf(keyed(1, 1, "B=1"))).isNull();
-    assertThatThrownBy(() -> copy.log().appendValidated(keyed(1, 2, "C=1"), 1, Batches.NOW, false, 0))
+    assertThat(copy.log().appender().duplicateOf(keyed(1, 1, "B=1"))).isNull();
+    assertThatThrownBy(() -> copy.log().appender().appendValidated(keyed(1, 2, "C=1"), 1, Batches.NOW, false, 0))
         .isInstanceOf(UnknownProducerException.class);
     assertThat(copy.send(copy.log(), keyed(1, 2, "C=1"))).isEqualTo(3);
   }
@@ -169,7 +170,7 @@ class ProducerEvictionTest {
     assertThatThrownBy(this::evict).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FULL));
     broker.disk.setRoom(Long.MAX_VALUE);
-    assertThat(broker.log().producers().size()).isEqualTo(1);
+    assertThat(broker.log().producers().states().size()).isEqualTo(1);
     evict();
     assertThat(broker.send(1, 0)).isZero();
   }
@@ -238,7 +239,7 @@ class ProducerEvictionTest {
     }
     upgrade(3, false);
     assertThat(broker.send(1, 0)).isEqualTo(1);
-    assertThat(broker.log().producer(2)).as("the search skips old segments").isNull();
+    assertThat(broker.log().producers().find(2)).as("the search skips old segments").isNull();
   }
 
   @Test
@@ -255,8 +256,8 @@ class ProducerEvictionTest {
   void aResetForgetsEvictedProducers() {
     broker.send(1, 0);
     evict();
-    broker.log().resetTo(100);
-    assertThat(broker.log().producer(1)).isNull();
+    broker.log().truncation().resetTo(100);
+    assertThat(broker.log().producers().find(1)).isNull();
     assertThat(broker.files(EVICTED_PRODUCERS_SUFFIX)).isEmpty();
   }
 
@@ -290,11 +291,11 @@ class ProducerEvictionTest {
       switch (random.nextInt(150)) {
         case 0 -> small.restart(() -> {});
         case 1 -> small.crash();
-        case 2, 3 -> small.log().evictProducers(Long.MAX_VALUE);
+        case 2, 3 -> small.log().producers().evict(Long.MAX_VALUE);
         case 4, 5, 6 -> {
           int epoch = small.log().latestEpoch();
           int end = Math.max(0, written.size() - random.nextInt(random.nextBoolean() ? 5 : 60));
-          small.log().truncateTo(end);
+          small.log().truncation().truncateTo(end);
           small.log().startEpoch(epoch + 1);
           written.subList(end, written.size()).clear();
         }

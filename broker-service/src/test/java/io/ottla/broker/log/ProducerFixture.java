@@ -75,11 +75,11 @@ final class ProducerFixture {
   void tick(long ms) {
     nowMs += ms;
     long expiryCutoff = budget.expiryCutoff();
-    long evictionCutoff = budget.evictionCutoff(logs.stream().map(PartitionLog::producers).toList());
+    long evictionCutoff = budget.evictionCutoff(logs.stream().map(log -> log.producers().states()).toList());
     for (PartitionLog log : logs) {
-      if (log.needsProducerCleanup(evictionCutoff, expiryCutoff)) {
-        log.expireProducers(expiryCutoff);
-        log.evictProducers(evictionCutoff);
+      if (log.producers().needsCleanup(evictionCutoff, expiryCutoff)) {
+        log.producers().expire(expiryCutoff);
+        log.producers().evict(evictionCutoff);
       }
     }
   }
@@ -94,16 +94,17 @@ final class ProducerFixture {
 
   /** Does what a leader does with a client's oldest unacknowledged batch, and returns the batch's offset. */
   long send(PartitionLog log, ByteBuffer batch) {
-    ProducerBatch original = log.duplicateOf(batch);
+    ProducerBatch original = log.appender().duplicateOf(batch);
     return original != null ? original.firstOffset()
-        : log.appendValidated(batch, log.latestEpoch(), nowMs, true, 0).baseOffset();
+        : log.appender().appendValidated(batch, log.latestEpoch(), nowMs, true, 0).baseOffset();
   }
 
   /** Appends all batches that this broker's log lacks, as a follower. */
   void follow(PartitionLog leader, long leaderHighWatermark) {
     log().onLeaderHighWatermark(leaderHighWatermark);
     while (log().logEndOffset() < leader.logEndOffset()) {
-      log().appendAsFollower(leader.read(log().logEndOffset(), 1_000, Long.MAX_VALUE).readFully(), 1);
+      log().appender().appendAsFollower(leader.reader().read(log().logEndOffset(), 1_000, Long.MAX_VALUE).readFully(),
+          1);
     }
   }
 

@@ -46,12 +46,12 @@ class ProducerLimitTest {
     for (int producer = 0; producer < 49_999; producer++) {
       batches.put(Batches.stamped(large.batch(producer, 0), producer, 1));
     }
-    large.log().appendAsFollower(batches.flip(), 1);
+    large.log().appender().appendAsFollower(batches.flip(), 1);
     large.send(49_999, 0);
     large.tick(2 * ACTIVE_MS);
     large.restart(() -> {});
     large.tick(1);
-    assertThat(large.log().producers().size()).isEqualTo(50_000);
+    assertThat(large.log().producers().states().size()).isEqualTo(50_000);
     assertThat(large.files(SegmentNames.EVICTED_PRODUCERS_SUFFIX)).isEmpty();
   }
 
@@ -73,7 +73,7 @@ class ProducerLimitTest {
       }
       large.tick(1_000);
     }
-    long inMemory = large.logs.stream().mapToInt(log -> log.producers().size()).sum();
+    long inMemory = large.logs.stream().mapToInt(log -> log.producers().states().size()).sum();
     assertThat(large.account.used()).isLessThan(reserved).isEqualTo(inMemory * ENTRY_BYTES);
     assertThat(large.budget.evictions()).isEqualTo(26_000 - inMemory);
     assertThat(large.send(200, 0)).isEqualTo(1);
@@ -102,13 +102,13 @@ class ProducerLimitTest {
 
     assertThat(broker.send(5, 1)).isEqualTo(MAX);
     broker.send(broker.log(), Batches.of("not idempotent"));
-    broker.log().appendAsLeader(broker.batch(2_000, 0), 1, broker.nowMs);
-    broker.log().appendMarker(new TransactionMarker(3_001, (short) 0, 0, 1, false), 1, broker.nowMs);
+    broker.log().appender().appendAsLeader(broker.batch(2_000, 0), 1, broker.nowMs);
+    broker.log().appender().appendMarker(new TransactionMarker(3_001, (short) 0, 0, 1, false), 1, broker.nowMs);
     assertThat(broker.log().logEndOffset()).isEqualTo(MAX + 4);
 
     broker.tick(1);
     assertThat(broker.send(1_001, 0)).isEqualTo(MAX + 4);
-    assertThat(broker.log().producers().entries()).containsOnlyKeys(5L, 1_001L, 2_000L, 3_001L);
+    assertThat(broker.log().producers().states().entries()).containsOnlyKeys(5L, 1_001L, 2_000L, 3_001L);
   }
 
   @Test
@@ -120,8 +120,8 @@ class ProducerLimitTest {
       broker.tick(60_000);
     }
     assertThat(broker.budget.evictions()).isEqualTo(17);
-    assertThat(broker.log().producers().entries().firstKey()).isEqualTo(17);
-    assertThat(other.producers().entries().firstKey()).isEqualTo(20);
+    assertThat(broker.log().producers().states().entries().firstKey()).isEqualTo(17);
+    assertThat(other.producers().states().entries().firstKey()).isEqualTo(20);
   }
 
   @Test
@@ -132,12 +132,12 @@ class ProducerLimitTest {
     }
     broker.follow(leader.log(), 0);
     broker.tick(1_000);
-    assertThat(broker.log().producers().size()).isEqualTo(MAX + 50);
+    assertThat(broker.log().producers().states().size()).isEqualTo(MAX + 50);
     assertDelayed(5_000);
 
     firstBatches(leader, MAX + 50, 2_000);
     broker.follow(leader.log(), 0);
-    assertThat(broker.log().producers().size()).isLessThan(2 * MAX);
+    assertThat(broker.log().producers().states().size()).isLessThan(2 * MAX);
     LongStream.range(0, 2_000).forEach(producer -> assertThat(broker.send(producer, 0)).isEqualTo(producer));
   }
 
@@ -167,7 +167,7 @@ class ProducerLimitTest {
   @Test
   void expiredProducersLeaveMemorySnapshotsAndDiskWithoutAnotherWrite() {
     firstBatches(broker, 0, 100);
-    broker.log().evictProducers(Long.MAX_VALUE);
+    broker.log().producers().evict(Long.MAX_VALUE);
     firstBatches(broker, 100, 200);
     broker.tick(DEFAULT_EXPIRY_MS);
     assertThat(broker.send(0, 0)).isZero();
@@ -176,10 +176,10 @@ class ProducerLimitTest {
 
     broker.tick(DEFAULT_EXPIRY_MS / 20);
     assertThat(broker.account.used()).isEqualTo(ENTRY_BYTES);
-    assertThat(broker.log().producer(0)).isNull();
+    assertThat(broker.log().producers().find(0)).isNull();
     assertThat(broker.files(SegmentNames.EVICTED_PRODUCERS_SUFFIX)).isEmpty();
     broker.crash();
-    assertThat(broker.log().producers().entries()).containsOnlyKeys(1L);
+    assertThat(broker.log().producers().states().entries()).containsOnlyKeys(1L);
   }
 
   @Test
@@ -193,6 +193,6 @@ class ProducerLimitTest {
     broker.tick(30 * 60_000);
     assertThat(broker.send(1, 0)).isZero();
     broker.tick(30 * 60_000);
-    assertThat(broker.log().producer(1)).isNull();
+    assertThat(broker.log().producers().find(1)).isNull();
   }
 }

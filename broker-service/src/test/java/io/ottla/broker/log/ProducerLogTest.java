@@ -47,7 +47,7 @@ class ProducerLogTest {
   }
 
   private void append(ByteBuffer batch) {
-    log.appendAsLeader(batch, log.latestEpoch(), Batches.NOW);
+    log.appender().appendAsLeader(batch, log.latestEpoch(), Batches.NOW);
   }
 
   /** Batches of one record, from one sequence to before another. */
@@ -72,18 +72,18 @@ class ProducerLogTest {
   }
 
   private ProducerEntry entry(long producer) {
-    return Objects.requireNonNull(log.producers().entry(producer));
+    return Objects.requireNonNull(log.producers().states().entry(producer));
   }
 
   @Test
   void aRepetitionIsFoundAndNotAppended() {
     append(Batches.of("before"));
     append(batch(7, 0, 0, "a", "b"));
-    assertThat(log.duplicateOf(batch(7, 0, 0, "a", "b")))
+    assertThat(log.appender().duplicateOf(batch(7, 0, 0, "a", "b")))
         .isEqualTo(new ProducerBatch(0, 1, 1, 2));
-    assertThat(log.duplicateOf(batch(7, 0, 2, "c"))).isNull();
-    assertThat(log.duplicateOf(Batches.of("x"))).isNull();
-    assertThat(log.duplicateOf(ByteBuffer.allocate(20))).as("no header").isNull();
+    assertThat(log.appender().duplicateOf(batch(7, 0, 2, "c"))).isNull();
+    assertThat(log.appender().duplicateOf(Batches.of("x"))).isNull();
+    assertThat(log.appender().duplicateOf(ByteBuffer.allocate(20))).as("no header").isNull();
     assertThatThrownBy(() -> append(batch(7, 0, 3, "d"))).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE));
     assertThat(Batches.values(log)).containsExactly("before", "a", "b");
@@ -95,7 +95,7 @@ class ProducerLogTest {
     append(batch(7, 0, 0, "a", "b"));
     ByteBuffer damaged = batch(7, 0, 5, "a", "b");
     damaged.putInt(BatchFormat.BASE_SEQUENCE, 0);
-    assertThat(log.duplicateOf(damaged)).isNull();
+    assertThat(log.appender().duplicateOf(damaged)).isNull();
     assertThatThrownBy(() -> append(damaged)).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT_BATCH));
   }
@@ -109,8 +109,9 @@ class ProducerLogTest {
     LogStore followers = new LogStore(other, CONFIG);
     followers.start();
     PartitionLog follower = followers.create(Batches.METADATA);
-    follower.appendAsFollower(log.read(0, 100_000, Long.MAX_VALUE).readFully(), 1);
-    assertThat(follower.producers().entries()).isEqualTo(log.producers().entries()).containsOnlyKeys(7L, 8L);
+    follower.appender().appendAsFollower(log.reader().read(0, 100_000, Long.MAX_VALUE).readFully(), 1);
+    assertThat(follower.producers().states().entries()).isEqualTo(log.producers().states().entries())
+        .containsOnlyKeys(7L, 8L);
   }
 
   @Test
@@ -118,17 +119,17 @@ class ProducerLogTest {
     fill(7, 0, 20);
     append(batch(8, 0, 0, "a"));
     fill(7, 20, 22);
-    log.truncateTo(20);
-    assertThat(log.producers().entries()).containsOnlyKeys(7L);
+    log.truncation().truncateTo(20);
+    assertThat(log.producers().states().entries()).containsOnlyKeys(7L);
     assertThat(entry(7).batches()).hasSize(5);
     assertThat(entry(7).last().lastSequence()).isEqualTo(19);
-    log.truncateTo(3);
+    log.truncation().truncateTo(3);
     assertThat(entry(7).batches()).extracting(ProducerBatch::firstSequence).containsExactly(0, 1, 2);
     assertThat(snapshots()).as("nothing that is beyond the end may come back").allMatch(
         name -> name.compareTo(SegmentNames.producers(3)) <= 0);
     fill(7, 3, 4);
-    log.truncateTo(0);
-    assertThat(log.producers().entries()).isEmpty();
+    log.truncation().truncateTo(0);
+    assertThat(log.producers().states().entries()).isEmpty();
   }
 
   /** A batch that was refused midway or cannot be written changes nothing. */
@@ -147,16 +148,16 @@ class ProducerLogTest {
   void aRestartKnowsTheSame() {
     fill(7, 0, 30);
     append(batch(8, 3, 0, "a"));
-    var before = log.producers().entries();
+    var before = log.producers().states().entries();
     store.closeCleanly(1);
     assertThat(snapshots()).as("old ones are removed").hasSizeBetween(1, ProducerSnapshots.KEPT);
     restart();
-    assertThat(log.producers().entries()).isEqualTo(before);
+    assertThat(log.producers().states().entries()).isEqualTo(before);
 
     fill(7, 30, 40);
-    before = log.producers().entries();
+    before = log.producers().states().entries();
     restart(); // without a close
-    assertThat(log.producers().entries()).isEqualTo(before);
+    assertThat(log.producers().states().entries()).isEqualTo(before);
   }
 
   /** The files are hints: without them, or with bad ones, the batches say the same. */
@@ -164,20 +165,20 @@ class ProducerLogTest {
   void aSnapshotThatIsGoneOrDamagedIsDoneWithout() {
     fill(7, 0, 30);
     fill(8, 0, 30);
-    var before = log.producers().entries();
+    var before = log.producers().states().entries();
     store.closeCleanly(1);
     byte[] newest = directory().file(snapshots().getLast()).current;
     newest[newest.length / 2] ^= 1;
     restart();
-    assertThat(log.producers().entries()).isEqualTo(before);
+    assertThat(log.producers().states().entries()).isEqualTo(before);
     for (String name : snapshots()) {
       directory().file(name).current = new byte[] {1, 2, 3};
     }
     restart();
-    assertThat(log.producers().entries()).isEqualTo(before);
+    assertThat(log.producers().states().entries()).isEqualTo(before);
     snapshots().forEach(directory()::delete);
     restart();
-    assertThat(log.producers().entries()).isEqualTo(before);
+    assertThat(log.producers().states().entries()).isEqualTo(before);
   }
 
   /** A file of another history, which a crash has brought back, says so by its leader epoch. */
@@ -188,7 +189,7 @@ class ProducerLogTest {
     String name = snapshots().getLast();
     byte[] other = directory().file(name).current;
     restart();
-    log.truncateTo(0);
+    log.truncation().truncateTo(0);
     log.startEpoch(2);
     for (int i = 0; i < 10; i++) {
       append(Batches.of("other " + i));
@@ -197,7 +198,7 @@ class ProducerLogTest {
     directory().file(name).current = other;
     restart();
     assertThat(log.logEndOffset()).isEqualTo(10);
-    assertThat(log.producers().entries()).isEmpty();
+    assertThat(log.producers().states().entries()).isEmpty();
   }
 
   /** What went with the log's beginning is remembered: its producers may still send their last batch again. */
@@ -205,7 +206,7 @@ class ProducerLogTest {
   void producersOutliveTheirRecords() {
     fill(7, 0, 3);
     fill(8, 0, 60);
-    log.raiseLogStart(log.logEndOffset(), log.logEndOffset());
+    log.deletion().raiseLogStart(log.logEndOffset(), log.logEndOffset());
     assertThat(entry(7).last().lastSequence()).isEqualTo(2);
     store.closeCleanly(1);
     restart();
@@ -216,12 +217,12 @@ class ProducerLogTest {
   @Test
   void aLogThatBeginsAnewKnowsNobody() {
     fill(7, 0, 40);
-    log.resetTo(100);
-    assertThat(log.producers().entries()).isEmpty();
+    log.truncation().resetTo(100);
+    assertThat(log.producers().states().entries()).isEmpty();
     assertThat(snapshots()).isEmpty();
     store.closeCleanly(1);
     restart();
-    assertThat(log.producers().entries()).isEmpty();
+    assertThat(log.producers().states().entries()).isEmpty();
   }
 
   /** P38: compaction keeps each producer's last batch, if only its header. */
@@ -244,9 +245,9 @@ class ProducerLogTest {
     assertThat(Batches.values(log)).containsExactly("same key", "active");
     snapshots().forEach(directory()::delete);
     restart();
-    assertThat(log.producers().entries()).containsOnlyKeys(7L, 8L, 9L, 10L);
+    assertThat(log.producers().states().entries()).containsOnlyKeys(7L, 8L, 9L, 10L);
     assertThat(entry(7).last()).extracting(ProducerBatch::lastSequence, ProducerBatch::lastOffset)
         .containsExactly(29, 58L);
-    assertThat(log.duplicateOf(Batches.produced(Batches.NOW, 10, 0, 9, "same key"))).isNotNull();
+    assertThat(log.appender().duplicateOf(Batches.produced(Batches.NOW, 10, 0, 9, "same key"))).isNotNull();
   }
 }

@@ -82,11 +82,11 @@ class ProducerPowerCutTest {
   private void work(LogStore store, PartitionLog log) {
     int kind = random.nextInt(100);
     if (kind < 4) {
-      log.evictProducers(Long.MAX_VALUE);
+      log.producers().evict(Long.MAX_VALUE);
     } else if (kind < 60) {
       append(log);
     } else if (kind < 70) {
-      log.appendAsLeader(Batches.of("nobody's"), epoch, Batches.NOW);
+      log.appender().appendAsLeader(Batches.of("nobody's"), epoch, Batches.NOW);
     } else if (kind < 80) {
       log.flush();
     } else if (kind < 87) {
@@ -96,10 +96,10 @@ class ProducerPowerCutTest {
     } else if (kind < 98) {
       long start = log.logStartOffset()
           + random.nextInt((int) Math.min(30, log.logEndOffset() - log.logStartOffset() + 1));
-      log.raiseLogStart(start, log.logEndOffset());
+      log.deletion().raiseLogStart(start, log.logEndOffset());
     } else {
       openReset = log.logEndOffset() + random.nextInt(5);
-      log.resetTo(openReset);
+      log.truncation().resetTo(openReset);
       written.clear();
       openReset = -1;
       epoch++;
@@ -109,7 +109,7 @@ class ProducerPowerCutTest {
 
   private void append(PartitionLog log) {
     long producer = random.nextInt(4);
-    ProducerEntry known = log.producer(producer);
+    ProducerEntry known = log.producers().find(producer);
     boolean bump = random.nextInt(15) == 0;
     int producerEpoch = known == null ? random.nextInt(3) : known.epoch() + (bump ? 1 : 0);
     int sequence = known == null ? random.nextInt(50) : bump ? 0 : Sequence.plus(known.lastSequence(), 1);
@@ -117,14 +117,15 @@ class ProducerPowerCutTest {
     java.util.Arrays.setAll(values, i -> "v" + random.nextInt(1_000));
     ByteBuffer batch = Batches.produced(Batches.NOW + random.nextInt(1_000), producer, producerEpoch, sequence, values);
     written.add(new Written(producer, producerEpoch, sequence, values.length, log.logEndOffset()));
-    log.appendAsLeader(batch, epoch, Batches.NOW);
+    log.appender().appendAsLeader(batch, epoch, Batches.NOW);
   }
 
   private void truncate(PartitionLog log) {
     long to = log.logStartOffset() + random.nextInt((int) (log.logEndOffset() - log.logStartOffset()) + 1);
-    long base = to == log.logEndOffset() ? to : BatchFormat.baseOffset(log.read(to, 1, Long.MAX_VALUE).readFully(), 0);
+    long base =
+        to == log.logEndOffset() ? to : BatchFormat.baseOffset(log.reader().read(to, 1, Long.MAX_VALUE).readFully(), 0);
     openReset = base < log.logStartOffset() ? base : -1; // the log start offset is inside the truncated batch
-    long end = log.truncateTo(to);
+    long end = log.truncation().truncateTo(to);
     written.removeIf(batch -> batch.firstOffset() >= end);
     if (openReset >= 0) {
       written.clear();
@@ -139,7 +140,7 @@ class ProducerPowerCutTest {
   private static Map<Long, ProducerEntry> known(PartitionLog log) {
     Map<Long, ProducerEntry> known = new HashMap<>();
     for (long producer = 0; producer < 4; producer++) {
-      known.computeIfAbsent(producer, log::producer);
+      known.computeIfAbsent(producer, log.producers()::find);
     }
     return known;
   }

@@ -80,8 +80,8 @@ class ProducerTransferTest {
     ProducerCursor cursor = at.producers();
     long highWatermark = leader.logEndOffset() - uncommitted;
     boolean trimmed = cursor == null && at.fetchOffset() < leader.logStartOffset();
-    ByteBuffer payload = cursor != null ? leader.producerPage(cursor, highWatermark, PAGE_BYTES)
-        : trimmed ? ByteBuffer.allocate(0) : leader.read(at.fetchOffset(), 1 << 20, highWatermark).readFully();
+    ByteBuffer payload = cursor != null ? leader.producers().page(cursor, highWatermark, PAGE_BYTES)
+        : trimmed ? ByteBuffer.allocate(0) : leader.reader().read(at.fetchOffset(), 1 << 20, highWatermark).readFully();
     assertThat(cursor == null ? 0 : payload.remaining()).isLessThanOrEqualTo(PAGE_BYTES);
     return new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), highWatermark, leader.logStartOffset(),
         diverged, trimmed, payload, 0, transfers, cursor);
@@ -103,17 +103,17 @@ class ProducerTransferTest {
     for (int producer = 0; producer < PRODUCERS; producer++) {
       source.send(producer, 0);
       if (producer == 19 || producer == 23) {
-        leader.evictProducers(Long.MAX_VALUE);
+        leader.producers().evict(Long.MAX_VALUE);
       }
     }
   }
 
   private void deleteBefore(long offset) {
-    leader.raiseLogStart(offset, offset);
+    leader.deletion().raiseLogStart(offset, offset);
   }
 
   private long offsetOfRetry(long producer, int sequence) {
-    ProducerBatch original = log.duplicateOf(source.batch(producer, sequence));
+    ProducerBatch original = log.appender().duplicateOf(source.batch(producer, sequence));
     return original == null ? -1 : original.firstOffset();
   }
 
@@ -133,7 +133,7 @@ class ProducerTransferTest {
     batch.guard(request);
     batch.add(Batches.NOW, null, new byte[1], List.of());
     batch.add(Batches.NOW, null, new byte[1], List.of());
-    return new GuardEntry(request, leader.appendAsLeader(batch.build(), 1, Batches.NOW).baseOffset(), 2);
+    return new GuardEntry(request, leader.appender().appendAsLeader(batch.build(), 1, Batches.NOW).baseOffset(), 2);
   }
 
   private void assertReplays(List<GuardEntry> requests) {
@@ -146,7 +146,7 @@ class ProducerTransferTest {
   @Test
   void aPowerFailureAtAnyStepLeavesTheOldSessionsOrAllSessions() {
     List<GuardEntry> requests = new ArrayList<>(List.of(write(request(0, 3, 0))));
-    ByteBuffer first = leader.read(0, 1 << 20, 2).readFully();
+    ByteBuffer first = leader.reader().read(0, 1 << 20, 2).readFully();
     for (int session = 1; session < 50; session++) { // three pages
       requests.add(write(request(session, 3, 0)));
     }
@@ -155,7 +155,7 @@ class ProducerTransferTest {
     for (int steps = 0; !finished; steps++) {
       disk = new MemoryDisk();
       log = open();
-      log.appendAsFollower(first.duplicate(), 1);
+      log.appender().appendAsFollower(first.duplicate(), 1);
       log.flush();
       follower = follow();
       disk.planPowerCut(steps);
@@ -177,13 +177,14 @@ class ProducerTransferTest {
   @Test
   void aNewReplicaAdmitsNoSessionThatItsLeaderMayHaveEvicted() {
     ProducerCursor cursor = ProducerCursor.first(10);
-    cursor = log.stageProducers(cursor, leader.producerPage(cursor, 0, PAGE_BYTES));
-    log.stageProducers(cursor, new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW, 0).encode());
-    log.resetWithStagedProducers(10);
+    cursor = log.producers().stageProducers(cursor, leader.producers().page(cursor, 0, PAGE_BYTES));
+    log.producers().stageProducers(cursor, new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW, 0).encode());
+    log.producers().resetWithStagedProducers(10);
     losePower(1);
 
     assertThatThrownBy(() -> log.guards().admit(request(1, 0, 0))).hasMessageContaining("evicted producer sessions");
-    assertThat(SessionPage.decode(log.producerPage(cursor, 10, PAGE_BYTES)).evictedSessionMs()).isEqualTo(Batches.NOW);
+    assertThat(SessionPage.decode(log.producers().page(cursor, 10, PAGE_BYTES)).evictedSessionMs())
+        .isEqualTo(Batches.NOW);
   }
 
   @Test
@@ -204,7 +205,7 @@ class ProducerTransferTest {
         } else if (kind < 52) {
           losePower(random.nextLong());
         } else if (kind < 54) {
-          leader.evictProducers(Long.MAX_VALUE);
+          leader.producers().evict(Long.MAX_VALUE);
         } else {
           leader.onCommitted(leader.logEndOffset());
           fetch();
@@ -230,7 +231,7 @@ class ProducerTransferTest {
     catchUp();
 
     assertKnowsProducers();
-    assertThat(log.producers().size()).as("producers in memory").isEqualTo(1);
+    assertThat(log.producers().states().size()).as("producers in memory").isEqualTo(1);
     losePower(1);
     assertKnowsProducers();
     assertThat(offsetOfRetry(3, 1)).isEqualTo(later);
@@ -241,7 +242,7 @@ class ProducerTransferTest {
     for (int producer = 0; producer < 1_300; producer++) {
       source.send(producer * 7L % 1_300, 0); // the ranges of the evicted files overlap
       if (producer == 899 || producer == 1_199) {
-        leader.evictProducers(Long.MAX_VALUE);
+        leader.producers().evict(Long.MAX_VALUE);
       }
     }
     deleteBefore(1_300);
@@ -270,11 +271,11 @@ class ProducerTransferTest {
     source.send(1, 0);
     source.nowMs += ProducerBudget.DEFAULT_EXPIRY_MS;
     source.send(2, 0);
-    leader.evictProducers(Long.MAX_VALUE);
+    leader.producers().evict(Long.MAX_VALUE);
     source.nowMs -= ProducerBudget.DEFAULT_EXPIRY_MS;
     source.send(3, 0); // an old producer in memory makes the expiry due
     source.nowMs += ProducerBudget.DEFAULT_EXPIRY_MS;
-    leader.expireProducers(source.nowMs);
+    leader.producers().expire(source.nowMs);
     deleteBefore(3);
 
     catchUp();
@@ -285,20 +286,20 @@ class ProducerTransferTest {
   @Test
   void aPowerFailureAtAnyStepLeavesTheOldLogOrTheCompleteState() {
     source.send(100, 0);
-    ByteBuffer first = leader.read(0, 1 << 20, 1).readFully();
+    ByteBuffer first = leader.reader().read(0, 1 << 20, 1).readFully();
     for (int producer = 1; producer < PRODUCERS; producer++) {
       source.send(producer, 0);
     }
-    leader.appendValidated(TransactionalLogs.batch(200, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
-    leader.appendAsLeader(Batches.of("deleted", "retained"), 1, Batches.NOW);
+    leader.appender().appendValidated(TransactionalLogs.batch(200, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appender().appendAsLeader(Batches.of("deleted", "retained"), 1, Batches.NOW);
     deleteBefore(PRODUCERS + 2); // inside a batch, so the follower resets its log a second time
     boolean finished = false;
     for (int steps = 0; !finished; steps++) {
       disk = new MemoryDisk();
       log = open();
-      log.appendAsFollower(first.duplicate(), 1);
+      log.appender().appendAsFollower(first.duplicate(), 1);
       log.flush();
-      log.evictProducers(Long.MAX_VALUE);
+      log.producers().evict(Long.MAX_VALUE);
       follower = follow();
       disk.planPowerCut(steps);
       try {
@@ -310,13 +311,13 @@ class ProducerTransferTest {
       losePower(steps);
       assertThat(offsetOfRetry(100, 0)).as("after %d steps", steps).isZero();
       if (log.logEndOffset() == 1) {
-        assertThat(log.producer(1)).isNull();
+        assertThat(log.producers().find(1)).isNull();
         catchUp();
       }
       for (int producer = 1; producer < PRODUCERS; producer++) {
         assertThat(offsetOfRetry(producer, 0)).as("after %d steps", steps).isEqualTo(producer);
       }
-      assertThat(log.producers().transactions().count()).as("after %d steps", steps).isEqualTo(1);
+      assertThat(log.producers().states().transactions().count()).as("after %d steps", steps).isEqualTo(1);
       assertThat(((MemoryDisk.Directory) log.segments().directory()).list())
           .noneMatch(name -> name.endsWith(".incoming"));
     }
@@ -343,7 +344,7 @@ class ProducerTransferTest {
   @Test
   void aTransferEndsAlthoughTheLogStartKeepsMovingDuringTheFirstPass() {
     writeProducers();
-    leader.appendValidated(TransactionalLogs.batch(200, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appender().appendValidated(TransactionalLogs.batch(200, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
     deleteBefore(leader.logEndOffset());
     fetch();
     for (int page = 0; page < 4; page++) {
@@ -351,7 +352,7 @@ class ProducerTransferTest {
       deleteBefore(leader.logEndOffset());
       assertThat(fetch()).isEqualTo(FollowerStep.COPYING_PRODUCERS);
     }
-    leader.appendMarker(new TransactionMarker(200, (short) 0, 0, 1, true), 1, Batches.NOW);
+    leader.appender().appendMarker(new TransactionMarker(200, (short) 0, 0, 1, true), 1, Batches.NOW);
     deleteBefore(leader.logEndOffset());
 
     assertThat(fetch()).as("the sessions end the first pass").isEqualTo(FollowerStep.COPYING_PRODUCERS);
@@ -360,7 +361,7 @@ class ProducerTransferTest {
 
     assertKnowsProducers();
     assertThat(offsetOfRetry(0, 4)).isEqualTo(PRODUCERS + 4);
-    assertThat(log.producers().transactions().count()).isZero();
+    assertThat(log.producers().states().transactions().count()).isZero();
   }
 
   @Test
@@ -405,8 +406,8 @@ class ProducerTransferTest {
   private void copyAndLeadFrom(long committed) {
     uncommitted = leader.logEndOffset() - committed;
     catchUp();
-    log.appendAsFollower(leader.read(committed, 1 << 20, Long.MAX_VALUE).readFully(), 1);
-    log.truncateTo(committed);
+    log.appender().appendAsFollower(leader.reader().read(committed, 1 << 20, Long.MAX_VALUE).readFully(), 1);
+    log.truncation().truncateTo(committed);
     losePower(1);
     log.startEpoch(2);
   }
@@ -436,7 +437,7 @@ class ProducerTransferTest {
   @Test
   void aCopyFromARestartedLeaderRejectsTheBatchesThatUncommittedOnesHaveReplaced() {
     replaceDeletedBatches();
-    leader.evictProducers(Long.MAX_VALUE);
+    leader.producers().evict(Long.MAX_VALUE);
     restartLeader();
 
     copyAndLeadFrom(3);
@@ -465,20 +466,20 @@ class ProducerTransferTest {
   @Test
   void aCopyIgnoresTheMarkerThatAnUncommittedOneHasReplaced() {
     TransactionMarker old = new TransactionMarker(7, (short) 0, 0, 1, true);
-    leader.appendValidated(TransactionalLogs.batch(7, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
-    leader.appendMarker(old, 1, Batches.NOW);
+    leader.appender().appendValidated(TransactionalLogs.batch(7, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appender().appendMarker(old, 1, Batches.NOW);
     deleteBefore(2);
-    leader.appendValidated(TransactionalLogs.batch(7, 0, 1, "a=2"), 1, Batches.NOW, true, 2);
+    leader.appender().appendValidated(TransactionalLogs.batch(7, 0, 1, "a=2"), 1, Batches.NOW, true, 2);
     TransactionMarker truncated = new TransactionMarker(7, (short) 0, 0, 2, false);
-    leader.appendMarker(truncated, 1, Batches.NOW);
+    leader.appender().appendMarker(truncated, 1, Batches.NOW);
     restartLeader();
 
     copyAndLeadFrom(3);
 
-    assertThat(log.appendMarker(old, 2, Batches.NOW).nextOffset()).as("nothing is appended").isEqualTo(3);
+    assertThat(log.appender().appendMarker(old, 2, Batches.NOW).nextOffset()).as("nothing is appended").isEqualTo(3);
     assertThat(log.lastStableOffset(3)).isEqualTo(2);
-    log.appendMarker(truncated, 2, Batches.NOW);
-    assertThat(log.abortedTransactions(2, 4)).hasSize(1);
+    log.appender().appendMarker(truncated, 2, Batches.NOW);
+    assertThat(log.reader().abortedTransactions(2, 4)).hasSize(1);
   }
 
   @ParameterizedTest
@@ -490,7 +491,7 @@ class ProducerTransferTest {
       long committed = deleteSegmentsBelowAllSnapshots(broker, evicted);
       broker.disk.planPowerCut(steps);
       try {
-        broker.log().truncateTo(committed);
+        broker.log().truncation().truncateTo(committed);
         assertThat(broker.send(4, 0)).isEqualTo(3);
         finished = true;
       } catch (MemoryDisk.PowerCut e) {
@@ -498,7 +499,7 @@ class ProducerTransferTest {
       }
       disk = broker.disk;
       losePower(steps);
-      log.truncateTo(committed);
+      log.truncation().truncateTo(committed);
       log.startEpoch(2);
 
       assertThat(offsetOfRetry(4, 0)).as("after %d steps", steps).isEqualTo(3);
@@ -513,7 +514,7 @@ class ProducerTransferTest {
     broker.send(2, 1);
     broker.send(4, 0);
     while (broker.log().segments().view().segments().length == 1) {
-      broker.log().appendAsLeader(Batches.of("x".repeat(5_000)), 1, Batches.NOW);
+      broker.log().appender().appendAsLeader(Batches.of("x".repeat(5_000)), 1, Batches.NOW);
     }
     long committed = broker.log().logEndOffset();
     broker.send(broker.log(), Batches.produced(Batches.NOW, 1, 1, 0, "next epoch"));
@@ -521,13 +522,13 @@ class ProducerTransferTest {
       broker.send(2, sequence);
     }
     for (int snapshots = 0; snapshots < ProducerSnapshots.KEPT; snapshots++) {
-      broker.log().appendAsLeader(Batches.of("x"), 1, Batches.NOW);
+      broker.log().appender().appendAsLeader(Batches.of("x"), 1, Batches.NOW);
       if (evicted) {
-        broker.log().evictProducers(Long.MAX_VALUE);
+        broker.log().producers().evict(Long.MAX_VALUE);
       }
       broker.restart(() -> {}); // each snapshot replaces an older one
     }
-    broker.log().raiseLogStart(committed, committed);
+    broker.log().deletion().raiseLogStart(committed, committed);
     return committed;
   }
 
@@ -536,11 +537,11 @@ class ProducerTransferTest {
     GuardEntry outdated = new GuardEntry(request(1, 0, 0), 0, 2);
     GuardEntry active = new GuardEntry(new WriteGuard.Session(new UUID(0, 2), Batches.NOW + 1, 0, 0), 4, 2);
     ProducerCursor cursor = ProducerCursor.first(10);
-    cursor = log.stageProducers(cursor, leader.producerPage(cursor, 0, PAGE_BYTES));
-    cursor = log.stageProducers(cursor, new SessionPage(List.of(outdated), 2, 0, 0).encode());
+    cursor = log.producers().stageProducers(cursor, leader.producers().page(cursor, 0, PAGE_BYTES));
+    cursor = log.producers().stageProducers(cursor, new SessionPage(List.of(outdated), 2, 0, 0).encode());
     // The request with sequence 1, at offset 2, is in no page.
-    log.stageProducers(cursor, new SessionPage(List.of(active), Long.MAX_VALUE, Batches.NOW, 0).encode());
-    log.resetWithStagedProducers(10);
+    log.producers().stageProducers(cursor, new SessionPage(List.of(active), Long.MAX_VALUE, Batches.NOW, 0).encode());
+    log.producers().resetWithStagedProducers(10);
 
     for (int restarts = 0; restarts < 2; restarts++) {
       assertThat(log.guards().match(request(1, 0, 1), 2)).isInstanceOf(GuardMatch.Gap.class);
@@ -577,8 +578,8 @@ class ProducerTransferTest {
     batch.guard(new WriteGuard.Key(new UUID(0, 1), Batches.NOW, 0, 0, 0, 1, false));
     batch.add(Batches.NOW, null, new byte[1], List.of());
     batch.add(Batches.NOW, null, new byte[1], List.of());
-    leader.appendAsLeader(batch.build(), 1, Batches.NOW);
-    leader.appendAsLeader(Batches.of("deleted", "retained"), 1, Batches.NOW);
+    leader.appender().appendAsLeader(batch.build(), 1, Batches.NOW);
+    leader.appender().appendAsLeader(Batches.of("deleted", "retained"), 1, Batches.NOW);
     deleteBefore(3); // inside a batch, so the follower resets its log a second time
 
     catchUp();
@@ -591,18 +592,18 @@ class ProducerTransferTest {
   @Test
   void anOpenTransactionAndTheLastMarkerSurviveTheDeletionOfTheirRecords() {
     TransactionMarker old = new TransactionMarker(7, (short) 0, 0, 1, false);
-    leader.appendValidated(TransactionalLogs.batch(7, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
-    leader.appendMarker(old, 1, Batches.NOW);
-    leader.appendValidated(TransactionalLogs.batch(7, 0, 1, "a=2"), 1, Batches.NOW, true, 2);
+    leader.appender().appendValidated(TransactionalLogs.batch(7, 0, 0, "a=1"), 1, Batches.NOW, true, 1);
+    leader.appender().appendMarker(old, 1, Batches.NOW);
+    leader.appender().appendValidated(TransactionalLogs.batch(7, 0, 1, "a=2"), 1, Batches.NOW, true, 2);
     deleteBefore(3);
     source.send(1, 0);
     catchUp();
     losePower(1);
     log.startEpoch(2);
 
-    assertThat(log.appendMarker(old, 2, Batches.NOW).nextOffset()).as("nothing is appended").isEqualTo(4);
+    assertThat(log.appender().appendMarker(old, 2, Batches.NOW).nextOffset()).as("nothing is appended").isEqualTo(4);
     assertThat(log.lastStableOffset(4)).isEqualTo(3);
-    log.appendMarker(new TransactionMarker(7, (short) 0, 0, 2, true), 2, Batches.NOW);
+    log.appender().appendMarker(new TransactionMarker(7, (short) 0, 0, 2, true), 2, Batches.NOW);
     assertThat(log.lastStableOffset(5)).isEqualTo(5);
   }
 
@@ -610,7 +611,7 @@ class ProducerTransferTest {
   void aFollowerWhoseOldLogFillsTheDiskDeletesItFirst() {
     writeProducers();
     for (int i = 0; i < 20; i++) {
-      leader.appendAsLeader(Batches.of("x".repeat(500)), 1, Batches.NOW);
+      leader.appender().appendAsLeader(Batches.of("x".repeat(500)), 1, Batches.NOW);
     }
     catchUp();
     source.send(100, 0);

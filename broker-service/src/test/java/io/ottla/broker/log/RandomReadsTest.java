@@ -30,14 +30,14 @@ class RandomReadsTest {
     List<Stored> model = new ArrayList<>();
     for (int i = 0; i < 400; i++) {
       ByteBuffer batch = Batches.sized(1 + random.nextInt(4), random.nextInt(random.nextInt(20) == 0 ? 3_000 : 100));
-      AppendResult result = log.appendAsLeader(batch, 1, Batches.NOW);
+      AppendResult result = log.appender().appendAsLeader(batch, 1, Batches.NOW);
       model.add(new Stored(result.baseOffset(), result.lastOffset(), batch.limit()));
     }
     for (int i = 0; i < 2_000; i++) {
       long start = random.nextLong(log.logEndOffset() + 1);
       long upTo = random.nextInt(3) == 0 ? log.logEndOffset() : random.nextLong(log.logEndOffset() + 5);
       int maxBytes = random.nextInt(random.nextInt(4) == 0 ? 50_000 : 3_000);
-      check(log.read(start, maxBytes, upTo), model, start, maxBytes, upTo);
+      check(log.reader().read(start, maxBytes, upTo), model, start, maxBytes, upTo);
     }
   }
 

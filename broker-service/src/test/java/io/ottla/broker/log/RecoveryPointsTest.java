@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 final class RecoveryPointsTest {
   @Test
   void aCheckpointDuringAResetDoesNotRestoreTheOldRecoveryPoint() throws IOException {
-    assertThat(storedAfter(log -> log.resetTo(1))).isOne();
+    assertThat(storedAfter(log -> log.truncation().resetTo(1))).isOne();
   }
 
   @Test
   void aCheckpointDuringATruncationDoesNotRestoreTheOldRecoveryPoint() throws IOException {
-    assertThat(storedAfter(log -> log.truncateTo(1))).isOne();
+    assertThat(storedAfter(log -> log.truncation().truncateTo(1))).isOne();
   }
 
   /** Runs a checkpoint immediately after the change has lowered the stored recovery point. */
@@ -29,7 +29,7 @@ final class RecoveryPointsTest {
       points.of(Batches.ID).lower(offset);
       points.refresh(List.of(log));
     }, new Journal(disk, 0, () -> 1), new FreeSpaceMargin(disk));
-    List.of("a", "b", "c").forEach(value -> log[0].appendAsLeader(Batches.of(value), 0, Batches.NOW));
+    List.of("a", "b", "c").forEach(value -> log[0].appender().appendAsLeader(Batches.of(value), 0, Batches.NOW));
     log[0].flush();
     points.refresh(List.of(log));
     assertThat(points.get(Batches.ID)).isEqualTo(3);

@@ -37,7 +37,8 @@ class RetentionTest {
 
   private void append(long timestamp, int count) {
     for (int i = 0; i < count; i++) {
-      log.appendAsLeader(Batches.at(timestamp, "record " + log.logEndOffset() + " of some length"), log.latestEpoch(),
+      log.appender().appendAsLeader(Batches.at(timestamp, "record " + log.logEndOffset() + " of some length"),
+          log.latestEpoch(),
           NOW);
     }
   }
@@ -76,25 +77,26 @@ class RetentionTest {
     assertThat(files(".log")).isEqualTo(logs.subList(logs.size() - files(".log").size(), logs.size())).hasSizeLessThan(
         logs.size());
     assertThat(files(".deleted")).hasSize(3 * (logs.size() - files(".log").size()));
-    log.removeRetired(5);
-    log.removeRetired(1_004);
+    log.deletion().removeRetired(5);
+    log.deletion().removeRetired(1_004);
     assertThat(files(".deleted")).isNotEmpty();
-    log.removeRetired(1_005);
+    log.deletion().removeRetired(1_005);
     assertThat(files(".deleted")).isEmpty();
     assertThat(Batches.values(log).getFirst()).isEqualTo("record " + start + " of some length");
-    assertThatThrownBy(() -> log.read(start - 1, 100, Long.MAX_VALUE)).isInstanceOfSatisfying(OttlaException.class,
+    assertThatThrownBy(() -> log.reader().read(start - 1, 100, Long.MAX_VALUE)).isInstanceOfSatisfying(
+        OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_TRIMMED));
   }
 
   @Test
   void aReaderInARemovedSegmentReadsOn() {
     append(NOW, 24);
-    LogSlice slice = log.read(0, 200, Long.MAX_VALUE);
+    LogSlice slice = log.reader().read(0, 200, Long.MAX_VALUE);
     assertThat(retain(age(0), log.logEndOffset(), NOW + 1)).isEqualTo(24);
 
     assertThat(RecordBatches.records(slice.readFully(), 0, 100)).isNotEmpty();
-    log.removeRetired(0);
-    log.removeRetired(5_000);
+    log.deletion().removeRetired(0);
+    log.deletion().removeRetired(5_000);
     assertThatThrownBy(slice::readFully).isInstanceOf(SliceGoneException.class);
   }
 
@@ -157,7 +159,7 @@ class RetentionTest {
   @Test
   void recordsWithoutATimeNeverGoByAge() {
     for (int i = 0; i < 30; i++) {
-      log.appendAsFollower(Batches.stamped(Batches.withoutTime("some value of some length"), i, 1), 1);
+      log.appender().appendAsFollower(Batches.stamped(Batches.withoutTime("some value of some length"), i, 1), 1);
     }
     assertThat(retain(age(0), 30, Long.MAX_VALUE / 2)).isZero();
   }
@@ -175,25 +177,25 @@ class RetentionTest {
     }
     restart();
     assertThat(retain(age(1_000), log.logEndOffset(), NOW + 2_000)).isLessThanOrEqualTo(4);
-    assertThat(log.offsetForTimestamp(NOW + 1, 100).map(OffsetAtTimestamp::offset)).contains(4L);
+    assertThat(log.reader().offsetForTimestamp(NOW + 1, 100).map(OffsetAtTimestamp::offset)).contains(4L);
   }
 
   @Test
   void recordsAreDeletedUpToAnyOffsetAndStayDeleted() {
-    log.appendAsLeader(Batches.of("a", "b", "c"), 1, NOW);
+    log.appender().appendAsLeader(Batches.of("a", "b", "c"), 1, NOW);
     append(NOW, 20);
     log.startEpoch(3);
     append(NOW, 3);
 
-    assertThat(log.raiseLogStart(1, 26)).isEqualTo(1);
+    assertThat(log.deletion().raiseLogStart(1, 26)).isEqualTo(1);
     assertThat(Batches.values(log)).startsWith("b", "c").hasSize(25);
-    assertThat(log.offsetForTimestamp(0, 100).map(OffsetAtTimestamp::offset)).contains(1L);
-    assertThat(log.raiseLogStart(0, 26)).as("never back").isEqualTo(1);
-    assertThatThrownBy(() -> log.raiseLogStart(12, 11)).isInstanceOf(IllegalArgumentException.class);
+    assertThat(log.reader().offsetForTimestamp(0, 100).map(OffsetAtTimestamp::offset)).contains(1L);
+    assertThat(log.deletion().raiseLogStart(0, 26)).as("never back").isEqualTo(1);
+    assertThatThrownBy(() -> log.deletion().raiseLogStart(12, 11)).isInstanceOf(IllegalArgumentException.class);
     restart();
     assertThat(Batches.values(log)).startsWith("b", "c").hasSize(25);
 
-    log.raiseLogStart(24, 26);
+    log.deletion().raiseLogStart(24, 26);
     assertThat(log.epochs()).containsExactly(new EpochEntry(3, 24));
     restart();
     assertThat(log.epochs()).containsExactly(new EpochEntry(3, 24));
@@ -208,7 +210,7 @@ class RetentionTest {
     MemoryDisk.Directory directory = (MemoryDisk.Directory) disk.scan().partitions().getFirst();
     var before = new java.util.TreeMap<>(directory.files);
     List<String> values = Batches.values(log);
-    log.raiseLogStart(14, 24);
+    log.deletion().raiseLogStart(14, 24);
     log.close();
     directory.files.putAll(before);
     restart();
@@ -224,29 +226,29 @@ class RetentionTest {
   void aFullDiskLeavesTheStartWhereItWas() {
     append(NOW, 24);
     disk.setRoom(0);
-    assertThatThrownBy(() -> log.raiseLogStart(20, 24)).isInstanceOfSatisfying(OttlaException.class,
+    assertThatThrownBy(() -> log.deletion().raiseLogStart(20, 24)).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FULL));
     assertThat(log.logStartOffset()).isZero();
     assertThat(Batches.values(log)).hasSize(24);
     disk.setRoom(100_000);
-    assertThat(log.raiseLogStart(20, 24)).isEqualTo(20);
+    assertThat(log.deletion().raiseLogStart(20, 24)).isEqualTo(20);
   }
 
   @Test
   void aFollowerThatStartsInsideABatchTakesTheWholeBatchAndHidesItsHead() {
-    log.appendAsLeader(Batches.of("a", "b", "c"), 1, NOW);
-    log.raiseLogStart(1, 3);
+    log.appender().appendAsLeader(Batches.of("a", "b", "c"), 1, NOW);
+    log.deletion().raiseLogStart(1, 3);
     LogStore otherStore = new LogStore(new MemoryDisk(), CONFIG);
     otherStore.start();
     PartitionLog follower = otherStore.create(Batches.METADATA);
-    follower.resetTo(1);
+    follower.truncation().resetTo(1);
 
-    follower.appendAsFollower(log.read(1, 1_000, 3).readFully(), 1);
-    follower.raiseLogStart(1, 3);
+    follower.appender().appendAsFollower(log.reader().read(1, 1_000, 3).readFully(), 1);
+    follower.deletion().raiseLogStart(1, 3);
 
     assertThat(Batches.values(follower)).containsExactly("b", "c");
-    assertThat(follower.digest(1, 3)).isEqualTo(log.digest(1, 3));
-    assertThatThrownBy(() -> follower.appendAsFollower(Batches.stamped(Batches.of("x", "y"), 2, 1), 1))
+    assertThat(follower.reader().digest(1, 3)).isEqualTo(log.reader().digest(1, 3));
+    assertThatThrownBy(() -> follower.appender().appendAsFollower(Batches.stamped(Batches.of("x", "y"), 2, 1), 1))
         .as("a log with records takes no batch that begins below its end").isInstanceOf(OttlaException.class);
   }
 

@@ -50,7 +50,7 @@ class SegmentLimitsTest {
   }
 
   private static void appendAt(PartitionLog log, long timestamp) {
-    log.appendAsLeader(Batches.at(timestamp, "v" + log.logEndOffset()), 1, Batches.NOW);
+    log.appender().appendAsLeader(Batches.at(timestamp, "v" + log.logEndOffset()), 1, Batches.NOW);
   }
 
   private static int segments(PartitionLog log) {
@@ -78,7 +78,7 @@ class SegmentLimitsTest {
   @Test
   void aFollowerThatCopiesYearsOfRecordsInOneFetchRollsByAgeOnce() {
     PartitionLog log = create(0, LogConfigs.rolling(LARGE, WEEK_MS, 1 << 20));
-    log.appendAsFollower(Batches.join(IntStream.range(0, 100)
+    log.appender().appendAsFollower(Batches.join(IntStream.range(0, 100)
         .mapToObj(i -> Batches.stamped(Batches.at(i * 8L * DAY_MS, "v"), i, 1)).toArray(ByteBuffer[]::new)), 1);
     assertThat(segments(log)).isEqualTo(2);
   }
@@ -99,12 +99,12 @@ class SegmentLimitsTest {
   void deletedRecordsMakeRoomForNewSegmentsEvenIfTheTopicKeepsDeletedFilesForever() {
     PartitionLog log = create(0, LogConfigs.with(TINY, new Retention(-1, -1, Long.MAX_VALUE)));
     append(log, 100);
-    log.raiseLogStart(100, 100);
+    log.deletion().raiseLogStart(100, 100);
     append(log, 5);
     assertThat(segments(log)).as("retired segments still count").isEqualTo(1);
 
-    log.removeRetired(0);
-    log.removeRetired(60_000);
+    log.deletion().removeRetired(0);
+    log.deletion().removeRetired(60_000);
     append(log, 5);
     assertThat(segments(log)).isEqualTo(6);
   }
@@ -129,10 +129,10 @@ class SegmentLimitsTest {
     append(log, 9_000);
     assertIndexed(log);
 
-    log.truncateTo(8_500);
+    log.truncation().truncateTo(8_500);
     append(log, OffsetIndex.MAX_CACHED * 2);
     assertIndexed(log);
-    assertThat(log.offsetForTimestamp(1_000 + 8_400, Long.MAX_VALUE).orElseThrow().offset()).isEqualTo(8_400);
+    assertThat(log.reader().offsetForTimestamp(1_000 + 8_400, Long.MAX_VALUE).orElseThrow().offset()).isEqualTo(8_400);
   }
 
   /** Asks the index itself, because a read would hide a wrong entry by scanning the segment. */

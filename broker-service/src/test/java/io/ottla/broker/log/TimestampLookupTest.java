@@ -41,7 +41,7 @@ class TimestampLookupTest {
       timestamps.add(time);
     }
     ByteBuffer batch = builder.build();
-    log.appendAsLeader(batch, log.latestEpoch(), NOW);
+    log.appender().appendAsLeader(batch, log.latestEpoch(), NOW);
   }
 
   /** Mostly ascending, with jumps back and forth. */
@@ -71,7 +71,7 @@ class TimestampLookupTest {
     for (int i = 0; i < lookups; i++) {
       long timestamp = random.nextInt(10) == 0 ? random.nextInt(200_000) : random.nextInt(timestamps.size() * 10 + 50);
       long upTo = random.nextInt(3) == 0 ? random.nextInt(timestamps.size() + 1) : Long.MAX_VALUE;
-      Optional<OffsetAtTimestamp> found = log.offsetForTimestamp(timestamp, upTo);
+      Optional<OffsetAtTimestamp> found = log.reader().offsetForTimestamp(timestamp, upTo);
       assertThat(found.map(OffsetAtTimestamp::offset)).as("timestamp %d below %d", timestamp, upTo)
           .isEqualTo(expected(timestamp, from, upTo));
       found.ifPresent(at -> assertThat(at.timestamp()).isEqualTo(timestamps.get((int) at.offset())));
@@ -100,14 +100,14 @@ class TimestampLookupTest {
     append(10, 20, 30);
     append(40, 50);
 
-    assertThat(log.offsetForTimestamp(0, 5)).contains(new OffsetAtTimestamp(0, 10, 1));
-    assertThat(log.offsetForTimestamp(20, 5)).contains(new OffsetAtTimestamp(1, 20, 1));
-    assertThat(log.offsetForTimestamp(21, 5)).contains(new OffsetAtTimestamp(2, 30, 1));
-    assertThat(log.offsetForTimestamp(31, 5)).contains(new OffsetAtTimestamp(3, 40, 1));
-    assertThat(log.offsetForTimestamp(51, 5)).isEmpty();
-    assertThat(log.offsetForTimestamp(41, 4)).isEmpty();
-    assertThat(log.offsetForTimestamp(30, 2)).isEmpty();
-    assertThat(log.offsetForTimestamp(0, 0)).isEmpty();
+    assertThat(log.reader().offsetForTimestamp(0, 5)).contains(new OffsetAtTimestamp(0, 10, 1));
+    assertThat(log.reader().offsetForTimestamp(20, 5)).contains(new OffsetAtTimestamp(1, 20, 1));
+    assertThat(log.reader().offsetForTimestamp(21, 5)).contains(new OffsetAtTimestamp(2, 30, 1));
+    assertThat(log.reader().offsetForTimestamp(31, 5)).contains(new OffsetAtTimestamp(3, 40, 1));
+    assertThat(log.reader().offsetForTimestamp(51, 5)).isEmpty();
+    assertThat(log.reader().offsetForTimestamp(41, 4)).isEmpty();
+    assertThat(log.reader().offsetForTimestamp(30, 2)).isEmpty();
+    assertThat(log.reader().offsetForTimestamp(0, 0)).isEmpty();
   }
 
   @ParameterizedTest
@@ -118,7 +118,7 @@ class TimestampLookupTest {
       appendRandomly(random, 30);
       verify(random, 60);
       if (round % 3 == 1) {
-        long end = log.truncateTo(random.nextInt(timestamps.size()));
+        long end = log.truncation().truncateTo(random.nextInt(timestamps.size()));
         timestamps.subList((int) end, timestamps.size()).clear();
         log.startEpoch(log.latestEpoch() + 1);
         appendRandomly(random, 3);
@@ -199,7 +199,7 @@ class TimestampLookupTest {
     restart();
     append(55_000);
 
-    assertThat(log.offsetForTimestamp(60_005, Long.MAX_VALUE).map(OffsetAtTimestamp::offset)).contains(6L);
+    assertThat(log.reader().offsetForTimestamp(60_005, Long.MAX_VALUE).map(OffsetAtTimestamp::offset)).contains(6L);
   }
 
   @Test

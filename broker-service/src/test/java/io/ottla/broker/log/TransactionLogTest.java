@@ -83,12 +83,12 @@ class TransactionLogTest {
 
   /** Appends a batch of a Kafka client. */
   private void send(ByteBuffer batch, long verifiedSerial) {
-    log.appendValidated(batch, 1, NOW, false, verifiedSerial);
+    log.appender().appendValidated(batch, 1, NOW, false, verifiedSerial);
   }
 
   /** Appends a batch of a broker. */
   private void write(ByteBuffer batch) {
-    log.appendAsLeader(batch, 1, NOW);
+    log.appender().appendAsLeader(batch, 1, NOW);
   }
 
   private void plain(String... records) {
@@ -97,7 +97,8 @@ class TransactionLogTest {
 
   /** Returns whether the marker was appended. */
   private boolean end(long producer, int epoch, long serial, boolean commit) {
-    AppendResult result = log.appendMarker(new TransactionMarker(producer, (short) epoch, 4, serial, commit), 1, NOW);
+    AppendResult result =
+        log.appender().appendMarker(new TransactionMarker(producer, (short) epoch, 4, serial, commit), 1, NOW);
     assertThat(result.nextOffset()).isEqualTo(log.logEndOffset());
     return result.batches() == 1;
   }
@@ -113,7 +114,7 @@ class TransactionLogTest {
   private List<RecordBatch> batches() {
     List<RecordBatch> all = new ArrayList<>();
     for (long at = log.logStartOffset(); at < log.logEndOffset(); at = all.getLast().nextOffset()) {
-      all.addAll(RecordBatches.verified(log.verified(log.read(at, 1 << 20, Long.MAX_VALUE))));
+      all.addAll(RecordBatches.verified(log.reader().verified(log.reader().read(at, 1 << 20, Long.MAX_VALUE))));
     }
     return all;
   }
@@ -138,9 +139,9 @@ class TransactionLogTest {
     end(3, 0, 1, false);
     for (int run = 0; run < 2; run++) {
       assertThat(LongStream.rangeClosed(0, 5).map(log::lastStableOffset)).containsExactly(0L, 1L, 1L, 1L, 2L, 5L);
-      assertThat(log.abortedTransactions(0, 5)).containsExactly(new AbortedTransaction(3, 2, 4, 5));
-      assertThat(log.abortedTransactions(0, 2)).isEmpty();
-      assertThat(log.abortedTransactions(4, 5)).hasSize(1);
+      assertThat(log.reader().abortedTransactions(0, 5)).containsExactly(new AbortedTransaction(3, 2, 4, 5));
+      assertThat(log.reader().abortedTransactions(0, 2)).isEmpty();
+      assertThat(log.reader().abortedTransactions(4, 5)).hasSize(1);
       restart();
     }
   }
@@ -162,7 +163,7 @@ class TransactionLogTest {
     send(batch(1, 0, 0, "a=1"), 1);
     end(1, 0, 1, false);
     restart();
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
     assertThat(stable()).isZero();
     assertThat(end(1, 0, 1, true)).isTrue();
     assertThat(committed()).containsExactly("a=1");
@@ -172,14 +173,14 @@ class TransactionLogTest {
 
   @Test
   void theAgeOfATransactionIsMeasuredByTheLeadersClock() {
-    assertThat(log.oldestOpenTransactionMs()).isEmpty();
-    log.appendValidated(batch(1, 0, 0, "a=1"), 1, NOW + 5_000, false, 1);
-    log.appendValidated(batch(3, 0, 0, "a=1"), 1, NOW + 6_000, false, 1);
-    log.appendValidated(batch(1, 0, 1, "a=1"), 1, NOW + 7_000, false, 0);
+    assertThat(log.producers().oldestOpenTransactionMs()).isEmpty();
+    log.appender().appendValidated(batch(1, 0, 0, "a=1"), 1, NOW + 5_000, false, 1);
+    log.appender().appendValidated(batch(3, 0, 0, "a=1"), 1, NOW + 6_000, false, 1);
+    log.appender().appendValidated(batch(1, 0, 1, "a=1"), 1, NOW + 7_000, false, 0);
     restart();
-    assertThat(log.oldestOpenTransactionMs()).hasValue(NOW + 5_000);
+    assertThat(log.producers().oldestOpenTransactionMs()).hasValue(NOW + 5_000);
     end(1, 0, 1, true);
-    assertThat(log.oldestOpenTransactionMs()).hasValue(NOW + 6_000);
+    assertThat(log.producers().oldestOpenTransactionMs()).hasValue(NOW + 6_000);
   }
 
   // ---- delayed requests
@@ -203,18 +204,18 @@ class TransactionLogTest {
 
   @Test
   void onlyAVerificationAfterTheLastMarkerOpensATransaction() {
-    assertThat(log.needsVerification(batch(1, 0, 0, "a=1"))).isTrue();
+    assertThat(log.appender().needsVerification(batch(1, 0, 0, "a=1"))).isTrue();
     assertRejected(ErrorCode.INVALID_TXN_STATE, () -> send(batch(1, 0, 0, "a=1"), 0));
     end(1, 0, 1, false); // overtakes the verified batch
     assertRejected(ErrorCode.INVALID_TXN_STATE, () -> send(batch(1, 0, 0, "a=1"), 1));
 
     send(batch(1, 0, 0, "a=2"), 2);
-    assertThat(log.needsVerification(batch(1, 0, 1, "a=3"))).isFalse();
+    assertThat(log.appender().needsVerification(batch(1, 0, 1, "a=3"))).isFalse();
     assertRejected(ErrorCode.INVALID_TXN_STATE, () -> send(batch(1, 0, 1, "a=1"), 1));
     end(1, 0, 2, true);
     assertRejected(ErrorCode.INVALID_TXN_STATE, () -> send(batch(1, 0, 1, "a=3"), 0));
-    assertThat(log.needsVerification(batch(1, 0, 0, "a=2"))).as("a duplicate").isFalse();
-    assertThat(log.needsVerification(ByteBuffer.allocate(30))).isFalse();
+    assertThat(log.appender().needsVerification(batch(1, 0, 0, "a=2"))).as("a duplicate").isFalse();
+    assertThat(log.appender().needsVerification(ByteBuffer.allocate(30))).isFalse();
     assertThat(stable()).isEqualTo(log.logEndOffset());
   }
 
@@ -228,7 +229,8 @@ class TransactionLogTest {
     assertRejected(ErrorCode.INVALID_PRODUCER_EPOCH, () -> write(batch(4, 0, 0, "a=2")));
     assertRejected(ErrorCode.OUT_OF_ORDER_SEQUENCE, () -> write(batch(2, 1, 1, "a=2")));
     assertRejected(ErrorCode.OUT_OF_ORDER_SEQUENCE, () -> write(batch(4, 1, 1, "a=2")));
-    assertRejected(ErrorCode.OUT_OF_ORDER_SEQUENCE, () -> log.appendValidated(batch(2, 1, 1, "a=2"), 1, NOW, true, 2));
+    assertRejected(ErrorCode.OUT_OF_ORDER_SEQUENCE,
+        () -> log.appender().appendValidated(batch(2, 1, 1, "a=2"), 1, NOW, true, 2));
     assertThat(end(2, 0, 9, false)).isFalse();
     write(batch(2, 1, 0, "a=2"));
   }
@@ -237,7 +239,7 @@ class TransactionLogTest {
   void aProducerOfWhichTheLogHasOnlyAMarkerContinuesItsSequence() {
     end(1, 0, 7, true);
     assertThatThrownBy(() -> send(batch(1, 0, 40, "a=1"), 8)).isInstanceOf(UnknownProducerException.class);
-    log.appendValidated(batch(1, 0, 40, "a=1"), 1, NOW, true, 8);
+    log.appender().appendValidated(batch(1, 0, 40, "a=1"), 1, NOW, true, 8);
     assertThat(stable()).isEqualTo(1);
   }
 
@@ -252,10 +254,10 @@ class TransactionLogTest {
   @Test
   void anOperatorAbortsOnlyTheGivenEpochAndTheCoordinatorsMarkerIsStillAccepted() {
     end(1, 2, 1, true);
-    assertRejected(ErrorCode.INVALID_TXN_STATE, () -> log.abortHanging(1, (short) 2, 1, NOW));
+    assertRejected(ErrorCode.INVALID_TXN_STATE, () -> log.appender().abortHanging(1, (short) 2, 1, NOW));
     send(batch(1, 2, 0, "a=1"), 2);
-    assertRejected(ErrorCode.INVALID_PRODUCER_EPOCH, () -> log.abortHanging(1, (short) 3, 1, NOW));
-    log.abortHanging(1, (short) 2, 1, NOW);
+    assertRejected(ErrorCode.INVALID_PRODUCER_EPOCH, () -> log.appender().abortHanging(1, (short) 3, 1, NOW));
+    log.appender().abortHanging(1, (short) 2, 1, NOW);
     assertThat(stable()).isEqualTo(3);
     assertThat(committed()).isEmpty();
     assertThat(end(1, 2, 1, true)).isFalse();
@@ -269,18 +271,18 @@ class TransactionLogTest {
     write(batch(2, 0, 0, "a=1"));
     send(batch(1, 0, 0, "b=1"), 1);
     end(1, 0, 1, true);
-    log.evictProducers(Long.MAX_VALUE);
+    log.producers().evict(Long.MAX_VALUE);
     restart();
-    assertThat(log.producers().entries()).containsOnlyKeys(2L);
-    assertThat(log.duplicateOf(batch(1, 0, 0, "b=1"))).isNotNull();
+    assertThat(log.producers().states().entries()).containsOnlyKeys(2L);
+    assertThat(log.appender().duplicateOf(batch(1, 0, 0, "b=1"))).isNotNull();
     assertRejected(ErrorCode.INVALID_TXN_STATE, () -> send(batch(1, 0, 1, "b=2"), 1));
     assertThat(end(1, 0, 1, true)).isFalse();
     write(batch(4, 0, 0, "c=1")); // below the highest evicted id
     end(4, 1, 1, true);
 
-    log.expireProducers(Long.MAX_VALUE);
-    assertThat(log.producers().entries()).containsOnlyKeys(2L);
-    assertThat(log.producer(1)).isNull();
+    log.producers().expire(Long.MAX_VALUE);
+    assertThat(log.producers().states().entries()).containsOnlyKeys(2L);
+    assertThat(log.producers().find(1)).isNull();
     assertThat(stable()).isZero();
     end(2, 1, 1, false);
     assertThat(committed()).startsWith("b=1");
@@ -293,8 +295,8 @@ class TransactionLogTest {
       write(batch(producer, 0, 0, "a=1"));
       end(producer, 1, 1, true);
     }
-    assertThat(log.producers().size()).isLessThanOrEqualTo(2 * MAX_PRODUCERS);
-    assertThat(log.duplicateOf(Batches.produced(NOW, 0, 0, 0, "x"))).isNotNull();
+    assertThat(log.producers().states().size()).isLessThanOrEqualTo(2 * MAX_PRODUCERS);
+    assertThat(log.appender().duplicateOf(Batches.produced(NOW, 0, 0, 0, "x"))).isNotNull();
   }
 
   @Test
@@ -360,9 +362,9 @@ class TransactionLogTest {
     write(batch(2, 0, 0, "a=1"));
     end(2, 1, 1, false);
     plain("b=1");
-    log.raiseLogStart(2, 2);
+    log.deletion().raiseLogStart(2, 2);
     if (truncated) {
-      log.truncateTo(2);
+      log.truncation().truncateTo(2);
       log.startEpoch(1);
       plain("b=2");
     }
@@ -377,8 +379,8 @@ class TransactionLogTest {
   void theSerialOfADeletedMarkerSurvivesAPowerCut() {
     send(batch(1, 0, 0, "a=1"), 1);
     end(1, 0, 1, false);
-    log.raiseLogStart(2, 2);
-    log.dropDeletedRecords();
+    log.deletion().raiseLogStart(2, 2);
+    log.deletion().dropDeletedRecords();
     disk.losePower(new Random(1));
     open();
     assertThat(end(1, 0, 1, false)).isFalse();
@@ -394,9 +396,9 @@ class TransactionLogTest {
     plain("c=1");
     write(batch(4, 0, 1, "b=2"));
     plain("d=1");
-    log.raiseLogStart(3, 3);
+    log.deletion().raiseLogStart(3, 3);
     restart(); // so that the truncation needs a snapshot
-    log.truncateTo(5); // removes the newer snapshots
+    log.truncation().truncateTo(5); // removes the newer snapshots
     assertThat(stable()).isEqualTo(4);
     end(4, 1, 1, false);
     assertThat(stable()).isEqualTo(6);
@@ -414,14 +416,14 @@ class TransactionLogTest {
         log.segments().roll();
       }
     }
-    log.raiseLogStart(300, 400);
+    log.deletion().raiseLogStart(300, 400);
     assertThat(committed()).containsExactly("a=180");
     store.closeCleanly(1);
 
     store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(9, 9)), CONFIG);
     assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
-    assertThat(log.abortedTransactions(0, 400)).hasSize(49);
+    assertThat(log.reader().abortedTransactions(0, 400)).hasSize(49);
     assertThat(committed()).containsExactly("a=180");
     store.closeCleanly(1);
   }
@@ -433,16 +435,16 @@ class TransactionLogTest {
     write(batch(2, 1, 0, "a=2"));
     log.segments().roll();
     plain("b=1");
-    log.raiseLogStart(3, 4);
-    assertRejected(ErrorCode.OFFSET_TRIMMED, () -> log.abortedTransactions(0, 2));
+    log.deletion().raiseLogStart(3, 4);
+    assertRejected(ErrorCode.OFFSET_TRIMMED, () -> log.reader().abortedTransactions(0, 2));
     assertThat(directory().list()).doesNotContain(AbortIndex.FILE);
     assertThat(stable()).as("not below the log start").isEqualTo(3);
     end(2, 2, 2, false);
     assertThat(committed()).containsExactly("b=1");
 
-    log.resetTo(10);
-    assertRejected(ErrorCode.OFFSET_TRIMMED, () -> log.abortedTransactions(3, 5));
-    assertThat(log.abortedTransactions(10, 20)).isEmpty();
+    log.truncation().resetTo(10);
+    assertRejected(ErrorCode.OFFSET_TRIMMED, () -> log.reader().abortedTransactions(3, 5));
+    assertThat(log.reader().abortedTransactions(10, 20)).isEmpty();
   }
 
   @Test
@@ -473,9 +475,9 @@ class TransactionLogTest {
   @Test
   void aTimeLookupNeverFindsAMarkerAndRetentionDeletesMarkers() {
     write(batch(2, 0, 0, "a=1"));
-    log.appendMarker(new TransactionMarker(2, (short) 1, 0, 1, true), 1, NOW + 500);
-    assertThat(log.offsetForTimestamp(NOW + 1, 2)).isEmpty();
-    assertThat(log.offsetOfMaxTimestamp(2)).hasValue(new OffsetAtTimestamp(0, NOW, 1));
+    log.appender().appendMarker(new TransactionMarker(2, (short) 1, 0, 1, true), 1, NOW + 500);
+    assertThat(log.reader().offsetForTimestamp(NOW + 1, 2)).isEmpty();
+    assertThat(log.reader().offsetOfMaxTimestamp(2)).hasValue(new OffsetAtTimestamp(0, NOW, 1));
 
     log.updateConfig(LogConfigs.with(CONFIG, new Retention(1_000, -1, 0)));
     assertThat(RetentionPlan.of(log, 2, NOW + 1_200).startOffset()).isZero();

@@ -116,7 +116,7 @@ class TransactionPowerCutTest {
   private void work(LogStore store, PartitionLog log) {
     int kind = random.nextInt(200);
     if (kind < 5) {
-      log.evictProducers(Long.MAX_VALUE);
+      log.producers().evict(Long.MAX_VALUE);
     } else if (kind < 140) {
       append(log);
     } else if (kind < 170) {
@@ -127,18 +127,18 @@ class TransactionPowerCutTest {
     } else if (kind < 175) {
       store.checkpointRecoveryPoints();
     } else if (kind < 183) {
-      long end = log.truncateTo(boundaryBetween(highWatermark, log.logEndOffset()));
+      long end = log.truncation().truncateTo(boundaryBetween(highWatermark, log.logEndOffset()));
       written.removeIf(batch -> batch.offset() >= end);
       leaderEpoch++;
     } else if (kind < 189) {
-      log.raiseLogStart(Math.min(highWatermark, log.logStartOffset() + random.nextInt(50)), highWatermark);
-      log.dropDeletedRecords();
+      log.deletion().raiseLogStart(Math.min(highWatermark, log.logStartOffset() + random.nextInt(50)), highWatermark);
+      log.deletion().dropDeletedRecords();
     } else if (kind < 199) {
       compacted = Math.max(compacted, log.lastStableOffset(highWatermark));
       TransactionalLogs.compact(log, highWatermark, random.nextBoolean() ? 400 : 1 << 20);
     } else {
       pendingReset = log.logEndOffset() + 1 + random.nextInt(5);
-      log.resetTo(pendingReset);
+      log.truncation().resetTo(pendingReset);
       verify(log);
     }
   }
@@ -154,7 +154,7 @@ class TransactionPowerCutTest {
       log.startEpoch(leaderEpoch);
     }
     long producer = random.nextLong(-1, PRODUCERS);
-    ProducerEntry known = log.producer(producer);
+    ProducerEntry known = log.producers().find(producer);
     short epoch = known == null ? 0 : known.epoch();
     // Producer 0 has long transactions.
     boolean ends = producer >= 0 && random.nextInt(producer == 0 ? 12 : 2) == 0;
@@ -170,11 +170,11 @@ class TransactionPowerCutTest {
     disk.setRoom(random.nextInt(20) == 0 ? random.nextInt(200) : Long.MAX_VALUE / 2);
     try {
       if (random.nextBoolean()) {
-        log.appendAsFollower(Batches.stamped(batch, log.logEndOffset(), leaderEpoch), leaderEpoch);
+        log.appender().appendAsFollower(Batches.stamped(batch, log.logEndOffset(), leaderEpoch), leaderEpoch);
       } else if (marker != null) {
-        log.appendMarker(marker, leaderEpoch, Batches.NOW);
+        log.appender().appendMarker(marker, leaderEpoch, Batches.NOW);
       } else {
-        log.appendAsLeader(batch, leaderEpoch, Batches.NOW);
+        log.appender().appendAsLeader(batch, leaderEpoch, Batches.NOW);
       }
     } catch (OttlaException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FULL);
@@ -201,7 +201,7 @@ class TransactionPowerCutTest {
 
   private void verifyProducer(PartitionLog log, long producer) {
     List<Written> own = written.stream().filter(batch -> batch.producer() == producer).toList();
-    ProducerEntry entry = log.producer(producer);
+    ProducerEntry entry = log.producers().find(producer);
     if (own.isEmpty() || own.getLast().marker() != null) {
       assertThat(entry != null && entry.hasOpenTransaction()).as("producer %d hangs in %s", producer, log).isFalse();
     }

@@ -40,14 +40,14 @@ public final class TransactionalLogs {
       int fetchBytes) {
     NavigableMap<Long, String> records = new TreeMap<>();
     long end = log.lastStableOffset(highWatermark);
-    for (LogSlice slice = log.read(from, fetchBytes, end); !slice.isEmpty();
-        slice = log.read(slice.nextOffset(), fetchBytes, end)) {
-      ByteBuffer bytes = log.verified(slice);
+    for (LogSlice slice = log.reader().read(from, fetchBytes, end); !slice.isEmpty();
+        slice = log.reader().read(slice.nextOffset(), fetchBytes, end)) {
+      ByteBuffer bytes = log.reader().verified(slice);
       Queue<AbortedTransaction> aborted =
           new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
       for (RecordBatch batch : RecordBatches.verified(bytes)) {
         if (batch.isTransactional() && !batch.isControl() && batch.count() > 0) {
-          aborted.addAll(log.abortedTransactionsOf(batch.lastOffset(), slice));
+          aborted.addAll(log.reader().abortedTransactionsOf(batch.lastOffset(), slice));
           break;
         }
       }
@@ -70,8 +70,8 @@ public final class TransactionalLogs {
   /** Returns the offsets of the log's transaction markers. */
   public static List<Long> markers(PartitionLog log) {
     List<Long> offsets = new ArrayList<>();
-    for (LogSlice slice = log.read(log.logStartOffset(), 1 << 20, Long.MAX_VALUE); !slice.isEmpty();
-        slice = log.read(slice.nextOffset(), 1 << 20, Long.MAX_VALUE)) {
+    for (LogSlice slice = log.reader().read(log.logStartOffset(), 1 << 20, Long.MAX_VALUE); !slice.isEmpty();
+        slice = log.reader().read(slice.nextOffset(), 1 << 20, Long.MAX_VALUE)) {
       RecordBatches.verified(slice.readFully()).stream()
           .filter(batch -> TransactionMarker.read(batch.bytes(), 0) != null)
           .forEach(batch -> offsets.add(batch.baseOffset()));

@@ -46,7 +46,7 @@ class ClosedLogTest {
     assertThat(leader.partition
         .read(new OffsetSpec.At(0), Isolation.READ_COMMITTED, 1_000, 0, 0, HeldMemory.unlimited()).join())
         .isInstanceOfSatisfying(ReadOutcome.Failed.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
-    assertNotLeader(() -> leader.partition.direct().reading(() -> leader.log.read(0, 1_000, 30)));
+    assertNotLeader(() -> leader.partition.direct().reading(() -> leader.log.reader().read(0, 1_000, 30)));
     assertThat(leader.partition.timeOfOriginal(null, 0)).isNull();
   }
 
@@ -68,7 +68,7 @@ class ClosedLogTest {
   void maintenanceIgnoresAClosedLogButNotAViolatedInvariant() {
     leader.replica.close();
     leader.log.close();
-    leader.replica.maintain("retention", () -> leader.log.removeRetired(0));
+    leader.replica.maintain("retention", () -> leader.log.deletion().removeRetired(0));
     assertThatThrownBy(() -> leader.replica.maintain("retention", () -> {
       throw new IllegalStateException("a bug");
     })).hasMessage("a bug");

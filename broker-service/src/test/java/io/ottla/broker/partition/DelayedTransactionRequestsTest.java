@@ -60,7 +60,7 @@ class DelayedTransactionRequestsTest {
     cluster.replaceDisk(3);
     cluster.elect(3);
     cluster.replicate();
-    assertThat(cluster.leader().log.producer(PRODUCER)).isNull();
+    assertThat(cluster.leader().log.producers().find(PRODUCER)).isNull();
   }
 
   private void openSecondTransaction() {
@@ -99,8 +99,8 @@ class DelayedTransactionRequestsTest {
   void aMarkerDuringTheVerificationRejectsTheBatchEvenIfTheLogHasForgottenTheMarker() {
     var late = send(0, 0, "a=1");
     var _ = write(FIRST_ABORT);
-    cluster.leader().log.expireProducers(Long.MAX_VALUE);
-    assertThat(cluster.leader().log.producer(PRODUCER)).isNull();
+    cluster.leader().log.producers().expire(Long.MAX_VALUE);
+    assertThat(cluster.leader().log.producers().find(PRODUCER)).isNull();
     verifications.getLast().complete(1L);
     assertRejected(late, ErrorCode.INVALID_TXN_STATE);
     assertStableWith();

@@ -228,7 +228,7 @@ final class GuardedCluster {
         replica.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
             from.replica.highWatermark(), from.log.logStartOffset(), diverged, trimmed, trimmed || diverged != null
                 ? ByteBuffer.allocate(0)
-                : from.log.verified(from.log.read(at.fetchOffset(), maxBytes, Long.MAX_VALUE))));
+                : from.log.reader().verified(from.log.reader().read(at.fetchOffset(), maxBytes, Long.MAX_VALUE))));
         replica.flush();
       }
     }
@@ -247,7 +247,8 @@ final class GuardedCluster {
     List<RecordBatch> batches(long from) {
       List<RecordBatch> batches = new ArrayList<>();
       for (long offset = from; offset < log.logEndOffset(); offset = batches.getLast().nextOffset()) {
-        batches.addAll(RecordBatches.verified(log.verified(log.read(offset, 1 << 20, Long.MAX_VALUE))));
+        batches
+            .addAll(RecordBatches.verified(log.reader().verified(log.reader().read(offset, 1 << 20, Long.MAX_VALUE))));
       }
       return batches;
     }

@@ -163,7 +163,7 @@ class GuardedPartitionTest {
     }
     cluster.leader().compact();
     assertThat(cluster.leader().batches(0).get(1).isControl()).isTrue();
-    assertThat(cluster.leader().log.offsetForTimestamp(NOW, 99).orElseThrow().offset()).isEqualTo(1);
+    assertThat(cluster.leader().log.reader().offsetForTimestamp(NOW, 99).orElseThrow().offset()).isEqualTo(1);
     cluster.replaceDisk(2);
     cluster.elect(2);
     assertThat(committed(send(key(0, 7, 2), ANY, "a=0", "kept=0")))
@@ -223,7 +223,7 @@ class GuardedPartitionTest {
         new FetchPosition("orders", 0, 1, 1, -1, -1, Isolation.READ_COMMITTED));
     ByteBuffer batches = ((FetchResult.Ok) fetch.read(1, HeldMemory.unlimited()).getFirst()).batches();
     assertThat(RecordBatches.verified(batches).getFirst().baseOffset()).isEqualTo(second);
-    assertThat(cluster.leader().log.skipEmpty(1, 99)).isEqualTo(second);
-    assertThat(cluster.leader().log.skipEmpty(1, second)).isEqualTo(second - 2);
+    assertThat(cluster.leader().log.reader().skipEmpty(1, 99)).isEqualTo(second);
+    assertThat(cluster.leader().log.reader().skipEmpty(1, second)).isEqualTo(second - 2);
   }
 }

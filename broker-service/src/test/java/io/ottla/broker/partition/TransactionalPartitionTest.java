@@ -79,7 +79,7 @@ class TransactionalPartitionTest {
     cluster.replicate();
     assertThat(requests).allMatch(request -> request.isDone() && request.join() instanceof AppendOutcome.Failed failed
         && failed.code() == ErrorCode.INDETERMINATE);
-    assertThat(cluster.node(1).log.abortedTransactions(0, 2)).isEmpty();
+    assertThat(cluster.node(1).log.reader().abortedTransactions(0, 2)).isEmpty();
     assertThat(latest(true)).isZero();
     assertThat(leader().beginVerification(batch(1, 0, 1, "a=2"))).isNull();
 
@@ -105,12 +105,12 @@ class TransactionalPartitionTest {
   void aTransactionWithoutItsMarkerHasAnAgeAndBlocksReadersUntilAnOperatorAbortsIt() {
     loseAMarker();
     assertThat(latest(true)).isZero();
-    assertThat(cluster.leader().log.oldestOpenTransactionMs()).isPresent();
+    assertThat(cluster.leader().log.producers().oldestOpenTransactionMs()).isPresent();
 
     var aborted = leader().abortHanging(1, (short) 0, 0, 1_000);
     cluster.replicate();
     assertThat(aborted).isCompletedWithValueMatching(AppendOutcome.Ok.class::isInstance);
-    assertThat(cluster.leader().log.oldestOpenTransactionMs()).isEmpty();
+    assertThat(cluster.leader().log.producers().oldestOpenTransactionMs()).isEmpty();
     assertCommittedEverywhere("b=1");
   }
 

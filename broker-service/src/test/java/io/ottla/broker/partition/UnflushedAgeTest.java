@@ -42,6 +42,6 @@ class UnflushedAgeTest {
   private static void append(PartitionLog log) {
     BatchBuilder batch = new BatchBuilder(64);
     batch.add(1, null, new byte[] {1}, List.of());
-    log.appendAsLeader(batch.build(), 1, 1);
+    log.appender().appendAsLeader(batch.build(), 1, 1);
   }
 }

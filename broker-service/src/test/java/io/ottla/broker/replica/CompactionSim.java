@@ -179,12 +179,13 @@ final class CompactionSim implements BrokerStates {
         .count();
     leader.role().append(1, epoch -> {
       if (write.kind() != Kind.RECORD) {
-        return log.appendMarker(
+        return log.appender().appendMarker(
             new TransactionMarker(write.producer(), (short) 0, 0, records, write.kind() == Kind.COMMIT), epoch, nowMs);
       }
       // The leader rejects the batch if it has rebuilt a wrong sequence from a compacted log.
-      return log.appendAsLeader(write.producer() == 0 ? Batches.keyed(Compression.NONE, Batches.NOW, write.record())
-          : TransactionalLogs.batch(write.producer(), 0, (int) records, write.record()), epoch, nowMs);
+      return log.appender()
+          .appendAsLeader(write.producer() == 0 ? Batches.keyed(Compression.NONE, Batches.NOW, write.record())
+              : TransactionalLogs.batch(write.producer(), 0, (int) records, write.record()), epoch, nowMs);
     });
     writes.put(new EpochOffset(leaderEpoch, history.size()), write);
     history.add(write);
@@ -311,12 +312,12 @@ final class CompactionSim implements BrokerStates {
           at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset()),
           CompactionSim.this, nowMs);
       ByteBuffer batches = decision instanceof FetchDecision.Serve(long from)
-          ? leader.log.read(from, 1 + random.nextInt(900), Long.MAX_VALUE).readFully()
+          ? leader.log.reader().read(from, 1 + random.nextInt(900), Long.MAX_VALUE).readFully()
           : ByteBuffer.allocate(0);
       FollowerStep step = follower.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(),
           at.lastFetchedEpoch(), leader.core.highWatermark(), 0,
           decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null, false, batches,
-          leader.log.removalHorizon()));
+          leader.log.deletion().removalHorizon()));
       log.flush();
       if (step == FollowerStep.RESET) {
         assertThat(isr).as("an in-sync replica is never reset").doesNotContain(this);

@@ -20,7 +20,13 @@ import org.jspecify.annotations.Nullable;
  * A log in memory that can crash: one record per batch, epochs with their starts, and a mark of what was forced. What
  * it knows of idempotent producers is the production code's business.
  */
-class FakeReplicaLog implements ReplicaLog {
+class FakeReplicaLog
+    implements
+      ReplicaLog,
+      ReplicaLog.Appender,
+      ReplicaLog.Producers,
+      ReplicaLog.Truncation,
+      ReplicaLog.Deletion {
   static final int ENTRY_BYTES = 34;
   private static final int BATCH_BYTES = 22;
 
@@ -121,6 +127,26 @@ class FakeReplicaLog implements ReplicaLog {
     start = 0;
     durable = 0;
     incarnation = newIncarnation;
+  }
+
+  @Override
+  public Appender appender() {
+    return this;
+  }
+
+  @Override
+  public Producers producers() {
+    return this;
+  }
+
+  @Override
+  public Truncation truncation() {
+    return this;
+  }
+
+  @Override
+  public Deletion deletion() {
+    return this;
   }
 
   @Override

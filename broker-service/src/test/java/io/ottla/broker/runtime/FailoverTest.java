@@ -169,7 +169,7 @@ class FailoverTest {
   }
 
   private static List<String> values(PartitionLog from) {
-    ByteBuffer all = from.read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully();
+    ByteBuffer all = from.reader().read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully();
     List<String> values = new ArrayList<>();
     for (Record record : RecordBatches.records(all, 0, Long.MAX_VALUE)) {
       values.add(new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8));
@@ -223,7 +223,7 @@ class FailoverTest {
           assertThat(values.get((int) (long) offsets.get(i))).isEqualTo(c + ":" + i);
         }
       }
-      assertThat(one.producers().entries()).isEqualTo(two.producers().entries());
+      assertThat(one.producers().states().entries()).isEqualTo(two.producers().states().entries());
       assertThat(repeated).as("batches came again").hasPositiveValue();
       assertThat(log.image().partition(topic, 0).orElseThrow().leaderEpoch())
           .isEqualTo(CLIENTS * RECORDS / RECORDS_PER_LEADERSHIP);

@@ -170,7 +170,7 @@ class FetchSessionTest {
     assertThat(partitions(fetch(0, round(3), 1))).isEmpty();
     LocalReplica replica = leader.manager.hosted().stream().filter(one -> one.id().partition() == 1).findFirst()
         .orElseThrow();
-    assertThat(replica.changeLog(committed -> replica.log().raiseLogStart(1, committed) == 1)).isTrue();
+    assertThat(replica.changeLog(committed -> replica.log().deletion().raiseLogStart(1, committed) == 1)).isTrue();
     FetchResponse answer = fetch(LONG_MS, round(4));
     assertThat(partitions(answer)).containsExactly(1);
     assertThat(answer.partitions().getFirst().logStartOffset()).isEqualTo(1);

@@ -61,7 +61,7 @@ class LogCleanerTest {
     log = leader.manager.hosted().iterator().next().log();
     log.updateConfig(LogConfigs.with(log.config(), new Compaction(0.5, 1_000, 0)));
     for (String record : List.of("a=1", "b=1", "a")) {
-      log.appendAsLeader(Batches.keyed(Compression.NONE, Batches.NOW, record), 0, Batches.NOW);
+      log.appender().appendAsLeader(Batches.keyed(Compression.NONE, Batches.NOW, record), 0, Batches.NOW);
     }
     log.segments().roll();
     fetch(3, 0L, 0).get();
@@ -138,7 +138,7 @@ class LogCleanerTest {
     LogConfig config = log.config();
     log.updateConfig(LogConfigs.with(new LogConfig(config.segmentBytes(), config.indexIntervalBytes(),
         new AppendLimits(18 << 20, AppendLimits.DEFAULT.times(), true)), new Compaction(0.5, 1_000, 0)));
-    log.appendAsLeader(Batches.keyed(Compression.ZSTD, Batches.NOW, "c=1", "c=" + "x".repeat(17 << 20)), 0,
+    log.appender().appendAsLeader(Batches.keyed(Compression.ZSTD, Batches.NOW, "c=1", "c=" + "x".repeat(17 << 20)), 0,
         Batches.NOW);
     log.segments().roll();
     fetch(5, 0L, 0).get();

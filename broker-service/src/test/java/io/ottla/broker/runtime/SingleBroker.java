@@ -169,7 +169,8 @@ public final class SingleBroker implements AutoCloseable {
 
   public List<String> values(int partition) {
     PartitionLog stored = host.store.log(new TopicIdPartition(topic().id(), partition)).orElseThrow();
-    return RecordBatches.records(stored.read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully(), 0, Long.MAX_VALUE)
+    return RecordBatches
+        .records(stored.reader().read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully(), 0, Long.MAX_VALUE)
         .stream().map(record -> new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8)).toList();
   }
 

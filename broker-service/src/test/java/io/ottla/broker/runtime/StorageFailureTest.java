@@ -381,7 +381,7 @@ class StorageFailureTest {
       hand(host);
       LocalReplica follower = host.manager.hosted().stream().filter(one -> one.id().equals(id(0))).findFirst()
           .orElseThrow();
-      follower.changeLog(highWatermark -> follower.log().raiseLogStart(1, highWatermark) == 1);
+      follower.changeLog(highWatermark -> follower.log().deletion().raiseLogStart(1, highWatermark) == 1);
       assertThat(follower.log().sizeInBytes()).isPositive();
 
       LogRetention.retain(follower, new BrokerClock(() -> 0, () -> 0, List.of()));

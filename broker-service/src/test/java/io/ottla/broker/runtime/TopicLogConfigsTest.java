@@ -112,7 +112,7 @@ class TopicLogConfigsTest {
       for (int i = 0; i < 3; i++) {
         BatchBuilder batch = new BatchBuilder(64);
         batch.add(NOW, new byte[] {1}, null, List.of());
-        log.appendAsLeader(log.config().inStoredForm(batch.build(), NOW), 1, NOW);
+        log.appender().appendAsLeader(log.config().inStoredForm(batch.build(), NOW), 1, NOW);
       }
       long end = log.logEndOffset();
       Cleaning.rollIfOverdue(log, end, NOW + 10);
@@ -120,7 +120,7 @@ class TopicLogConfigsTest {
       Cleaning.begin(log, end, TimeInterval.exactly(NOW + 10), new CleaningLimits(1 << 20, bytes -> true))
           .ifPresent(cleaning -> clean(log, cleaning));
       RetentionPlan.of(log, end, NOW + 10).apply(log, end);
-      log.removeRetired(NOW + 10);
+      log.deletion().removeRetired(NOW + 10);
       return end;
     }
   }

@@ -63,13 +63,14 @@ class AppendTimeOracleTest {
       for (int r = 0; r < 3; r++) {
         builder.add(random.nextInt(3) - 1L, ("k" + random.nextInt(900)).getBytes(UTF_8), new byte[40], List.of());
       }
-      log.appendAsLeader(log.config().inStoredForm(builder.build(i % 2 == 0 ? Compression.NONE : Compression.LZ4), NOW),
+      log.appender().appendAsLeader(
+          log.config().inStoredForm(builder.build(i % 2 == 0 ? Compression.NONE : Compression.LZ4), NOW),
           1,
           NOW + i);
     }
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < 400; i += 13) {
-        OffsetAtTimestamp found = log.offsetForTimestamp(NOW + i, Long.MAX_VALUE).orElseThrow();
+        OffsetAtTimestamp found = log.reader().offsetForTimestamp(NOW + i, Long.MAX_VALUE).orElseThrow();
         assertThat(found.offset() / 3).isEqualTo(found.timestamp() - NOW).isGreaterThanOrEqualTo(i);
       }
       Cleaning cleaning = Cleaning.begin(log, log.logEndOffset(), TimeInterval.exactly(NOW + 900),

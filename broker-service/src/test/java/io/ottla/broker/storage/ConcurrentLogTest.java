@@ -51,7 +51,7 @@ class ConcurrentLogTest {
   private static long readAll(PartitionLog log, long from) {
     long offset = from;
     while (offset < log.logEndOffset()) {
-      LogSlice slice = log.read(offset, 3_000, log.logEndOffset());
+      LogSlice slice = log.reader().read(offset, 3_000, log.logEndOffset());
       for (Record record : RecordBatches.records(slice.readFully(), offset, Long.MAX_VALUE)) {
         byte[] value = record.value();
         assertThat(value).isNotNull();
@@ -94,7 +94,7 @@ class ConcurrentLogTest {
       }));
       for (int i = 0; i < APPENDS; i++) {
         long end = log.logEndOffset();
-        log.appendAsLeader(batch(end, 1 + i % 5), 1, NOW);
+        log.appender().appendAsLeader(batch(end, 1 + i % 5), 1, NOW);
       }
       done.set(true);
       for (Future<Long> result : results) {
@@ -134,9 +134,9 @@ class ConcurrentLogTest {
       });
       for (int i = 0; i < 300; i++) {
         for (int k = 0; k < 20; k++) {
-          log.appendAsLeader(batch(log.logEndOffset(), 3), 1, NOW);
+          log.appender().appendAsLeader(batch(log.logEndOffset(), 3), 1, NOW);
         }
-        log.truncateTo(log.logEndOffset() - 3L * (i % 19));
+        log.truncation().truncateTo(log.logEndOffset() - 3L * (i % 19));
         log.startEpoch(1);
         assertThat(log.durableOffset()).isLessThanOrEqualTo(log.logEndOffset());
       }

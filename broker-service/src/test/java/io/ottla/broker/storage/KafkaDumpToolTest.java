@@ -112,7 +112,7 @@ class KafkaDumpToolTest {
     ByteBuffer built = builder.build(type);
     // A batch that compression would make larger is stored as it is.
     String codec = RecordBatches.verified(built).getFirst().compression().name().toLowerCase(Locale.ROOT);
-    log.appendAsLeader(built, log.latestEpoch(), NOW);
+    log.appender().appendAsLeader(built, log.latestEpoch(), NOW);
     batch.forEach(one -> expected.add(one.withCodec(codec)));
     builder.reset();
   }
@@ -357,7 +357,7 @@ class KafkaDumpToolTest {
     assertTheToolAgrees(4);
 
     appendSome(50, Compression.LZ4);
-    long cut = log.truncateTo(baseOffset(files(".log").get(2)) + 30);
+    long cut = log.truncation().truncateTo(baseOffset(files(".log").get(2)) + 30);
     expected.removeIf(one -> one.offset() >= cut);
     assertThat(expected).hasSize((int) cut);
     assertTheToolAgrees(3);
@@ -370,7 +370,7 @@ class KafkaDumpToolTest {
 
   @Test
   void aControlBatchIsShownAsWhatItIs() throws IOException {
-    log.appendMarker(new TransactionMarker(PRODUCER, (short) 3, 5, 1, true), 1, NOW);
+    log.appender().appendMarker(new TransactionMarker(PRODUCER, (short) 3, 5, 1, true), 1, NOW);
     store.closeCleanly(1);
     Output output = DumpTool.run(files(".log"), "--print-data-log");
     assertThat(output.batches()).singleElement().matches(batch -> batch.control() && batch.valid());

@@ -95,11 +95,11 @@ class KafkaSegmentOracleTest {
         builder.add(NOW, null, "compressible ".repeat(20).getBytes(UTF_8), List.of());
       }
       builder.producer((1L << 40) + 7, Short.MAX_VALUE, sequence);
-      log.appendAsLeader(builder.build(io.ottla.common.record.Compression.ZSTD), 1, NOW);
+      log.appender().appendAsLeader(builder.build(io.ottla.common.record.Compression.ZSTD), 1, NOW);
     }
     builder.reset();
     builder.add(NOW, null, new byte[1], List.of());
-    log.appendAsLeader(builder.build(), 1, NOW);
+    log.appender().appendAsLeader(builder.build(), 1, NOW);
     store.closeCleanly(1);
     List<String> seen = new ArrayList<>();
     try (FileRecords records = FileRecords.open(segments(".log").getFirst().toFile(), false)) {
@@ -130,7 +130,7 @@ class KafkaSegmentOracleTest {
         expected.add(record);
         epochs.add(log.latestEpoch());
       }
-      log.appendAsLeader(builder.build(), log.latestEpoch(), NOW);
+      log.appender().appendAsLeader(builder.build(), log.latestEpoch(), NOW);
     }
     store.closeCleanly(1);
 
@@ -159,7 +159,7 @@ class KafkaSegmentOracleTest {
       builder.reset();
       builder.add(NOW, null, new byte[i % 90], List.of());
       builder.add(NOW, null, new byte[10], List.of());
-      log.appendAsLeader(builder.build(), 1, NOW);
+      log.appender().appendAsLeader(builder.build(), 1, NOW);
     }
     store.closeCleanly(1);
 
@@ -190,7 +190,7 @@ class KafkaSegmentOracleTest {
         builder.add(NOW + i * 10L + random.nextInt(i % 50 == 0 ? 2_000 : 60), null, new byte[random.nextInt(200)],
             List.of());
       }
-      log.appendAsLeader(builder.build(), 1, NOW);
+      log.appender().appendAsLeader(builder.build(), 1, NOW);
     }
     for (int i = 0; i < 300; i++) {
       long timestamp = NOW + random.nextInt(6_000);
@@ -200,7 +200,7 @@ class KafkaSegmentOracleTest {
           expected = expected == null ? records.searchForTimestamp(timestamp, 0, 0, Integer.MAX_VALUE) : expected;
         }
       }
-      OffsetAtTimestamp found = log.offsetForTimestamp(timestamp, log.logEndOffset()).orElse(null);
+      OffsetAtTimestamp found = log.reader().offsetForTimestamp(timestamp, log.logEndOffset()).orElse(null);
       assertThat(found == null ? null : new FileRecords.TimestampAndOffset(found.timestamp(), found.offset(),
           Optional.of(1))).isEqualTo(expected);
     }
@@ -240,7 +240,7 @@ class KafkaSegmentOracleTest {
         builder.add(NOW + i, ("key " + random.nextInt(40)).getBytes(UTF_8), value, List.of());
       }
       ByteBuffer batch = builder.build(types[random.nextInt(5)]);
-      log.appendAsLeader(batch, 1, NOW);
+      log.appender().appendAsLeader(batch, 1, NOW);
       RecordBatches.records(batch, 0, Long.MAX_VALUE)
           .forEach(record -> newest.put(new String(Objects.requireNonNull(record.key()), UTF_8), record));
     }
@@ -288,12 +288,12 @@ class KafkaSegmentOracleTest {
             .map(header -> new RecordHeader(header.key(), header.value())).toArray(RecordHeader[]::new));
         expected.add(record);
       }
-      log.appendAsLeader(builder.build().buffer(), 5, NOW);
+      log.appender().appendAsLeader(builder.build().buffer(), 5, NOW);
     }
     List<Record> seen = new ArrayList<>();
     long offset = 0;
     while (offset < log.logEndOffset()) {
-      var slice = log.read(offset, 4_000, log.logEndOffset());
+      var slice = log.reader().read(offset, 4_000, log.logEndOffset());
       seen.addAll(RecordBatches.records(slice.readFully(), offset, Long.MAX_VALUE));
       offset = slice.nextOffset();
     }
@@ -318,18 +318,18 @@ class KafkaSegmentOracleTest {
       }
       ByteBuffer batch = builder.build().buffer();
       int size = batch.remaining();
-      assertThat(log.appendAsLeader(batch, 5, NOW).sizeInBytes()).isEqualTo(size);
+      assertThat(log.appender().appendAsLeader(batch, 5, NOW).sizeInBytes()).isEqualTo(size);
     }
     List<Record> ours = new ArrayList<>();
     long offset = 0;
     while (offset < log.logEndOffset()) {
-      var slice = log.read(offset, 4_000, log.logEndOffset());
+      var slice = log.reader().read(offset, 4_000, log.logEndOffset());
       ours.addAll(RecordBatches.records(slice.readFully(), offset, Long.MAX_VALUE));
       offset = slice.nextOffset();
     }
     for (int i = 0; i < 50; i++) {
       long timestamp = NOW + random.nextInt(10_000);
-      assertThat(log.offsetForTimestamp(timestamp, Long.MAX_VALUE).map(OffsetAtTimestamp::offset))
+      assertThat(log.reader().offsetForTimestamp(timestamp, Long.MAX_VALUE).map(OffsetAtTimestamp::offset))
           .isEqualTo(expected.stream().filter(record -> record.timestamp() >= timestamp).map(Record::offset)
               .findFirst());
     }

@@ -53,7 +53,7 @@ class LogStoreTest {
       builder.reset();
       builder.add(NOW, null, new byte[30], List.of());
       ByteBuffer batch = builder.build();
-      log.appendAsLeader(batch, log.latestEpoch(), NOW);
+      log.appender().appendAsLeader(batch, log.latestEpoch(), NOW);
     }
   }
 
@@ -243,7 +243,8 @@ class LogStoreTest {
     assertThat(again.log(SECOND)).isPresent();
     PartitionLog repaired = again.repair(FIRST);
     assertThat(repaired.logEndOffset()).as("in the first of several segments").isPositive().isLessThan(9);
-    assertThat(repaired.verified(repaired.read(0, 10_000, repaired.logEndOffset())).remaining()).isPositive();
+    assertThat(repaired.reader().verified(repaired.reader().read(0, 10_000, repaired.logEndOffset())).remaining())
+        .isPositive();
     again.closeCleanly(2);
 
     LogStore last = open();
@@ -264,7 +265,7 @@ class LogStoreTest {
     store.markCorrupt(failed, "a bad batch");
     assertThat(store.log(FIRST)).containsSame(repaired);
     assertThat(store.isCorrupt(FIRST)).isFalse();
-    assertThat(repaired.truncateTo(0)).isZero();
+    assertThat(repaired.truncation().truncateTo(0)).isZero();
     store.close();
   }
 
@@ -313,7 +314,7 @@ class LogStoreTest {
     PartitionLog log = store.log(FIRST).orElseThrow();
     log.flush();
     store.checkpointRecoveryPoints();
-    log.truncateTo(12);
+    log.truncation().truncateTo(12);
     store.close();
 
     LogStore again = open();

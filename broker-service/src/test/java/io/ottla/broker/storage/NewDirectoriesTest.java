@@ -56,7 +56,7 @@ class NewDirectoriesTest {
       PartitionLog changed = store.log(id(1)).orElseThrow();
       BatchBuilder batch = new BatchBuilder(64);
       batch.add(1, null, new byte[] {1}, List.of());
-      changed.appendAsLeader(batch.build(), 0, 1);
+      changed.appender().appendAsLeader(batch.build(), 0, 1);
       changed.flush();
       changed.startEpoch(7);
       store.delete(List.of(id(0)));

@@ -80,7 +80,7 @@ class OpenFilesTest {
   private static void append(PartitionLog log) {
     BatchBuilder batch = new BatchBuilder(200);
     batch.add(1_000, null, new byte[20], List.of());
-    log.appendAsLeader(batch.build(), 0, 1_000);
+    log.appender().appendAsLeader(batch.build(), 0, 1_000);
   }
 
   private long openSegmentFiles() throws IOException {
@@ -115,7 +115,7 @@ class OpenFilesTest {
       assertThat(openSegmentFiles()).isBetween(1L, (long) LIMIT);
       PartitionLog log = store.log(PARTITION).orElseThrow();
       for (int offset = 0; offset < segments; offset++) {
-        ByteBuffer batches = log.verified(log.read(offset, 1_000, segments));
+        ByteBuffer batches = log.reader().verified(log.reader().read(offset, 1_000, segments));
         assertThat(RecordBatches.verified(batches)).extracting(RecordBatch::nextOffset).containsExactly(offset + 1L);
       }
       assertThat(openSegmentFiles()).isBetween(1L, (long) LIMIT);

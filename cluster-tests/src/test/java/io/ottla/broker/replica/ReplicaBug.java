@@ -4,7 +4,6 @@ import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerBatch;
-import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.common.error.ErrorCode;
@@ -281,7 +280,7 @@ public enum ReplicaBug {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       if (context.log().logEndOffset() > context.highWatermark().value()) {
-        context.log().truncateTo(context.highWatermark().value());
+        context.log().truncation().truncateTo(context.highWatermark().value());
         context.log().startEpoch(view.leaderEpoch());
       }
       return new LeaderReplica(context, view, nowMs);
@@ -293,7 +292,7 @@ public enum ReplicaBug {
     @Override
     FollowerReplica follower(ReplicaContext context, PartitionView view) {
       if (context.log().logEndOffset() > context.highWatermark().value()) {
-        context.log().truncateTo(context.highWatermark().value());
+        context.log().truncation().truncateTo(context.highWatermark().value());
       }
       return new FollowerReplica(context, view);
     }
@@ -433,7 +432,7 @@ public enum ReplicaBug {
   }
 
   /** A log that is another one. */
-  private static class DelegatingLog implements ReplicaLog {
+  private static class DelegatingLog implements ReplicaLog, ReplicaLog.Appender {
     private final ReplicaLog log;
 
     DelegatingLog(ReplicaLog log) {
@@ -477,57 +476,37 @@ public enum ReplicaBug {
 
     @Override
     public @Nullable ProducerBatch duplicateOf(ByteBuffer batch) {
-      return log.duplicateOf(batch);
+      return log.appender().duplicateOf(batch);
     }
 
     @Override
     public AppendResult appendAsLeader(ByteBuffer batch, int leaderEpoch, long nowMs) {
-      return log.appendAsLeader(batch, leaderEpoch, nowMs);
+      return log.appender().appendAsLeader(batch, leaderEpoch, nowMs);
     }
 
     @Override
     public AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch) {
-      return log.appendAsFollower(batches, leaderEpoch);
+      return log.appender().appendAsFollower(batches, leaderEpoch);
     }
 
     @Override
-    public long truncateTo(long offset) {
-      return log.truncateTo(offset);
+    public Appender appender() {
+      return this;
     }
 
     @Override
-    public long raiseLogStart(long offset, long highWatermark) {
-      return log.raiseLogStart(offset, highWatermark);
+    public Producers producers() {
+      return log.producers();
     }
 
     @Override
-    public ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page) {
-      return log.stageProducers(cursor, page);
+    public Truncation truncation() {
+      return log.truncation();
     }
 
     @Override
-    public void resetWithStagedProducers(long offset) {
-      log.resetWithStagedProducers(offset);
-    }
-
-    @Override
-    public void resetTo(long offset) {
-      log.resetTo(offset);
-    }
-
-    @Override
-    public long removalHorizon() {
-      return log.removalHorizon();
-    }
-
-    @Override
-    public void setRemovalHorizon(long offset) {
-      log.setRemovalHorizon(offset);
-    }
-
-    @Override
-    public boolean advanceRemovalHorizon(long offset) {
-      return log.advanceRemovalHorizon(offset);
+    public Deletion deletion() {
+      return log.deletion();
     }
   }
 }

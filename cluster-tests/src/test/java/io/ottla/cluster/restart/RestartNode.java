@@ -216,7 +216,7 @@ final class RestartNode {
       case FetchDecision.Serve(long from) -> {
         PartitionLog source = leading.log();
         ByteBuffer batches = from < source.logEndOffset()
-            ? source.verified(source.read(from, 1 << 20, source.logEndOffset()))
+            ? source.reader().verified(source.reader().read(from, 1 << 20, source.logEndOffset()))
             : ByteBuffer.allocate(0);
         follower.onFetchResponse(answer(at, leading, null, batches));
         log().flush();

@@ -296,7 +296,7 @@ final class RestartWorld implements BrokerStates {
     if (offset < log.logStartOffset() || offset >= log.logEndOffset()) {
       return 0;
     }
-    ByteBuffer batch = log.verified(log.read(offset, 1, log.logEndOffset()));
+    ByteBuffer batch = log.reader().verified(log.reader().read(offset, 1, log.logEndOffset()));
     // One record in each batch: its value comes last, but for the count of headers.
     return batch.getLong(batch.limit() - 1 - Long.BYTES);
   }

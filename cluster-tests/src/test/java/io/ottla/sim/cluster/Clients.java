@@ -277,7 +277,7 @@ final class Clients extends SimProcess {
     for (SteppedBroker.Hosted one : replicas.hosted()) {
       long end = one.id().equals(id) && one.replica().leader() != null ? cluster.production().readableEnd(one) : -1;
       if (end > offset && offset >= one.log().logStartOffset()) {
-        return new ReadOutcome.Ok(offset, one.log().verified(one.log().read(offset, 2_000, end)), end,
+        return new ReadOutcome.Ok(offset, one.log().reader().verified(one.log().reader().read(offset, 2_000, end)), end,
             one.log().logStartOffset(), 0);
       }
     }

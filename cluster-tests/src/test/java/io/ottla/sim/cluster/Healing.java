@@ -130,7 +130,7 @@ final class Healing {
         throw history.violation("I33", "broker " + replica + " does not end at T=" + history.end());
       }
       history.compare(one.log(), 0, history.end(), "broker " + replica, "I34");
-      long own = one.log().digest(start, history.end());
+      long own = one.log().reader().digest(start, history.end());
       if (digest != null && digest != own) {
         throw history.violation("I33", "broker " + replica + " has other bytes than the others");
       }

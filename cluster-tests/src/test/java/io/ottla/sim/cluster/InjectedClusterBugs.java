@@ -61,7 +61,7 @@ final class InjectedClusterBugs {
       @Override
       void retain(SteppedBroker replicas) {
         replicas.hosted().stream().filter(one -> one.replica().leader() != null)
-            .forEach(one -> one.log().raiseLogStart(one.log().logEndOffset(), one.log().logEndOffset()));
+            .forEach(one -> one.log().deletion().raiseLogStart(one.log().logEndOffset(), one.log().logEndOffset()));
       }
     }), Named.of("RETENTION_TRUSTS_THE_WALL_CLOCK", new Production() {
       @Override

@@ -107,7 +107,7 @@ final class PartitionHistory {
   private void compareOrAdd(PartitionLog log, long from, long to, String who, String invariant) {
     long offset = from;
     while (offset < to) {
-      LogSlice slice = log.read(offset, 1 << 16, Long.MAX_VALUE);
+      LogSlice slice = log.reader().read(offset, 1 << 16, Long.MAX_VALUE);
       if (slice.isEmpty()) {
         throw violation(invariant, who + " has nothing at " + offset + " of " + to);
       }

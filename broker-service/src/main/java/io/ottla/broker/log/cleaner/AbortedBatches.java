@@ -40,7 +40,7 @@ final class AbortedBatches {
   }
 
   private void load(long offset) {
-    List<AbortedTransaction> found = log.abortedTransactions(offset, offset + WINDOW_OFFSETS);
+    List<AbortedTransaction> found = log.reader().abortedTransactions(offset, offset + WINDOW_OFFSETS);
     from = offset;
     to = offset + WINDOW_OFFSETS;
     window.clear();

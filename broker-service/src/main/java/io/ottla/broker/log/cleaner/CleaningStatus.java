@@ -67,7 +67,7 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
     }
     PendingRemovals pending = log.cleaned().pending();
     boolean expired = pending.expiryOffset() >= 0 && pending.expiryMs() <= nowMs;
-    boolean awaitsReplicas = expired && pending.expiryOffset() >= log.removalHorizon();
+    boolean awaitsReplicas = expired && pending.expiryOffset() >= log.deletion().removalHorizon();
     double ratio = scope.dirtyRatio();
     boolean due = (ratio > 0 && ratio >= compaction.minDirtyRatio())
         || (scope.endIndex() > 0 && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending)
@@ -82,7 +82,7 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
 
   private static boolean hasExpiredOwner(PartitionLog log, PendingRemovals pending) {
     WriteGuard guard = pending.guard();
-    return (pending.producerId() >= 0 && log.producer(pending.producerId()) == null)
+    return (pending.producerId() >= 0 && log.producers().find(pending.producerId()) == null)
         || (guard != null && !log.guards().holds(guard, pending.guardOffset()));
   }
 

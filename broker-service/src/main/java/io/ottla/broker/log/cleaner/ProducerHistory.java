@@ -56,7 +56,7 @@ final class ProducerHistory {
 
   private @Nullable ProducerEntry unlessFollowed(RecordBatch batch, SequencedMap<Long, Long> recent) {
     boolean followed = batch.producerId() < 0 || recent.getOrDefault(batch.producerId(), -1L) > batch.lastOffset();
-    return followed ? null : log.producer(batch.producerId());
+    return followed ? null : log.producers().find(batch.producerId());
   }
 
   private boolean hasLaterMarker(ProducerEntry entry, RecordBatch batch) {

@@ -49,7 +49,7 @@ final class RecordFilter {
     this.memory = limits.records();
     this.removesMarkers = limits.removesMarkers();
     this.logStartOffset = scope.view().logStartOffset();
-    this.removalHorizon = log.removalHorizon();
+    this.removalHorizon = log.deletion().removalHorizon();
     this.now = now;
     this.endOffset = scope.firstDirtyOffset();
   }

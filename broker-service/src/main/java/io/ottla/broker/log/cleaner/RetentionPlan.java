@@ -40,9 +40,9 @@ public record RetentionPlan(long startOffset, boolean rolled) {
       return log.logStartOffset();
     }
     // Write the log start checkpoint first. On a full disk, that releases the reserved space, which the roll needs.
-    long start = log.raiseLogStart(startOffset, highWatermark);
+    long start = log.deletion().raiseLogStart(startOffset, highWatermark);
     if (rolled) {
-      log.dropDeletedRecords();
+      log.deletion().dropDeletedRecords();
     }
     return start;
   }

@@ -59,7 +59,7 @@ public final class AbortIndex {
     }
   }
 
-  /** Implements {@code PartitionLog.abortedTransactions}. */
+  /** Implements {@code LogReader.abortedTransactions}. */
   public List<AbortedTransaction> overlapping(long from, long to) throws IOException {
     while (true) {
       View seen = view;

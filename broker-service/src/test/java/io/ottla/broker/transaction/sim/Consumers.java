@@ -92,7 +92,7 @@ final class Consumers {
     } else if (world.has(Bug.STABLE_OFFSET_IS_CACHED)) {
       long last = replica.log.logEndOffset() - 1;
       boolean endsInMarker = last >= replica.log.logStartOffset()
-          && BatchFormat.isControl(replica.log.read(last, 1, Long.MAX_VALUE).readFully(), 0);
+          && BatchFormat.isControl(replica.log.reader().read(last, 1, Long.MAX_VALUE).readFully(), 0);
       return cache.merge(replica, stable, (cached, current) -> endsInMarker ? cached : current);
     }
     return null;

@@ -134,7 +134,7 @@ final class DataLeaders {
   /** Returns a guard that lets the batch open the transaction after the producer's last marker. */
   private @Nullable VerificationGuard ignoringMarkers(SimBatch batch, SimReplica replica) {
     VerificationGuard guard = replica.partition.direct().beginVerification(bytes(batch, replica));
-    ProducerEntry known = replica.log.producer(batch.transaction.producer.id());
+    ProducerEntry known = replica.log.producers().find(batch.transaction.producer.id());
     return guard == null ? null : guard.verified(known == null ? 1 : known.serial() + 1);
   }
 
@@ -161,9 +161,10 @@ final class DataLeaders {
   private ByteBuffer bytes(SimBatch batch, SimReplica replica) {
     batch.forgottenBelow = Math.max(batch.forgottenBelow, replica.forgottenBelow(batch.transaction.plain));
     ByteBuffer bytes = batch.bytes(batch.sequence, world.now().epochMs());
-    ProducerBatch original = world.has(Bug.PRODUCER_STATE_NOT_FROM_THE_LOG) ? replica.log.duplicateOf(bytes) : null;
+    ProducerBatch original =
+        world.has(Bug.PRODUCER_STATE_NOT_FROM_THE_LOG) ? replica.log.appender().duplicateOf(bytes) : null;
     if (original != null && replica.log.epochOf(original.firstOffset()) < replica.log.latestEpoch()) {
-      ProducerEntry entry = Objects.requireNonNull(replica.log.producer(batch.transaction.producer.id()));
+      ProducerEntry entry = Objects.requireNonNull(replica.log.producers().find(batch.transaction.producer.id()));
       return batch.bytes(entry.last().lastSequence() + 1, world.now().epochMs());
     }
     return bytes;

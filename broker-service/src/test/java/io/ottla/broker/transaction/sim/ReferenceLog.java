@@ -67,7 +67,8 @@ final class ReferenceLog {
     long highWatermark = leader.local.highWatermark();
     while (entries.size() < highWatermark) {
       List<RecordBatch> batches =
-          RecordBatches.verified(leader.log.verified(leader.log.read(entries.size(), 1 << 20, highWatermark)));
+          RecordBatches
+              .verified(leader.log.reader().verified(leader.log.reader().read(entries.size(), 1 << 20, highWatermark)));
       batches.forEach(this::add);
       if (batches.getLast().nextOffset() != entries.size()) {
         throw new IllegalStateException(name + " has lost records before they were committed");

@@ -212,9 +212,9 @@ final class SimPartition {
   void deleteBefore(long offset) {
     SimReplica leader = leader();
     leader.local.changeLog(highWatermark -> {
-      long start = leader.log.raiseLogStart(Math.min(offset, highWatermark), highWatermark);
+      long start = leader.log.deletion().raiseLogStart(Math.min(offset, highWatermark), highWatermark);
       world.trace(() -> name + " starts at " + start);
-      leader.log.dropDeletedRecords();
+      leader.log.deletion().dropDeletedRecords();
       return true;
     });
     wake();

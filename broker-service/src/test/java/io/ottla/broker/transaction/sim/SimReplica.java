@@ -172,7 +172,7 @@ final class SimReplica implements BrokerStates {
       if (cursor != null) {
         if (leader.validateFetch(fetch, this) == null) {
           expiredAt = Math.max(expiredAt, Math.min(source.expiredAt, cursor.startOffset()));
-          receive(source, at, null, false, source.log.producerPage(cursor, source.local.highWatermark(), maxBytes));
+          receive(source, at, null, false, source.log.producers().page(cursor, source.local.highWatermark(), maxBytes));
         }
         return;
       }
@@ -183,7 +183,7 @@ final class SimReplica implements BrokerStates {
         return;
       }
       ByteBuffer batches = decision instanceof FetchDecision.Serve(long from) && from < source.log.logEndOffset()
-          ? source.log.verified(source.log.read(from, maxBytes, Long.MAX_VALUE))
+          ? source.log.reader().verified(source.log.reader().read(from, maxBytes, Long.MAX_VALUE))
           : ByteBuffer.allocate(0);
       if (batches.hasRemaining()) {
         // Compaction removes the last batches of the producers that have expired at the source.
@@ -197,7 +197,7 @@ final class SimReplica implements BrokerStates {
       ByteBuffer payload) {
     local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
         source.local.highWatermark(), source.log.logStartOffset(), diverged, trimmed, payload,
-        source.log.removalHorizon(), true, at.producers()));
+        source.log.deletion().removalHorizon(), true, at.producers()));
   }
 
   /** Compacts the log if its settings allow that. A leader waits only briefly for a replica outside the ISR. */
@@ -215,20 +215,20 @@ final class SimReplica implements BrokerStates {
   /** Evicts all producers without an open transaction from memory. */
   void evictProducers() {
     world.trace(() -> log + " of broker " + broker + " evicts its producers");
-    log.evictProducers(Long.MAX_VALUE);
+    log.producers().evict(Long.MAX_VALUE);
   }
 
   /** Forgets all producers without an open transaction, including their markers. */
   void expireProducers() {
     world.trace(() -> log + " of broker " + broker + " expires its producers");
-    log.expireProducers(Long.MAX_VALUE);
+    log.producers().expire(Long.MAX_VALUE);
     expiredAt = Math.max(expiredAt, log.logEndOffset());
   }
 
   void checkpoint() {
     store.checkpointHighWatermarks(Map.of(log.id(), local.highWatermark()));
     store.checkpointRecoveryPoints();
-    log.removeRetired(world.nowMs());
+    log.deletion().removeRetired(world.nowMs());
   }
 
   @Override

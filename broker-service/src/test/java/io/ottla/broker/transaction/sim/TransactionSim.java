@@ -59,7 +59,8 @@ final class TransactionSim {
   long removedMarkers() {
     PartitionLog log = cluster.leaders.partitions().get(2).leader().log;
     return cluster.history.log(2).entries().stream().filter(entry -> entry.status == ReferenceLog.Status.MARKER)
-        .filter(entry -> TransactionMarker.read(log.verified(log.read(entry.offset, 1, Long.MAX_VALUE)), 0) == null)
+        .filter(entry -> TransactionMarker
+            .read(log.reader().verified(log.reader().read(entry.offset, 1, Long.MAX_VALUE)), 0) == null)
         .count();
   }
 

@@ -95,7 +95,7 @@ class LargeRecordsTest {
     configure(Expansion.USUAL_BYTES / 16, null);
     produce(batch(Compression.NONE, "a", "2"));
     produce(batch(Compression.NONE, "c", "3"));
-    assertThat(broker.log("t").offsetForTimestamp(TestBroker.NOW + 1, 4).orElseThrow().offset()).isOne();
+    assertThat(broker.log("t").reader().offsetForTimestamp(TestBroker.NOW + 1, 4).orElseThrow().offset()).isOne();
     broker.compact("t");
     assertThat(broker.values("t")).map(String::length).startsWith(LARGE.length());
   }

@@ -76,7 +76,7 @@ class ProduceApisTest {
   }
 
   private ByteBuffer stored() {
-    return broker.log("t").verified(broker.log("t").read(0, 1, Long.MAX_VALUE));
+    return broker.log("t").reader().verified(broker.log("t").reader().read(0, 1, Long.MAX_VALUE));
   }
 
   @Test

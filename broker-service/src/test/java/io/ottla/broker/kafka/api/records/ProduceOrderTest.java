@@ -49,7 +49,7 @@ class ProduceOrderTest {
   }
 
   private void evictProducer(String topic) {
-    broker.log(topic).evictProducers(Long.MAX_VALUE);
+    broker.log(topic).producers().evict(Long.MAX_VALUE);
   }
 
   @Test
@@ -142,7 +142,7 @@ class ProduceOrderTest {
   void aProducerContinuesAfterItsStateHasExpired() {
     broker.create("t", 1);
     send(0);
-    broker.log("t").expireProducers(Long.MAX_VALUE);
+    broker.log("t").producers().expire(Long.MAX_VALUE);
     assertThat(send(1, 1)).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE);
     assertThat(written("t")).containsExactly("0", "1");
   }
@@ -153,7 +153,7 @@ class ProduceOrderTest {
     assertThat(send(0)).containsOnly(NONE);
     evictProducer("t");
     long end = broker.log("t").logEndOffset();
-    broker.log("t").raiseLogStart(end, end);
+    broker.log("t").deletion().raiseLogStart(end, end);
     assertThat(client.produce("t", batch(0)).baseOffset()).isZero();
     assertThat(client.produce("t", batch(1)).baseOffset()).isEqualTo(end);
   }

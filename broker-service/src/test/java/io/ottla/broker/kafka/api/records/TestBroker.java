@@ -262,7 +262,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   /** Returns the values in partition 0, whether or not they are committed. */
   List<String> values(String topic) {
     PartitionLog log = log(topic);
-    return RecordBatches.records(log.verified(log.read(0, Integer.MAX_VALUE, Long.MAX_VALUE)), 0, Long.MAX_VALUE)
+    return RecordBatches
+        .records(log.reader().verified(log.reader().read(0, Integer.MAX_VALUE, Long.MAX_VALUE)), 0, Long.MAX_VALUE)
         .stream()
         .map(one -> new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)).toList();
   }

@@ -295,7 +295,7 @@ class TransactionalProduceTest {
     coordinator.failure = null;
     assertThat(abort(0, false)).isEqualTo(Errors.NONE);
     assertThat(openOffset()).isEqualTo(-1);
-    assertThat(broker.log("t").abortedTransactions(0, 2)).hasSize(1);
+    assertThat(broker.log("t").reader().abortedTransactions(0, 2)).hasSize(1);
     assertThat(abort(0, false)).isEqualTo(Errors.INVALID_TXN_STATE);
   }
 

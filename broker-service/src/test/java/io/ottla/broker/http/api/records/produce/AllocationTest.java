@@ -167,9 +167,9 @@ class AllocationTest {
       PartitionLog log = store.create(new PartitionMetadata(id, "t", new UUID(2, 2)));
       log.startEpoch(1);
       ByteBuffer batch = batch();
-      expect(6, "append", () -> log.appendAsLeader(batch, 1, NOW));
-      expect(170, "read", () -> log.verified(log.read(0, 1, RECORDS)));
-      ByteBuffer stored = log.verified(log.read(0, 1, RECORDS));
+      expect(6, "append", () -> log.appender().appendAsLeader(batch, 1, NOW));
+      expect(170, "read", () -> log.reader().verified(log.reader().read(0, 1, RECORDS)));
+      ByteBuffer stored = log.reader().verified(log.reader().read(0, 1, RECORDS));
       expect(209, "take out", () -> RecordBatches.records(stored, 0, RECORDS));
       expect(230, "pack", () -> {
         PackedRecords.Builder page = new PackedRecords.Builder();
