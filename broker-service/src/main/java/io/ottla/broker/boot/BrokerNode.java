@@ -3,9 +3,11 @@ package io.ottla.broker.boot;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
 import io.ottla.broker.catalog.MetadataListener;
+import io.ottla.broker.coordinator.HostedStateTopic;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.group.GroupCoordinatorService;
+import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.MemberOwner;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.heap.HeapLedger;
@@ -55,6 +57,7 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.AppendLimits;
@@ -123,7 +126,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private volatile List<LogDir> logDirs = List.of();
   private volatile @Nullable ReplicaManager replicas;
   private final GroupMemory groupMemory;
-  private volatile @Nullable GroupCoordinatorService groups;
+  private volatile @Nullable GroupCoordinators groups;
   private volatile TransactionVerifier verifier =
       _ -> CompletableFuture.failedFuture(ErrorCode.NOT_COORDINATOR.exception("This broker is starting."));
   private volatile @Nullable BrokerClock brokerClock;
@@ -225,10 +228,11 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
           peers.eventLoop(), transactions, config.cleaner(), heap.account(HeapShare.COMPACTION)));
       replicas = manager;
       manager.start();
-      GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
+      HostedStateTopic offsets = new HostedStateTopic(InternalTopic.OFFSETS, view(), manager::leadership);
+      GroupCoordinators coordinators = new GroupCoordinators(offsets, Scheduler.THREADS,
           this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory, transactions);
       groups = coordinators;
-      coordinators.start();
+      offsets.drive(coordinators.runtime());
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
           new ForwardedAuthorizer(aclEnforcer, view()), peers)
           .addTo(server, routes -> otherRoutes.forEach(add -> add.accept(routes)));
@@ -386,7 +390,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   }
 
   /** Returns this broker's group coordinators, or null before the broker has started. */
-  public @Nullable GroupCoordinatorService groups() {
+  public @Nullable GroupCoordinators groups() {
     return groups;
   }
 
@@ -438,7 +442,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   @Override
   public BrokerActivity activity() {
     ReplicaManager manager = replicas;
-    GroupCoordinatorService coordinators = groups;
+    GroupCoordinators coordinators = groups;
     BrokerClock time = brokerClock;
     if (manager == null || coordinators == null || time == null) {
       return BrokerActivity.NONE;
@@ -514,7 +518,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     if (following != null) {
       following.close();
     }
-    GroupCoordinatorService coordinators = groups;
+    GroupCoordinators coordinators = groups;
     if (coordinators != null) {
       coordinators.close();
     }

@@ -3,7 +3,7 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AppliedEverywhere;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.group.GroupCoordinatorService;
+import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.GroupMemoryMetrics;
 import io.ottla.broker.group.GroupMetrics;
 import io.ottla.broker.heap.HeapLedger;
@@ -176,7 +176,7 @@ public class BrokerWiring {
   @Bean(initMethod = "start")
   GroupMetrics groupMetrics(MeterRegistry registry, BrokerView view, BrokerNode node, ClusterRecordGateway records) {
     return new GroupMetrics(registry, view,
-        () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::forMonitoring).orElse(null), records);
+        () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::forMonitoring).orElse(null), records);
   }
 
   @Bean
@@ -187,7 +187,7 @@ public class BrokerWiring {
   @Bean
   GroupMemoryMetrics groupMemoryMetrics(MeterRegistry registry, BrokerNode node) {
     GroupMemoryMetrics metrics = new GroupMemoryMetrics(node.groupMemory(),
-        () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::unloadedPartitions).orElse(0));
+        () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::unloadedPartitions).orElse(0));
     metrics.bindTo(registry);
     return metrics;
   }

@@ -2,7 +2,7 @@ package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.group.GroupCoordinatorService;
+import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.TransactionEndpoints;
@@ -78,7 +78,7 @@ class TransactionWiring {
   PendingOffsetResolver pendingOffsetResolver(BrokerNode node, BrokerView view, TransactionGateway transactions,
       GatewayFactory gateways) {
     return new PendingOffsetResolver(
-        () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::overdueTransactions).orElse(List.of()),
+        () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::overdueTransactions).orElse(List.of()),
         view, transactions, gateways.groups(List.of(), () -> true));
   }
 

@@ -149,7 +149,7 @@ public final class CoordinatorRuntime<C extends Coordinator> implements AutoClos
     if (slot == null) {
       return false;
     }
-    slot.load(() -> !closed && fits.getAsBoolean(), feature.eventPrefix(), topic.name(), clock);
+    slot.load(() -> !closed && fits.getAsBoolean(), feature, topic.name(), clock);
     if (closed) {
       slot.close();
     } else {

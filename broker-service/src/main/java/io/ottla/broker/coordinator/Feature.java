@@ -1,5 +1,7 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.common.id.TopicIdPartition;
+
 /**
  * What a feature supplies to its {@link CoordinatorRuntime}. Implementations are thread-safe.
  *
@@ -27,5 +29,10 @@ public interface Feature<C extends Coordinator> {
   /** Returns the start of the names of the log events {@code …_loaded} and {@code …_not_loaded}. */
   default String eventPrefix() {
     return "coordinator";
+  }
+
+  /** Returns the value of the field {@code partition} in these log events. */
+  default String logName(TopicIdPartition partition) {
+    return Integer.toString(partition.partition());
   }
 }

@@ -45,8 +45,9 @@ final class PartitionSlot<C extends Coordinator> {
   }
 
   /** Replays the log, and aborts as soon as the state does not fit into memory. Blocks. */
-  void load(BooleanSupplier fits, String eventPrefix, String topic, LongSupplier clock) {
-    String where = "topic=" + topic + " partition=" + partition.id().partition() + " epoch=" + epoch();
+  void load(BooleanSupplier fits, Feature<C> feature, String topic, LongSupplier clock) {
+    String eventPrefix = feature.eventPrefix();
+    String where = "topic=" + topic + " partition=" + feature.logName(partition.id()) + " epoch=" + epoch();
     int[] records = {0};
     try {
       partition.replay(record -> {

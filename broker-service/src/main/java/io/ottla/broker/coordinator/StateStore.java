@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -143,6 +144,16 @@ public final class StateStore<M extends StateMachine> {
       operation.accept(state, now);
       return true;
     });
+  }
+
+  /** Applies stored state during the load. An exception reaches the caller unchanged, so that the load fails. */
+  public void replay(Consumer<M> step) {
+    lock.lock();
+    try {
+      step.accept(machine);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Attempts the waiting requests that are due or cancelled. */

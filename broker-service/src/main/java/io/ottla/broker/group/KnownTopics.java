@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
-import io.ottla.broker.group.GroupCoordinatorService.ReadAuthorizer;
+import io.ottla.broker.group.GroupCoordinators.ReadAuthorizer;
+import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.MemberSettings;
 import io.ottla.broker.group.core.Topics;
 import io.ottla.common.metadata.ConfigResource;
@@ -37,6 +38,12 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
         && delta.changedPartitions().keySet().stream()
             .allMatch(id -> delta.before().partition(id.topicId(), id.partition()).isPresent());
     return new KnownTopics(delta.image(), same ? topics : new ImageTopics(delta.image(), authorizer), authorizer);
+  }
+
+  void applyTo(GroupCoordinator groups) {
+    groups.updateLevel(image.level());
+    groups.updateTopics(topics, image.index());
+    groups.updateBrokers(this::isInService);
   }
 
   /** Returns whether the broker with this epoch still serves clients; true if the epoch is newer than the image. */

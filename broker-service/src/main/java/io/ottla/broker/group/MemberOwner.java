@@ -1,6 +1,6 @@
 package io.ottla.broker.group;
 
-import io.ottla.broker.group.GroupCoordinatorService.ReadAuthorizer;
+import io.ottla.broker.group.GroupCoordinators.ReadAuthorizer;
 import io.ottla.broker.group.core.MemberSettings;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;

@@ -21,6 +21,7 @@ public final class FakeLeadership implements Leadership {
   public boolean hold;
   public boolean over;
   public boolean certain = true;
+  public Runnable beforeReplay = () -> {};
 
   public FakeLeadership(int epoch, List<Record> log) {
     this(epoch, new ArrayList<>(log), log.size());
@@ -68,6 +69,7 @@ public final class FakeLeadership implements Leadership {
 
   @Override
   public void replay(Consumer<Record> reader) {
+    beforeReplay.run();
     log.subList(0, (int) start).forEach(reader);
   }
 

@@ -1,13 +1,15 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.coordinator.FakeLeadership;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.group.GroupCoordinatorService.ReadAuthorizer;
+import io.ottla.broker.group.GroupCoordinators.ReadAuthorizer;
+import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupSettings;
-import io.ottla.common.error.ErrorCode;
+import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
@@ -20,12 +22,17 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** One coordinator for all groups, without a cluster around it. */
 public final class FakeGroups implements GroupGateway {
+  private static final long TICK_MS = 25;
+
   private final AtomicLong skippedMs = new AtomicLong();
   private volatile KnownTopics known;
   private volatile TransactionVerifier verifier = _ -> CompletableFuture.completedFuture(1L);
-  private final CoordinatorShard shard = new CoordinatorShard(new FakeLeadership(1, List.of()), GroupSettings.DEFAULT,
-      () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), new LongAdder(),
-      GroupMemory.unlimited().open(), this::verify);
+  private final GroupShard shard = new GroupShard(FakeOffsetsTopic.only(new FakeLeadership(1, List.of())),
+      new GroupServices(Scheduler.THREADS,
+          () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), this::known,
+          this::verify, new LongAdder()),
+      GroupMemory.unlimited().open(),
+      log -> new GroupCoordinator(0, log, GroupSettings.DEFAULT, GroupMemory.unlimited().open()));
 
   /** With the topics of an image, which all may read. */
   public FakeGroups(MetadataImage image) {
@@ -35,7 +42,11 @@ public final class FakeGroups implements GroupGateway {
   /** With the topics of an image. */
   public FakeGroups(MetadataImage image, ReadAuthorizer rights) {
     known = KnownTopics.none(rights).after(MetadataDelta.between(MetadataImage.EMPTY, image));
-    shard.load(() -> true);
+    shard.open();
+  }
+
+  private KnownTopics known() {
+    return known;
   }
 
   /** Replaces the default verifier, which gives every transaction the serial number 1. */
@@ -50,13 +61,13 @@ public final class FakeGroups implements GroupGateway {
   /** Advances the coordinator's monotonic clock and runs its timer. */
   public void skip(long ms) {
     skippedMs.addAndGet(ms);
-    shard.update(known, true);
+    shard.update(true);
   }
 
   /** The metadata have changed. */
   public void learn(MetadataDelta delta) {
     known = known.after(delta);
-    shard.update(known, false);
+    shard.update(false);
   }
 
   @Override
@@ -74,8 +85,9 @@ public final class FakeGroups implements GroupGateway {
   /** Until something has changed in the group, or the call is told how things are. */
   private <A> A await(CompletableFuture<A> answer, long maxWaitMs) {
     answer.copy().orTimeout(maxWaitMs, TimeUnit.MILLISECONDS).handle((_, _) -> true).join();
-    if (!answer.isDone()) {
-      shard.update(known, true);
+    while (!answer.isDone()) { // only a tick ends a wait, also the wait for the confirmation of a poll
+      shard.update(true);
+      Futures.await(answer, TICK_MS);
     }
     return answer.join();
   }
@@ -91,13 +103,7 @@ public final class FakeGroups implements GroupGateway {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each call is answered with the type that it declares
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
-    try {
-      return (CompletableFuture<A>) shard.call(call, known);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new OttlaException(ErrorCode.NOT_COORDINATOR, "stopping");
-    }
+    return shard.call(call);
   }
 }

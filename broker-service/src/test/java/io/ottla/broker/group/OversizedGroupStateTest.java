@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.coordinator.FakeLeadership;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.group.GroupCoordinatorService.ReadAuthorizer;
+import io.ottla.broker.group.GroupCoordinators.ReadAuthorizer;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupMemory.Kind;
 import io.ottla.broker.group.core.MemberSettings;
@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A broker takes over far more group state than its memory allows. Partitions load on the test's thread. */
@@ -44,27 +43,28 @@ class OversizedGroupStateTest {
   private int loads;
   private GroupMemory memory = GroupMemory.unlimited();
   private ReadAuthorizer rights = (_, _, _) -> true;
-  private GroupCoordinatorService service = start();
+  private GroupCoordinators service = start();
 
   /** Like a real partition, a leadership that is asked for again starts at the current end of the log. */
-  private @Nullable FakeLeadership leadership(int partition) {
-    return partition < led ? logs.computeIfAbsent(partition, _ -> new FakeLeadership(1, List.of())).atEnd() : null;
+  private FakeLeadership leadership(int partition) {
+    FakeLeadership atEnd = logs.computeIfAbsent(partition, _ -> new FakeLeadership(1, List.of())).atEnd();
+    atEnd.beforeReplay = () -> loads++;
+    return atEnd;
   }
 
-  private GroupCoordinatorService start() {
+  private GroupCoordinators start() {
     MetadataLog log = MetadataLog.withBrokers(1);
     log.create("orders", 1, 1);
     log.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID,
         log.create("offsets", PARTITIONS, 1).toString()));
-    GroupCoordinatorService started = new GroupCoordinatorService(id -> leadership(id.partition()),
-        () -> new Now(++nowMs, nowMs), rights, memory, _ -> CompletableFuture.completedFuture(1L), load -> {
-          loads++;
-          load.run();
+    GroupCoordinators started = new GroupCoordinators(
+        new FakeOffsetsTopic(PARTITIONS, partition -> partition < led, this::leadership), (_, task) -> {
+          task.run();
           assertThat(memory.canKeepLoaded(-LIMIT)).as("at most one partition above the ceiling").isTrue();
-        }, Runnable::run);
+        }, () -> new Now(++nowMs, nowMs), rights, memory, _ -> CompletableFuture.completedFuture(1L));
     started.onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
     for (int i = 0; i < 2 * PARTITIONS; i++) {
-      started.reconcile();
+      started.runtime().round();
     }
     return started;
   }
@@ -74,7 +74,7 @@ class OversizedGroupStateTest {
     CompletableFuture<A> answer = service.call(call, 0);
     if (answer.isCompletedExceptionally()
         && ((OttlaException) answer.exceptionNow()).code() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
-      service.reconcile();
+      service.runtime().round();
       answer = service.call(call, 0);
     }
     if (answer.isCompletedExceptionally()) {
@@ -109,7 +109,7 @@ class OversizedGroupStateTest {
       assertThat(call(new GroupCall.Committed(group))).isEqualTo(LARGE);
       call(new GroupCall.DeleteGroup(group));
     }
-    IntStream.range(0, PARTITIONS).forEach(_ -> service.reconcile());
+    IntStream.range(0, PARTITIONS).forEach(_ -> service.runtime().round());
     assertThat(service.unloadedPartitions()).isZero();
     assertThat(memory.used(Kind.OFFSETS)).isZero();
     call(new GroupCall.CommitForGroup("new", LARGE));
@@ -121,19 +121,19 @@ class OversizedGroupStateTest {
     int before = loads;
     for (String group : GROUPS) {
       assertThat(service.forMonitoring().call(new GroupCall.Committed(group), 0)).isDone();
-      service.reconcile();
+      service.runtime().round();
     }
-    assertThat(loads).isEqualTo(before);
+    assertThat(loads).isPositive().isEqualTo(before);
   }
 
   @Test
   void theLimitAndTheUsageFollowTheLeaderships() {
     restartWithTooMuch();
     led = PARTITIONS / 4;
-    service.reconcile();
+    service.runtime().round();
     assertThat(memory.limit()).isEqualTo(LIMIT / 4);
     led = 0;
-    service.reconcile();
+    service.runtime().round();
     assertThat(memory.used(Kind.OFFSETS)).isZero();
   }
 
@@ -145,7 +145,7 @@ class OversizedGroupStateTest {
     service = start();
     call(new GroupCall.CreateMember("g", "m", new MemberSettings(true, new TreeMap<>())));
     assertFails(new GroupCall.Subscribe("g", "m", new Subscription.Pattern(".*")), ErrorCode.INTERNAL);
-    service.reconcile();
+    service.runtime().round();
     GROUPS.forEach(group -> assertThat(call(new GroupCall.CommitForGroup(group, LARGE))).isTrue());
   }
 }

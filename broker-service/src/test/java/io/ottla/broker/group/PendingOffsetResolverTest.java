@@ -56,9 +56,9 @@ class PendingOffsetResolverTest {
       new TransactionCoordinator.Log(new LeaderStateLog(new FakeLeadership(1, List.of()), () -> 0), 0, 1, 1), List.of(),
       _ -> 2, TransactionMemory.unlimited(), 900_000, now());
   private final AtomicLong serial = new AtomicLong();
-  private final GroupCoordinatorService service = new GroupCoordinatorService(_ -> offsetsLog, this::now,
-      (_, _, _) -> true, GroupMemory.unlimited(), _ -> CompletableFuture.completedFuture(serial.get()), Runnable::run,
-      Runnable::run);
+  private final GroupCoordinators service = new GroupCoordinators(new FakeOffsetsTopic(1, _ -> offsetsLog),
+      (_, task) -> task.run(), this::now, (_, _, _) -> true, GroupMemory.unlimited(),
+      _ -> CompletableFuture.completedFuture(serial.get()));
   private final GroupGateway groups = new ClusterGroupGateway(view, () -> service, _ -> service, new NoAdministration(),
       MonotonicClock.system(), () -> true);
   private final TransactionGateway transactions = new ClusterTransactionGateway(view, new Coordinator(),
@@ -116,7 +116,7 @@ class PendingOffsetResolverTest {
   @BeforeEach
   void stageAnOffset() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, view.image()));
-    service.reconcile();
+    service.runtime().round();
     groups.call(new GroupCall.CommitForGroup(GROUP, offset(3)));
     begin(GROUP);
     groups.call(new GroupCall.StageOffsets(GROUP, null, ID, producer, offset(10), null));
@@ -134,11 +134,11 @@ class PendingOffsetResolverTest {
   /** Lets a day pass, runs the resolver, and returns whether an offset is still pending. */
   private boolean isPendingAfterResolving() {
     nowMs += 86_400_000;
-    service.reconcile();
+    service.runtime().round();
     assertThat(service.overdueTransactions()).hasSize(1);
     resolver.resolve();
     nowMs += 1_000;
-    service.reconcile();
+    service.runtime().round();
     return !service.overdueTransactions().isEmpty();
   }
 

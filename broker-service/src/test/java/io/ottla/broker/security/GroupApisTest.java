@@ -8,6 +8,8 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.coordinator.FakeLeadership;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Producer;
@@ -17,8 +19,9 @@ import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.AuthorizedGroups;
 import io.ottla.broker.group.ClusterGroupGateway;
 import io.ottla.broker.group.FakeGroups;
+import io.ottla.broker.group.FakeOffsetsTopic;
 import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.group.GroupCoordinatorService;
+import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.MemberOwner;
 import io.ottla.broker.group.core.GroupMemory;
@@ -155,7 +158,7 @@ class GroupApisTest {
 
     log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
     image = log.image();
-    GroupCoordinatorService.ReadAuthorizer readable = MemberOwner.readAuthorizer(new AclEnforcer(security, _ -> {}));
+    GroupCoordinators.ReadAuthorizer readable = MemberOwner.readAuthorizer(new AclEnforcer(security, _ -> {}));
     groups = new FakeGroups(image, (_, member, topic) -> readable.allow(securityImage(), member, topic));
 
   }
@@ -577,8 +580,9 @@ class GroupApisTest {
   @Test
   void aBrokerThatIsNotTheCoordinatorDoesNotForward() {
     brokerId = 2;
-    GroupCoordinatorService idle =
-        new GroupCoordinatorService(_ -> null, () -> new Now(1, 1), (_, _, _) -> true, GroupMemory.unlimited(),
+    GroupCoordinators idle =
+        new GroupCoordinators(new FakeOffsetsTopic(1, _ -> false, _ -> new FakeLeadership(1, List.of())),
+            Scheduler.THREADS, () -> new Now(1, 1), (_, _, _) -> true, GroupMemory.unlimited(),
             _ -> CompletableFuture.completedFuture(1L));
     groups = new ClusterGroupGateway(new FixedView(brokerId, 1, image), () -> idle, _ -> {
       throw new AssertionError("the request was forwarded");

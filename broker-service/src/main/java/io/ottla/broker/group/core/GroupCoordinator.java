@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.RecordReader.MalformedStateException;
 import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateMachine;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.GroupDescription.State;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * it unsubscribes, leaves the group, or its session expires. Kafka clients release partitions as {@link ClassicGroups}
  * and {@link ConsumerHeartbeats} describe.
  */
-public final class GroupCoordinator {
+public final class GroupCoordinator implements StateMachine {
   private final CoordinatorContext context;
   private final Ownership ownership;
   private final MemberSessions sessions;
@@ -176,13 +177,21 @@ public final class GroupCoordinator {
     return context.isServing();
   }
 
+  @Override
   public void close() {
     context.close();
   }
 
   /** Returns whether the coordinator is closed. If the broker is still the leader, it must load a new coordinator. */
+  @Override
   public boolean isClosed() {
     return context.isClosed();
+  }
+
+  /** Returns true, so that a bug fails only its own request. A write that fails halfway closes the coordinator. */
+  @Override
+  public boolean survivesFailures() {
+    return true;
   }
 
   /**

@@ -6,7 +6,7 @@ import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.FakeGroups;
 import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.group.GroupCoordinatorService.ReadAuthorizer;
+import io.ottla.broker.group.GroupCoordinators.ReadAuthorizer;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.partition.Isolation;

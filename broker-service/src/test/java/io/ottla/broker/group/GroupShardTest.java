@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.coordinator.FakeLeadership;
@@ -9,6 +10,7 @@ import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.group.GroupCall.AwaitAssignment;
 import io.ottla.broker.group.GroupCall.AwaitChange;
 import io.ottla.broker.group.GroupCall.BeginPoll;
@@ -23,6 +25,7 @@ import io.ottla.broker.group.GroupCall.Subscribe;
 import io.ottla.broker.group.core.Assignment;
 import io.ottla.broker.group.core.Assignment.Part;
 import io.ottla.broker.group.core.ClassicMessages;
+import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupSettings;
 import io.ottla.broker.group.core.KafkaGroupSettings;
@@ -38,7 +41,9 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What the coordinator's surroundings add to it: answers that wait, calls that wait, and the next leadership. */
-class CoordinatorShardTest {
+class GroupShardTest {
   private static final String GROUP = "g";
   private static final Position START = new Position(0, -1);
 
@@ -58,7 +63,7 @@ class CoordinatorShardTest {
   private TransactionVerifier verifier = _ -> CompletableFuture.completedFuture(1L);
   private long nowMs = 1_000;
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
-  private CoordinatorShard shard = begin();
+  private GroupShard shard = begin();
 
   private static KnownTopics topics() {
     MetadataLog log = MetadataLog.withBrokers(1);
@@ -66,10 +71,14 @@ class CoordinatorShardTest {
     return KnownTopics.none((_, _, _) -> true).after(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
   }
 
-  private CoordinatorShard begin() {
-    CoordinatorShard begun = new CoordinatorShard(leadership, GroupSettings.DEFAULT, () -> new Now(nowMs, nowMs),
-        rebalances, GroupMemory.unlimited().open(), call -> verifier.join(call));
-    begun.load(() -> true);
+  private GroupShard begin() {
+    GroupMemory.Account memory = GroupMemory.unlimited().open();
+    GroupShard begun = new GroupShard(FakeOffsetsTopic.only(leadership),
+        new GroupServices((_, task) -> task.run(), () -> new Now(nowMs, nowMs), () -> topics,
+            call -> verifier.join(call), rebalances),
+        memory, log -> new GroupCoordinator(leadership.start(), log, GroupSettings.DEFAULT, memory));
+    leadership.replay(record -> begun.replay(new StateRecord(Objects.requireNonNull(record.key()), record.value())));
+    begun.open();
     return begun;
   }
 
@@ -79,12 +88,11 @@ class CoordinatorShardTest {
     shard = begin();
   }
 
-  @SuppressWarnings("unchecked") // each call is answered with the type that it declares
-  private <A> CompletableFuture<A> ask(GroupCall<A> call) throws InterruptedException {
-    return (CompletableFuture<A>) shard.call(call, topics);
+  private <A> CompletableFuture<A> ask(GroupCall<A> call) {
+    return shard.call(call);
   }
 
-  private <A> A call(GroupCall<A> call) throws InterruptedException {
+  private <A> A call(GroupCall<A> call) {
     return ask(call).join();
   }
 
@@ -98,7 +106,7 @@ class CoordinatorShardTest {
         List.of(new OffsetCommit(new TopicPartition("orders", 0), new Position(offset, -1), "")));
   }
 
-  private CompletableFuture<ClassicMessages.Joined> joinClassic(String member) throws InterruptedException {
+  private CompletableFuture<ClassicMessages.Joined> joinClassic(String member) {
     ClassicMessages.Join join =
         new ClassicMessages.Join(GROUP, "", member, new MemberClient("", "", null, null), 10_000,
             60_000, "connect", List.of(new ClassicMessages.Protocol("p", Opaque.EMPTY)), false, false);
@@ -107,32 +115,32 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aWaitingJoinIsAnsweredOnlyWhenItsGenerationIsCommitted() throws InterruptedException {
+  void aWaitingJoinIsAnsweredOnlyWhenItsGenerationIsCommitted() {
     CompletableFuture<ClassicMessages.Joined> joined = joinClassic("a");
-    shard.update(topics, false);
+    shard.update(false);
     assertThat(joined).isNotDone();
 
     leadership.hold = true;
     nowMs += 3_000;
-    shard.update(topics, false);
+    shard.update(false);
     assertThat(joined).isNotDone();
     leadership.release();
     assertThat(joined).isCompletedWithValueMatching(one -> one.generation() == 1);
   }
 
   @Test
-  void aWaitingJoinFailsWhenTheLeadershipEnds() throws InterruptedException {
+  void aWaitingJoinFailsWhenTheLeadershipEnds() {
     CompletableFuture<ClassicMessages.Joined> joined = joinClassic("a");
     failOver();
     assertRefused(joined, ErrorCode.NOT_COORDINATOR);
   }
 
-  private Assignment join(String member) throws InterruptedException {
+  private Assignment join(String member) {
     call(new CreateMember(GROUP, member, new MemberSettings(true, new TreeMap<>())));
     return call(new Subscribe(GROUP, member, new Subscription.Names(new TreeSet<>(List.of("orders")))));
   }
 
-  private Poll poll(String member) throws InterruptedException {
+  private Poll poll(String member) {
     Poll poll = call(new BeginPoll(GROUP, member, 1, 0, 10_000, null));
     List<Start> starts = poll.assignment().parts().stream().filter(part -> part.position() == null)
         .map(part -> new Start(part, START)).toList();
@@ -140,7 +148,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void anAnswerWaitsUntilWhatItRestsOnIsCommitted() throws Exception {
+  void anAnswerWaitsUntilWhatItRestsOnIsCommitted() {
     leadership.hold = true;
     CompletableFuture<Boolean> commit = ask(commit(7));
     CompletableFuture<List<OffsetCommit>> read = ask(new Committed(GROUP));
@@ -152,7 +160,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void anAnswerThatTheLeadershipDoesNotLiveToSeeIsUnknownOrNone() throws Exception {
+  void anAnswerThatTheLeadershipDoesNotLiveToSeeIsUnknownOrNone() {
     leadership.hold = true;
     CompletableFuture<Boolean> commit = ask(commit(7));
     CompletableFuture<List<OffsetCommit>> read = ask(new Committed(GROUP));
@@ -163,7 +171,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void withoutALeaseNothingIsToldThatAnotherMayKnowBetter() throws Exception {
+  void withoutALeaseNothingIsToldThatAnotherMayKnowBetter() {
     call(commit(7));
     leadership.certain = false;
     assertRefused(ask(new Committed(GROUP)), ErrorCode.NOT_COORDINATOR);
@@ -171,14 +179,14 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aShardThatCannotWriteIsReplaced() throws Exception {
+  void aShardThatCannotWriteIsReplaced() {
     leadership.over = true;
     assertRefused(ask(commit(7)), ErrorCode.NOT_LEADER);
     assertThat(shard.isClosed()).isTrue();
   }
 
   @Test
-  void aWaitingPollHearsThatPartitionsAreToBeShared() throws Exception {
+  void aWaitingPollHearsThatPartitionsAreToBeShared() {
     join("a");
     Poll poll = poll("a");
     assertThat(poll.assignment().parts()).hasSize(2);
@@ -193,7 +201,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void whoReadsWhatIsCountedWhenItChanges() throws Exception {
+  void whoReadsWhatIsCountedWhenItChanges() {
     join("a");
     poll("a");
     long alone = rebalances.sum();
@@ -205,13 +213,13 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aCallThatHasWaitedLongEnoughIsToldHowThingsAre() throws Exception {
+  void aCallThatHasWaitedLongEnoughIsToldHowThingsAre() {
     join("a");
     join("b");
     CompletableFuture<Assignment> wait = ask(new AwaitAssignment(GROUP, "b", 500));
     assertThat(wait).isNotDone();
     nowMs += 500;
-    shard.update(topics, false);
+    shard.update(false);
     assertThat(wait.join().complete()).isFalse();
   }
 
@@ -220,26 +228,95 @@ class CoordinatorShardTest {
    * first.
    */
   @Test
-  void theNextPollWaitsForWordOfTheLast() throws Exception {
+  void theNextPollWaitsForWordOfTheLast() {
     join("a");
     Poll poll = poll("a");
     Part part = poll.assignment().parts().getFirst();
     call(new Deliver(GROUP, "a", poll.id(), List.of(new GroupCall.Read(part.id(), START, new Position(5, -1)))));
-    Thread word = Thread.startVirtualThread(() -> {
-      try {
-        call(new Confirm(GROUP, "a", poll.id(), true));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    });
-    Poll next = call(new BeginPoll(GROUP, "a", 2, 0, 10_000, null));
-    word.join();
+    CompletableFuture<Poll> waiting = ask(new BeginPoll(GROUP, "a", 2, 0, 10_000, null));
+    assertThat(waiting).isNotDone();
+    call(new Confirm(GROUP, "a", poll.id(), true));
+    Poll next = waiting.resultNow();
     assertThat(next.assignment().parts().getFirst().position()).isEqualTo(new Position(5, -1));
     assertThat(call(new Committed(GROUP))).extracting(one -> one.position().offset()).contains(5L);
   }
 
+  /** Delivers the records up to offset 5 of the first partition to a new member, without a confirmation. */
+  private void deliverUnconfirmed() {
+    join("a");
+    TopicIdPartition partition = poll("a").assignment().parts().getFirst().id();
+    call(new Deliver(GROUP, "a", 1, List.of(new GroupCall.Read(partition, START, new Position(5, -1)))));
+  }
+
+  private CompletableFuture<Boolean> commitAsMember(long offset) {
+    return ask(new GroupCall.Commit(GROUP, "a", commit(offset).offsets()));
+  }
+
+  @Test
+  void aTickEndsTheWaitForALostConfirmationAndTheRecordsAreDeliveredAgain() {
+    deliverUnconfirmed();
+    CompletableFuture<Poll> next = ask(new BeginPoll(GROUP, "a", 2, 0, 10_000, null));
+    assertThat(shard.nextTickMs()).isEqualTo(nowMs + PollConfirmations.WAIT_MS);
+    nowMs += PollConfirmations.WAIT_MS - 1;
+    shard.tick();
+    assertThat(next).isNotDone();
+    assertThat(ask(new GroupCall.DescribeGroup(GROUP))).as("a request that is not the member's").isCompleted();
+
+    nowMs++;
+    shard.tick();
+    assertThat(next.resultNow().assignment().parts().getFirst().position()).isEqualTo(START);
+    assertThat(shard.nextTickMs()).isGreaterThan(nowMs + PollConfirmations.WAIT_MS);
+  }
+
+  @Test
+  void aRequestThatArrivesAfterTheDeadlineDoesNotOvertakeOneThatStillWaits() {
+    deliverUnconfirmed();
+    CompletableFuture<Boolean> first = commitAsMember(3);
+    nowMs += PollConfirmations.WAIT_MS;
+    CompletableFuture<Boolean> second = commitAsMember(4);
+    shard.tick();
+
+    assertThat(List.of(first, second)).allSatisfy(response -> assertThat(response).isCompletedWithValue(true));
+    assertThat(call(new Committed(GROUP))).extracting(one -> one.position().offset()).containsExactly(4L);
+  }
+
+  @Test
+  void aRequestThatIsCancelledWhileItWaitsForAConfirmationIsDropped() {
+    deliverUnconfirmed();
+    commitAsMember(3).cancel(false);
+    call(new Confirm(GROUP, "a", 1, true));
+    assertThat(call(new Committed(GROUP))).isEmpty();
+  }
+
+  @Test
+  void theEndOfAPollEndsItsWaitForAChange() {
+    join("a");
+    Poll poll = poll("a");
+    CompletableFuture<Poll> change = ask(new AwaitChange(GROUP, "a", poll.id(), poll.assignment().epoch(), 60_000));
+    assertThat(change).isNotDone();
+    call(new Deliver(GROUP, "a", poll.id(), List.of()));
+    assertThat(change).isDone();
+  }
+
+  @Test
+  void anUnloadedShardKeepsOnlyItsSizeAndItsListOfGroups() {
+    call(commit(7));
+    long bytes = shard.bytes();
+    WeakReference<GroupCoordinator> state = call(GroupCall.Local.immediate(GROUP,
+        (groups, now) -> groups.groups(now).map(_ -> new WeakReference<>(groups))));
+    assertThat(shard.unload()).isTrue();
+
+    assertThat(shard.bytes()).isPositive().isEqualTo(bytes);
+    assertThat(call(new GroupCall.ListGroups(List.of(0)))).extracting(one -> one.group()).containsExactly(GROUP);
+    assertRefused(ask(commit(8)), ErrorCode.NOT_COORDINATOR);
+    await().until(() -> {
+      System.gc();
+      return state.get() == null;
+    });
+  }
+
   /** Completes one poll, and starts a second one whose auto commit is not replicated yet. */
-  private CompletableFuture<SortedSet<TopicIdPartition>> deliverDuringAutoCommit() throws InterruptedException {
+  private CompletableFuture<SortedSet<TopicIdPartition>> deliverDuringAutoCommit() {
     join("a");
     TopicIdPartition partition = poll("a").assignment().parts().getFirst().id();
     Position next = new Position(5, -1);
@@ -252,7 +329,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aPollReadsDuringItsAutoCommitButDeliversOnlyAfterIt() throws InterruptedException {
+  void aPollReadsDuringItsAutoCommitButDeliversOnlyAfterIt() {
     CompletableFuture<SortedSet<TopicIdPartition>> delivery = deliverDuringAutoCommit();
     assertThat(delivery).isNotDone();
     leadership.release();
@@ -260,14 +337,14 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aPollWhoseAutoCommitIsNeverCommittedDeliversNothing() throws InterruptedException {
+  void aPollWhoseAutoCommitIsNeverCommittedDeliversNothing() {
     CompletableFuture<SortedSet<TopicIdPartition>> delivery = deliverDuringAutoCommit();
     failOver();
     assertRefused(delivery, ErrorCode.NOT_COORDINATOR);
   }
 
   @Test
-  void whatAClientDidNotGetIsDeliveredAgain() throws Exception {
+  void whatAClientDidNotGetIsDeliveredAgain() {
     join("a");
     Poll poll = poll("a");
     Part part = poll.assignment().parts().getFirst();
@@ -288,7 +365,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void offsetsAreNotStagedIfTheTransactionEndsDuringItsVerification() throws InterruptedException {
+  void offsetsAreNotStagedIfTheTransactionEndsDuringItsVerification() {
     CompletableFuture<Long> serial = new CompletableFuture<>();
     verifier = _ -> serial;
     CompletableFuture<Boolean> staged = ask(stage(1, 5, null));
@@ -300,7 +377,16 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aReplacedCoordinatorWithAValidLeaseDoesNotAcknowledgeAnEnd() throws InterruptedException {
+  void offsetsAreNotStagedIfTheClientDisconnectsDuringTheVerification() {
+    CompletableFuture<Long> serial = new CompletableFuture<>();
+    verifier = _ -> serial;
+    ask(stage(1, 5, null)).cancel(false);
+    serial.complete(1L);
+    assertThat(ask(new Committed(GROUP))).isCompletedWithValue(List.of());
+  }
+
+  @Test
+  void aReplacedCoordinatorWithAValidLeaseDoesNotAcknowledgeAnEnd() {
     leadership.hold = true; // the successor no longer fetches, and may be verifying the transaction's offsets
     CompletableFuture<Boolean> ended = ask(end(1, false));
     assertThat(ended).isNotDone();
@@ -310,7 +396,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aFailedVerificationIsARejection() throws InterruptedException {
+  void aFailedVerificationIsARejection() {
     verifier = _ -> CompletableFuture.failedFuture(ErrorCode.PRODUCER_FENCED.exception("fenced"));
     assertRefused(ask(stage(1, 5, null)), ErrorCode.PRODUCER_FENCED);
     for (ErrorCode code : List.of(ErrorCode.INDETERMINATE, ErrorCode.NOT_COORDINATOR)) {
@@ -320,7 +406,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aCoordinatorThatClosesDuringTheVerificationStagesNothing() throws InterruptedException {
+  void aCoordinatorThatClosesDuringTheVerificationStagesNothing() {
     CompletableFuture<Long> serial = new CompletableFuture<>();
     verifier = _ -> serial;
     CompletableFuture<Boolean> staged = ask(stage(1, 5, null));
@@ -332,7 +418,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aSecondTransactionIsCheckedAgainstTheOutcomeOfTheFirst() throws InterruptedException {
+  void aSecondTransactionIsCheckedAgainstTheOutcomeOfTheFirst() {
     call(stage(1, 5, OffsetCommit.NONE));
     CompletableFuture<Boolean> second = ask(stage(2, 5, OffsetCommit.NONE));
     call(end(1, true));
@@ -341,12 +427,12 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void aReadOfTheOffsetsWaitsForAnOpenTransactionButABackupDoesNot() throws InterruptedException {
+  void aReadOfTheOffsetsWaitsForAnOpenTransactionButABackupDoesNot() {
     call(commit(3));
     call(stage(1, 5, null));
     CompletableFuture<List<OffsetCommit>> impatient = ask(new Committed(GROUP));
     nowMs += GroupCall.TRANSACTION_WAIT_MS;
-    shard.update(topics, false);
+    shard.update(false);
     assertRefused(impatient, ErrorCode.UNSTABLE_OFFSET_COMMIT);
     assertThat(call(new Committed(GROUP, true))).isEqualTo(commit(3).offsets());
 
@@ -358,7 +444,7 @@ class CoordinatorShardTest {
   }
 
   @Test
-  void theEndOfATransactionWakesAPollThatWaitsForItsPartition() throws InterruptedException {
+  void theEndOfATransactionWakesAPollThatWaitsForItsPartition() {
     call(stage(1, 5, null));
     join("a");
     Assignment without = poll("a").assignment();

@@ -8,6 +8,7 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.coordinator.FakeLeadership;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.group.core.GroupDescription;
@@ -17,6 +18,7 @@ import io.ottla.broker.group.core.MemberSettings;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
@@ -36,21 +38,28 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Coordinators come and go with the leaderships of this broker; calls find the one that serves. */
-class GroupCoordinatorServiceTest {
+class GroupCoordinatorsTest {
   private static final OffsetCommit COMMIT = new OffsetCommit(new TopicPartition("orders", 0), new Position(7, -1), "");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final MetadataImage image = image();
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
-  private final GroupCoordinatorService service = new GroupCoordinatorService(_ -> leadership, () -> new Now(1, 1),
-      (_, _, _) -> true, GroupMemory.unlimited(), _ -> CompletableFuture.completedFuture(1L));
+  private final AtomicLong nowMs = new AtomicLong(1);
+  private final GroupCoordinators service = coordinators(_ -> leadership, (_, task) -> task.run());
   private final GroupGateway gateway = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
       new NoAdministration(), MonotonicClock.system(), () -> true);
+
+  private GroupCoordinators coordinators(IntFunction<Leadership> leaderships, Scheduler scheduler) {
+    return new GroupCoordinators(new FakeOffsetsTopic(3, leaderships), scheduler,
+        () -> new Now(nowMs.get(), nowMs.get()),
+        (_, _, _) -> true, GroupMemory.unlimited(), _ -> CompletableFuture.completedFuture(1L));
+  }
 
   private static MetadataImage image() {
     MetadataLog log = MetadataLog.withBrokers(1);
@@ -71,10 +80,10 @@ class GroupCoordinatorServiceTest {
   @Test
   void aNewLeadershipGoesOnWithWhatTheLastCommitted() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    service.reconcile();
+    service.runtime().round();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
     leadership = leadership.next();
-    service.reconcile();
+    service.runtime().round();
     assertThat(gateway.call(new GroupCall.Committed("g"))).containsExactly(COMMIT);
   }
 
@@ -82,20 +91,21 @@ class GroupCoordinatorServiceTest {
   @Test
   void aCoordinatorThatHadToGiveUpIsReplacedInTheSameLeadership() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    service.reconcile();
+    service.runtime().round();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
     leadership.over = true;
     OffsetCommit late = new OffsetCommit(COMMIT.partition(), new Position(8, -1), "");
     assertThat(service.call(new GroupCall.CommitForGroup("g", List.of(late)), 0)).isCompletedExceptionally();
     leadership = leadership.again();
-    service.reconcile();
+    nowMs.addAndGet(1_000); // the back-off between two loads
+    service.runtime().round();
     assertThat(gateway.call(new GroupCall.Committed("g"))).containsExactly(COMMIT);
   }
 
   @Test
   void aCommitWhoseClientHasDisconnectedDoesNotOverwriteANewerOne() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    service.reconcile();
+    service.runtime().round();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
     GroupGateway stalled = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
         new NoAdministration(), MonotonicClock.system(), () -> false);
@@ -133,18 +143,16 @@ class GroupCoordinatorServiceTest {
     int hung = (StatePartition.partitionOf("g", 3) + 1) % 3;
     CompletableFuture<Void> recovery = new CompletableFuture<>();
     AtomicInteger hungLookups = new AtomicInteger();
-    AtomicLong nowMs = new AtomicLong(1);
-    GroupCoordinatorService coordinators = new GroupCoordinatorService(id -> {
-      if (id.partition() == hung) {
+    GroupCoordinators coordinators = coordinators(partition -> {
+      if (partition == hung) {
         hungLookups.incrementAndGet();
         recovery.join(); // the replica's lock is held by a blocked write
       }
       return new FakeLeadership(1, List.of());
-    }, () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited(),
-        _ -> CompletableFuture.completedFuture(1L));
+    }, Scheduler.THREADS);
     coordinators.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
     Callable<Boolean> created = () -> {
-      coordinators.reconcile();
+      coordinators.runtime().round();
       return !coordinators.call(new GroupCall.CreateMember("g", "m", new MemberSettings(false, new TreeMap<>())), 0)
           .isCompletedExceptionally();
     };
@@ -152,41 +160,37 @@ class GroupCoordinatorServiceTest {
 
     await().atMost(PATIENCE).until(() -> {
       nowMs.addAndGet(Duration.ofHours(1).toMillis());
-      coordinators.reconcile();
+      coordinators.runtime().round();
       return coordinators.call(new GroupCall.DescribeMember("g", "m"), 0).isCompletedExceptionally();
     });
     assertThat(hungLookups).hasValue(1);
 
     recovery.complete(null);
     await().atMost(PATIENCE).until(() -> {
-      coordinators.reconcile();
+      coordinators.runtime().round();
       return !coordinators.call(new GroupCall.ListGroups(List.of(hung)), 0).isCompletedExceptionally();
     });
   }
 
   @Test
-  void theThreadWakesUpEarlyOnlyForAMemberThatIsAboutToTimeOut() {
-    AtomicLong nowMs = new AtomicLong(1);
-    GroupCoordinatorService coordinators = new GroupCoordinatorService(_ -> leadership,
-        () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited(),
-        _ -> CompletableFuture.completedFuture(1L), Runnable::run, Runnable::run);
-    coordinators.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    coordinators.reconcile();
-    assertThat(coordinators.call(new GroupCall.CreateMember("g", "m", new MemberSettings(false, new TreeMap<>())), 0))
+  void aRoundIsDueEarlyOnlyForAMemberThatIsAboutToTimeOut() {
+    service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
+    service.runtime().round();
+    assertThat(service.call(new GroupCall.CreateMember("g", "m", new MemberSettings(false, new TreeMap<>())), 0))
         .isCompleted();
     nowMs.addAndGet(1_000);
-    coordinators.reconcile();
-    assertThat(coordinators.waitMs()).isEqualTo(250);
+    service.runtime().round();
+    assertThat(service.runtime().round()).isEqualTo(250);
 
     nowMs.set(1 + GroupSettings.DEFAULT.memberTimeoutMs() - 99);
-    coordinators.reconcile();
-    assertThat(coordinators.call(new GroupCall.DescribeGroup("g"), 0)).isCompleted();
-    assertThat(coordinators.waitMs()).isEqualTo(100);
+    service.runtime().round();
+    assertThat(service.call(new GroupCall.DescribeGroup("g"), 0)).isCompleted();
+    assertThat(service.runtime().round()).isEqualTo(100);
 
     nowMs.addAndGet(100);
-    coordinators.reconcile();
-    assertThat(coordinators.call(new GroupCall.DescribeGroup("g"), 0)).isCompletedExceptionally();
-    assertThat(coordinators.waitMs()).isEqualTo(250);
+    service.runtime().round();
+    assertThat(service.call(new GroupCall.DescribeGroup("g"), 0)).isCompletedExceptionally();
+    assertThat(service.runtime().round()).isEqualTo(250);
   }
 
   /** Time goes on whenever it is asked for. */
@@ -202,7 +206,7 @@ class GroupCoordinatorServiceTest {
         new NoAdministration(), clock(1_000), () -> true);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(impatient::groups)
         .matches(refusal -> refusal.code() == ErrorCode.LEADER_NOT_AVAILABLE);
-    service.reconcile();
+    service.runtime().round();
     List<String> names = IntStream.range(0, 10).mapToObj(i -> "g" + i).toList();
     names.forEach(name -> gateway.call(new GroupCall.CommitForGroup(name, List.of(COMMIT))));
     assertThat(gateway.groups()).extracting(GroupDescription.Summary::group).isEqualTo(names);
