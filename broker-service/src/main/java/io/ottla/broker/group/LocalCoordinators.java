@@ -1,61 +1,51 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.admin.AdminGateway;
-import io.ottla.broker.coordinator.StatePartition;
+import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /**
  * One request's access to the group coordinators on this broker. Kafka clients look up a group's coordinator and
  * connect to it, so nothing is forwarded. The methods block, and only the request's own thread may call them.
  */
 public final class LocalCoordinators {
-  private static final long CHECK_INTERVAL_MS = 250;
-  private static final long LOAD_RETRY_MS = 50;
-
   private final BrokerView view;
-  private final GroupGateway groups;
-  private final AdminGateway admin;
+  private final CoordinatorRouter<GroupGateway> router;
   private final BooleanSupplier clientGone;
-  /** How often the request may still wait for a coordinator that is starting, which spares the client a back-off. */
-  private int loadRetries = 20;
+  private final MonotonicClock clock = MonotonicClock.system();
+  /** The end of the request's wait for coordinators that are loading. All its operations share one wait. */
+  private OptionalLong loadDeadlineMs = OptionalLong.empty();
   private boolean creationRequested;
 
   public LocalCoordinators(BrokerView view, GroupGateway groups, AdminGateway admin, BooleanSupplier clientGone) {
     this.view = view;
-    this.groups = groups;
-    this.admin = admin;
+    this.router = new CoordinatorRouter<>(InternalTopic.OFFSETS, view, () -> groups, _ -> {
+      throw new IllegalStateException("the request of a Kafka client must not be forwarded");
+    }, () -> admin.administer(new CreateOffsetsTopicRequest()), clock);
     this.clientGone = clientGone;
   }
 
   /** Returns the broker that coordinates a group, if there is one. The first lookup creates the offsets topic. */
   public Optional<BrokerRegistration> find(String group) {
-    if (view.image().offsetsTopic().isEmpty() && !creationRequested) {
+    if (!creationRequested) {
       creationRequested = true;
-      admin.administer(new CreateOffsetsTopicRequest());
+      router.createTopic();
     }
-    return view.image().broker(leader(group));
-  }
-
-  private int leader(String group) {
-    return view.image().offsetsTopic()
-        .map(topic -> topic.partitions().get(StatePartition.partitionOf(group, topic.partitions().size())).leader())
-        .orElse(PartitionState.NO_LEADER);
+    return router.coordinator(group);
   }
 
   /** Returns whether this broker's metadata contains the partition. */
@@ -79,48 +69,26 @@ public final class LocalCoordinators {
    * @throws OttlaException NOT_COORDINATOR if this broker does not coordinate the group
    */
   public <A> A call(GroupCall.Local<A> call) {
-    return call(call, () -> leader(call.group()) == view.brokerId());
+    return call(call, () -> router.isLocal(call.group()));
   }
 
   /** Verifies a transaction and stages its offsets. It waits and fails like {@link #call(GroupCall.Local)}. */
   public Map<TopicPartition, ErrorCode> stage(GroupCall.StageKafkaOffsets call) {
-    return call(call, () -> leader(call.group()) == view.brokerId());
+    return call(call, () -> router.isLocal(call.group()));
   }
 
   /** Returns the groups that this broker coordinates. */
   public List<GroupDescription.Summary> list() {
-    List<PartitionState> partitions = view.image().offsetsTopic().map(TopicImage::partitions).orElse(List.of());
-    List<Integer> led = IntStream.range(0, partitions.size())
-        .filter(number -> partitions.get(number).leader() == view.brokerId()).boxed().toList();
+    List<Integer> led = router.localPartitions();
     return led.isEmpty() ? List.of() : call(new GroupCall.ListGroups(led), () -> true);
   }
 
   private <A> A call(GroupCall<A> call, BooleanSupplier isLeader) {
-    while (true) {
-      try {
-        return await(groups.begin(call));
-      } catch (OttlaException e) {
-        boolean isStarting =
-            e.code() == ErrorCode.NOT_COORDINATOR || e.code() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-        if (!isStarting || loadRetries == 0 || !isLeader.getAsBoolean()) {
-          throw e;
-        }
-      }
-      loadRetries--;
-      Futures.sleep(LOAD_RETRY_MS);
-      requireClient();
+    if (loadDeadlineMs.isEmpty()) {
+      loadDeadlineMs = OptionalLong.of(clock.millis() + CoordinatorRouter.LOAD_WAIT_MS);
     }
-  }
-
-  private <A> A await(CompletableFuture<A> response) {
-    try {
-      while (!Futures.await(response, CHECK_INTERVAL_MS)) {
-        requireClient();
-      }
-      return Futures.result(response);
-    } finally {
-      response.cancel(false); // lets the coordinator drop an operation that is still waiting
-    }
+    return router.callLocal(loadDeadlineMs.getAsLong() - clock.millis(), isLeader, this::requireClient,
+        groups -> groups.begin(call));
   }
 
   /** Fails if the client has disconnected. It may have sent a newer request, which this one must not overwrite. */

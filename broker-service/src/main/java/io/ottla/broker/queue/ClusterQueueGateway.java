@@ -1,6 +1,7 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.CoordinatorRouter;
+import io.ottla.broker.coordinator.RetryPolicy;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.ReadAhead;
@@ -60,17 +61,19 @@ public final class ClusterQueueGateway {
     int maxBytes = memory.page(command.maxBytes());
     List<Long> holders = new ArrayList<>();
     try {
-      List<Message> messages = router.<QueueCall.Received>call(queue.name(), command.timeoutMs(),
-          () -> requireWaiting(check), (coordinator, image, timeoutMs, afterUnknown) -> {
-            if (!afterUnknown) {
-              holders.clear();
-            }
-            List<Long> abandoned = List.copyOf(holders);
-            holders.add(newId(random));
-            long waitMs = pollsEnded.getAsBoolean() ? 0 : Math.max(0, waitUntilMs - clock.millis());
-            return coordinator.call(new QueueCall.Receive(target(queue, image), holders.getLast(), command.maxRecords(),
-                maxBytes, command.leaseMs(), waitMs, view.brokerId(), abandoned), timeoutMs, memory);
-          }).messages();
+      List<Message> messages =
+          router.<QueueCall.Received>call(queue.name(), RetryPolicy.DEFAULT.withWait(command.timeoutMs()),
+              () -> requireWaiting(check), (coordinator, image, timeoutMs, afterUnknown) -> {
+                if (!afterUnknown) {
+                  holders.clear();
+                }
+                List<Long> abandoned = List.copyOf(holders);
+                holders.add(newId(random));
+                long waitMs = pollsEnded.getAsBoolean() ? 0 : Math.max(0, waitUntilMs - clock.millis());
+                return coordinator
+                    .call(new QueueCall.Receive(target(queue, image), holders.getLast(), command.maxRecords(),
+                        maxBytes, command.leaseMs(), waitMs, view.brokerId(), abandoned), timeoutMs, memory);
+              }).messages();
       if (!messages.isEmpty()) {
         memory.hold(before + messages.stream().mapToLong(message -> ReadAhead.heapBytes(message.record())).sum());
         check.run();
@@ -97,10 +100,9 @@ public final class ClusterQueueGateway {
 
   /** Returns the records of these holders to the queue. If this request fails, their leases expire instead. */
   public void cancel(QueueDefinition queue, List<Long> holders) {
-    QueueCalls coordinator = router.find(queue.name(), view.image());
-    if (coordinator != null && !holders.isEmpty()) {
-      coordinator.call(new QueueCall.Cancel(QueueCall.Target.of(queue), List.copyOf(holders)), CANCEL_TIMEOUT_MS,
-          HeldMemory.unlimited());
+    if (!holders.isEmpty()) {
+      QueueCall.Cancel cancel = new QueueCall.Cancel(QueueCall.Target.of(queue), List.copyOf(holders));
+      router.send(queue.name(), coordinator -> coordinator.call(cancel, CANCEL_TIMEOUT_MS, HeldMemory.unlimited()));
     }
   }
 
@@ -108,11 +110,12 @@ public final class ClusterQueueGateway {
   public List<Long> settle(QueueDefinition queue, List<Lease> leases, Settlement how) {
     boolean[] repeated = {false};
     List<Long> results =
-        router.<QueueCall.Settled>call(queue.name(), 0, () -> {}, (coordinator, image, timeoutMs, afterUnknown) -> {
-          repeated[0] = afterUnknown;
-          return coordinator.call(new QueueCall.Settle(target(queue, image), leases, how), timeoutMs,
-              HeldMemory.unlimited());
-        }).results();
+        router.<QueueCall.Settled>call(queue.name(), RetryPolicy.DEFAULT, () -> {},
+            (coordinator, image, timeoutMs, afterUnknown) -> {
+              repeated[0] = afterUnknown;
+              return coordinator.call(new QueueCall.Settle(target(queue, image), leases, how), timeoutMs,
+                  HeldMemory.unlimited());
+            }).results();
     // An earlier attempt may have released the records. Either way, the receipts no longer hold them.
     return repeated[0] && how.action() == Settlement.Action.RELEASE ? Collections.nCopies(results.size(), 0L) : results;
   }
@@ -128,7 +131,7 @@ public final class ClusterQueueGateway {
   }
 
   private <A> A call(QueueDefinition queue, Runnable check, Function<QueueCall.Target, QueueCall<A>> call) {
-    return router.call(queue.name(), 0, check, (coordinator, image, timeoutMs, _) -> coordinator
+    return router.call(queue.name(), RetryPolicy.DEFAULT, check, (coordinator, image, timeoutMs, _) -> coordinator
         .call(call.apply(target(queue, image)), timeoutMs, HeldMemory.unlimited()));
   }
 

@@ -1,5 +1,7 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
 
@@ -21,6 +23,15 @@ public final class RetryBackoff {
 
   public RetryBackoff(BrokerView view) {
     this.view = view;
+  }
+
+  /**
+   * Returns whether a rejected request should be retried, because a new leader may accept it. STORAGE_FULL and BUSY are
+   * not retried: neither disk space nor the memory that the request itself holds is freed while the client waits.
+   */
+  public static boolean isRetriableRejection(ErrorCode code) {
+    return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
+        && code != ErrorCode.BUSY;
   }
 
   /**

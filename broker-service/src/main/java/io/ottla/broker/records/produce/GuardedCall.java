@@ -4,6 +4,7 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.records.routing.LeaderRouter;
+import io.ottla.broker.runtime.RetryBackoff;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
@@ -128,7 +129,7 @@ public final class GuardedCall {
     }
     // A batch with a stale partition count has to be routed again, which only the whole request can do.
     return (code != ErrorCode.STALE_PARTITION_COUNT || bytes == 0)
-        && (LeaderRouter.isRetriableRejection(code) || LeaderRouter.isRetriableAfterUnknown(code, false));
+        && (RetryBackoff.isRetriableRejection(code) || LeaderRouter.isRetriableAfterUnknown(code, false));
   }
 
   /** Ends the call because the broker is stopping. */

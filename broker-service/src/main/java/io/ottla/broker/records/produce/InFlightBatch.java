@@ -184,7 +184,7 @@ public final class InFlightBatch {
         // since lost its permission cannot keep the other clients from learning the outcome.
         clients = clients.size() > 1 ? List.of() : clients;
       }
-      boolean again = LeaderRouter.isRetriableRejection(failed.code())
+      boolean again = RetryBackoff.isRetriableRejection(failed.code())
           || (sent.idempotent() && LeaderRouter.isRetriableAfterUnknown(failed.code(), unknown != null));
       if (!again || !backoff.await(last.sentUnder(), sent.batch().deadlineMs() - router.nowMs())) {
         return unknown == null ? failed : unknown;

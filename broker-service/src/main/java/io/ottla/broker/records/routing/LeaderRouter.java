@@ -157,21 +157,12 @@ public final class LeaderRouter {
         };
       } catch (OttlaException e) {
         unknown = e.code().outcome() == Outcome.REFUSED ? unknown : e;
-        if (!(isRetriableRejection(e.code()) || isRetriableAfterUnknown(e.code(), true))
+        if (!(RetryBackoff.isRetriableRejection(e.code()) || isRetriableAfterUnknown(e.code(), true))
             || !backoff.await(image, remaining(deadlineMs))) {
           throw unknown == null ? e : unknown;
         }
       }
     }
-  }
-
-  /**
-   * Returns whether a rejected request should be retried, because a new leader may accept it. STORAGE_FULL and BUSY are
-   * not retried: neither disk space nor the memory that the request itself holds is freed while the client waits.
-   */
-  public static boolean isRetriableRejection(ErrorCode code) {
-    return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
-        && code != ErrorCode.BUSY;
   }
 
   /**
