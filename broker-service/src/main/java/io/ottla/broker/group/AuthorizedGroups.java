@@ -12,7 +12,6 @@ import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessCheck;
-import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
@@ -45,7 +44,7 @@ public final class AuthorizedGroups implements GroupGateway {
   @Override
   public <A> A call(GroupCall<A> call) {
     require(call);
-    return AuditedChanges.run(context.caller(), call, () -> forward(call));
+    return AuditedGroupChanges.run(context.caller(), call, () -> forward(call));
   }
 
   @SuppressWarnings("unchecked") // each response has the type that its request declares

@@ -142,7 +142,7 @@ public final class AuthorizedKafkaGroups {
           Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
       return sender.generation() >= 0
           ? commit.get()
-          : AuditedChanges.commit(context.caller(), sender.group(), allowed, commit);
+          : AuditedGroupChanges.commit(context.caller(), sender.group(), allowed, commit);
     });
   }
 
@@ -167,7 +167,7 @@ public final class AuthorizedKafkaGroups {
           transactionalId, producer, add, allowed, AuthorizedGroups.limitedUser(access, context)));
       return sender.generation() >= 0
           ? stage.get()
-          : AuditedChanges.stage(context.caller(), sender.group(), allowed, stage);
+          : AuditedGroupChanges.stage(context.caller(), sender.group(), allowed, stage);
     });
   }
 
@@ -243,7 +243,7 @@ public final class AuthorizedKafkaGroups {
 
   public void delete(String group) {
     require(DELETE, group);
-    AuditedChanges.run(context.caller(), new GroupCall.DeleteGroup(group),
+    AuditedGroupChanges.run(context.caller(), new GroupCall.DeleteGroup(group),
         () -> coordinators
             .call(Local.immediate(group, (groups, now) -> groups.expireMembersAndDeleteGroup(group, now))));
   }
