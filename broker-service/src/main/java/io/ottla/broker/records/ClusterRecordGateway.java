@@ -1,6 +1,5 @@
 package io.ottla.broker.records;
 
-import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.OffsetSpec;
@@ -8,6 +7,7 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.fetch.BatchPage;
+import io.ottla.broker.records.fetch.FetchedBatches;
 import io.ottla.broker.records.fetch.OffsetLookup;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.ReadCommand;
@@ -48,8 +48,6 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.MalformedBatchException;
-import io.ottla.common.record.RecordBatches;
-import io.ottla.common.record.RecordCursor;
 import io.ottla.common.record.RecordMemory;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
@@ -62,7 +60,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +72,6 @@ public final class ClusterRecordGateway implements RecordGateway {
   /** How often a read whose offset is beyond the log end is retried while it waits for the log to reach that offset. */
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
-  /** Shared by all reads of this process, like the heap that it protects. */
-  private static final DecompressionLimit DECOMPRESSION = DecompressionLimit.waiting();
 
   private final BrokerView view;
   private final LeaderRouter router;
@@ -233,7 +228,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     try {
       return BatchPage.of(found, command.maxRecords(), partition.topicId());
     } catch (MalformedBatchException e) {
-      throw corruptedInTransit(found);
+      throw FetchedBatches.corruptedInTransit(found);
     }
   }
 
@@ -346,7 +341,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     while (true) {
       ReadOutcome.Ok found = firstBatch(topic, partition, from);
       List<OffsetLookup> first = new ArrayList<>(1);
-      visit(found, lookups,
+      FetchedBatches.visit(found, lookups,
           one -> !first.add(new OffsetLookup(PartitionOffsets.of(found), one.offset(), one.timestamp())));
       if (!first.isEmpty()) {
         return first.getFirst();
@@ -397,7 +392,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       HeldMemory memory) {
     RecordPage page = new RecordPage(command.maxBytes(), command.maxRecords(), memory);
     long[] firstOmitted = {-1};
-    visit(found, LargeBatchMemory.of(memory), record -> {
+    FetchedBatches.visit(found, LargeBatchMemory.of(memory), record -> {
       boolean taken = page.add(record);
       firstOmitted[0] = taken ? -1 : record.offset();
       return taken;
@@ -405,32 +400,6 @@ public final class ClusterRecordGateway implements RecordGateway {
     memory.hold(before + page.sizeInMemory());
     return new ReadResult(page.records(), firstOmitted[0] >= 0 ? firstOmitted[0] : found.nextOffset(),
         PartitionOffsets.of(found), topicId);
-  }
-
-  public static void visit(ReadOutcome.Ok found, RecordMemory memory, Predicate<RecordCursor> visitor) {
-    if (RecordBatches.anyCompressed(found.batches())) {
-      DECOMPRESSION.run(() -> {
-        decode(found, memory, visitor);
-        return true;
-      });
-    } else {
-      decode(found, memory, visitor);
-    }
-  }
-
-  private static void decode(ReadOutcome.Ok found, RecordMemory memory, Predicate<RecordCursor> visitor) {
-    try {
-      RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), memory, visitor);
-    } catch (MalformedBatchException e) {
-      throw corruptedInTransit(found);
-    }
-  }
-
-  /** Creates the error for a corrupt batch. The leader verifies checksums, so the batch was corrupted in transit. */
-  private static OttlaException corruptedInTransit(ReadOutcome.Ok found) {
-    return new OttlaException(ErrorCode.STORAGE_ERROR,
-        "The records from offset " + found.startOffset() + " were corrupted in transit from the leader. Retry the "
-            + "read.");
   }
 
   private PartitionBatcher batcher(TopicIdPartition partition) {

@@ -5,7 +5,6 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
-import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.records.routing.LeaderWaits;
 import io.ottla.broker.runtime.Futures;
@@ -270,7 +269,7 @@ public final class TopicRead {
   private void take(PartitionRead read, ReadOutcome.Ok found) {
     int before = page.count();
     long[] firstOmitted = {-1};
-    ClusterRecordGateway.visit(found, LargeBatchMemory.of(memory), record -> {
+    FetchedBatches.visit(found, LargeBatchMemory.of(memory), record -> {
       boolean taken = page.add(record);
       firstOmitted[0] = taken ? -1 : record.offset();
       return taken;

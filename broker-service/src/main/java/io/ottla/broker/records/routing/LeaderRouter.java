@@ -4,7 +4,6 @@ import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
-import io.ottla.broker.records.produce.InFlightBatch;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.runtime.RetryBackoff;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes requests to a partition's leader, and retries those that certainly had no effect until the caller's deadline.
- * During a failover a client therefore sees latency, not an error. {@link InFlightBatch} retries appends. Methods
+ * During a failover a client therefore sees latency, not an error. {@code InFlightBatch} retries appends. Methods
  * block.
  */
 public final class LeaderRouter {
