@@ -159,8 +159,8 @@ public class BrokerWiring {
   }
 
   @Bean
-  AtomicWriteGateway atomicWriteGateway(ClusterRecordGateway records, TransactionGateway transactions) {
-    return records.atomicWrites(transactions);
+  AtomicWriteGateway atomicWriteGateway(BrokerView view, ClusterRecordGateway records, TransactionGateway transactions) {
+    return AtomicWriteGateway.of(view, records, transactions);
   }
 
   @Bean

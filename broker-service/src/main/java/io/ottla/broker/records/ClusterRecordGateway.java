@@ -21,6 +21,7 @@ import io.ottla.broker.records.produce.GuardedRequest;
 import io.ottla.broker.records.produce.InFlightBatch;
 import io.ottla.broker.records.produce.PartitionBatcher;
 import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducePath;
 import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.ProduceRules;
 import io.ottla.broker.records.produce.ProducerIdSource;
@@ -35,16 +36,12 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.security.AccessCheck;
-import io.ottla.broker.transaction.AtomicRequest;
-import io.ottla.broker.transaction.AtomicWriteGateway;
-import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.MalformedBatchException;
@@ -149,8 +146,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     MetadataImage image = view.image();
-    if (command.guard() != null && image.level() < MetadataLevel.KAFKA_PROTOCOL) {
-      throw unsupportedLevel("Idempotency keys, producer sessions and conditional writes", image);
+    if (command.guard() != null) {
+      ProduceRules.requireKafkaLevel("Idempotency keys, producer sessions and conditional writes", image);
     }
     TopicImage topic = ProduceRules.writableTopic(image, command.topic());
     return topic.hasSchema()
@@ -167,22 +164,9 @@ public final class ClusterRecordGateway implements RecordGateway {
         .run(SchemaCheck.run(schemas, topic, command, memory), memory);
   }
 
-  /** Returns the gateway of atomic writes, whose batches take the same path to the leaders as this gateway's. */
-  public AtomicWriteGateway atomicWrites(TransactionGateway transactions) {
-    return (command, caller, groups, memory) -> {
-      if (view.image().level() < MetadataLevel.KAFKA_PROTOCOL) {
-        throw unsupportedLevel("Transactions", view.image());
-      }
-      String user = caller.principal().equals(Caller.ANONYMOUS) ? "" : caller.principal();
-      return new AtomicRequest(command, new AtomicRequest.Context(router.forCallers(List.of(caller)), sender, schemas,
-          transactions, groups, user, view.brokerEpoch())).run(memory);
-    };
-  }
-
-  private static OttlaException unsupportedLevel(String features, MetadataImage image) {
-    return ErrorCode.UNSUPPORTED_LEVEL.exception(features + " require metadata level " + MetadataLevel.KAFKA_PROTOCOL
-        + ", but the cluster has level " + image.level()
-        + ". Upgrade all nodes, then run: ottla features upgrade");
+  /** Returns the path that this gateway's batches take to the leaders, for a writer that builds its own batches. */
+  public ProducePath producePath(List<Caller> callers) {
+    return new ProducePath(router.forCallers(callers), sender, schemas);
   }
 
   private ProduceRules rules(MetadataImage image, TopicImage topic) {

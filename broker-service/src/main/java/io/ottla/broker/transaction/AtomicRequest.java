@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only this instance can commit its transaction. Every failure before the commit request is therefore a rejection,
  * even if the outcome of a batch or of the abort is unknown: the coordinator aborts the transaction at its timeout.
  */
-public final class AtomicRequest {
+final class AtomicRequest {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicRequest.class);
   /** How often the transaction starts again after a partition has rejected its producer id. */
   private static final int MAX_NEW_IDS = 3;
@@ -60,10 +60,10 @@ public final class AtomicRequest {
    * @param user the authenticated user to charge for the coordinator's memory, or an empty string
    * @param brokerEpoch the epoch of this broker, whose transactions are aborted when it goes out of service
    */
-  public record Context(LeaderRouter router, BatchSender sender, SchemaValidator schemas,
+  record Context(LeaderRouter router, BatchSender sender, SchemaValidator schemas,
       TransactionGateway transactions, GroupGateway groups, String user, long brokerEpoch) {}
 
-  public AtomicRequest(AtomicWriteCommand command, Context context) {
+  AtomicRequest(AtomicWriteCommand command, Context context) {
     this.command = command;
     this.context = context;
     this.router = context.router();
@@ -75,7 +75,7 @@ public final class AtomicRequest {
   }
 
   /** @throws OttlaException whose outcome is unknown only if the transaction may have committed */
-  public AtomicWriteResult run(HeldMemory memory) {
+  AtomicWriteResult run(HeldMemory memory) {
     AtomicPlan plan;
     try {
       plan = new AtomicPlan(command.topics(), routing, currentImage(), context.schemas(), memory);

@@ -1,8 +1,13 @@
 package io.ottla.broker.transaction;
 
 import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.records.ClusterRecordGateway;
+import io.ottla.broker.records.produce.ProducePath;
+import io.ottla.broker.records.produce.ProduceRules;
+import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.Caller;
+import java.util.List;
 
 /** Runs the transaction of an atomic write. It performs no authorization. Thread-safe; the method blocks. */
 @FunctionalInterface
@@ -15,4 +20,15 @@ public interface AtomicWriteGateway {
    * @throws io.ottla.common.error.OttlaException whose outcome is unknown only if the transaction may have committed
    */
   AtomicWriteResult write(AtomicWriteCommand command, Caller caller, GroupGateway groups, HeldMemory memory);
+
+  /** Returns a gateway whose batches take the same path to the leaders as those of {@code records}. */
+  static AtomicWriteGateway of(BrokerView view, ClusterRecordGateway records, TransactionGateway transactions) {
+    return (command, caller, groups, memory) -> {
+      ProduceRules.requireKafkaLevel("Transactions", view.image());
+      String user = caller.principal().equals(Caller.ANONYMOUS) ? "" : caller.principal();
+      ProducePath path = records.producePath(List.of(caller));
+      return new AtomicRequest(command, new AtomicRequest.Context(path.router(), path.sender(), path.schemas(),
+          transactions, groups, user, view.brokerEpoch())).run(memory);
+    };
+  }
 }

@@ -19,6 +19,7 @@ import io.ottla.broker.records.FakePartitions;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.routing.GatewayLimits;
+import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.core.Decision;
 import io.ottla.common.error.ErrorCode;
@@ -78,7 +79,7 @@ class AtomicWriteTest {
   private Caller caller = ALICE;
   private UUID debits;
 
-  private final AtomicWriteGateway gateway = new ClusterRecordGateway(new FixedView(1, 1, MetadataImage.EMPTY) {
+  private final BrokerView view = new FixedView(1, 1, MetadataImage.EMPTY) {
     @Override
     public MetadataImage image() {
       return metadata.image();
@@ -88,12 +89,14 @@ class AtomicWriteTest {
     public boolean catchUp(Duration timeout) {
       return onCatchUp.getAsBoolean();
     }
-  }, () -> local, (_, callers) -> {
+  };
+  private final ClusterRecordGateway recordGateway = new ClusterRecordGateway(view, () -> local, (_, callers) -> {
     forwardedFor.add(callers);
     return peer;
   }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), OptionalLong::empty, _ -> {}, EventLoop.NONE,
       new SchemaValidator((topic, records) -> rejectedBySchema.merge(topic, records, Integer::sum)),
-      RecordMemory.UNLIMITED).atomicWrites(transactions);
+      RecordMemory.UNLIMITED);
+  private final AtomicWriteGateway gateway = AtomicWriteGateway.of(view, recordGateway, transactions);
 
   private final GroupGateway groups = new GroupGateway() {
     @Override
