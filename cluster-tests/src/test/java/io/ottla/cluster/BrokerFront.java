@@ -1,19 +1,20 @@
 package io.ottla.cluster;
 
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.admin.AppliedEverywhere;
+import io.ottla.broker.boot.AdminWiring;
 import io.ottla.broker.boot.BrokerNode;
-import io.ottla.broker.boot.NodeGateways;
-import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.boot.GroupWiring;
 import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.RecordGateway;
-import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.produce.ProducerIdManager;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.security.Caller;
@@ -23,7 +24,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The gateways of a broker, without the authorization that the broker performs in front of them. */
-record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
+record BrokerFront(AdminGatewayFactory adminGateways, RecordGatewayFactory recordGateways,
+    GroupGatewayFactory groupGateways, List<Caller> callers) {
   /** Returns gateways whose metadata changes do not wait for the other brokers. */
   static BrokerFront of(BrokerNode node, StreamLoop peers) {
     return of(node, peers, (_, _, _) -> CompletableFuture.completedFuture(true));
@@ -38,27 +40,24 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
             node.aclEnforcer().toForward(callers)),
         clock, GatewayLimits.standard(1 << 20), ids, _ -> {},
         peers.eventLoop());
-    return new BrokerFront(new NodeGateways(node, peers, records,
-        new DirectGateway(view, node::partition, ids, clock, peers.eventLoop(), SchemaValidator.withoutMetrics()),
-        new AppliedEverywhere(view, applied, clock),
-        MemoryBudget.unlimited(), clock, new SecureRandomSource(), () -> {
-          throw new UnsupportedOperationException("These gateways have no transaction coordinator.");
-        }), List.of());
+    AdminGatewayFactory admin = new AdminWiring().adminGateways(node, applied, clock, new SecureRandomSource());
+    return new BrokerFront(admin, records::forCallers,
+        new GroupWiring().groupGateways(node, peers, admin, MemoryBudget.unlimited(), clock), List.of());
   }
 
   BrokerFront as(Caller caller) {
-    return new BrokerFront(gateways, List.of(caller));
+    return new BrokerFront(adminGateways, recordGateways, groupGateways, List.of(caller));
   }
 
   AdminGateway admin() {
-    return gateways.admin(callers);
+    return adminGateways.admin(callers);
   }
 
   RecordGateway records() {
-    return gateways.records(callers);
+    return recordGateways.records(callers);
   }
 
   GroupGateway groups() {
-    return gateways.groups(callers, () -> true);
+    return groupGateways.groups(callers, () -> true);
   }
 }

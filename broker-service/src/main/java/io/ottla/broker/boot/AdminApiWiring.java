@@ -1,13 +1,14 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.GroupAdmin;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.AuthenticationFilter;
@@ -34,11 +35,11 @@ import io.ottla.broker.http.api.group.v3.GroupConsumersController;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
-import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.queue.QueueFacade;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaAdmin;
-import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.HeldMemory;
@@ -83,11 +84,14 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final Map<Class<?>, Function<HttpServletRequest, ?>> arguments = new HashMap<>();
   private final BodyReader bodies;
 
-  AdminApiWiring(ClientGateways gateways, BrokerView view, NodeConfig config, Access access,
-      QueueGatewayFactory queueGateways, QueueAdmin.Shared queueAdministration) {
+  AdminApiWiring(AdminFacade adminFacade, RecordFacade recordFacade, GroupFacade groupFacade, QueueFacade queueFacade,
+      QueueAdmin.Shared queueAdministration, BrokerView view, NodeConfig config) {
     bodies = new BodyReader(config.http().maxBodyBytes());
-    Function<HttpServletRequest, AuthorizedAdmin> admin =
-        request -> gateways.admin(AuthenticationFilter.context(request));
+    Function<HttpServletRequest, RequestContext> context = AuthenticationFilter::context;
+    Function<HttpServletRequest, AuthorizedAdmin> admin = context.andThen(adminFacade::forClient);
+    Function<HttpServletRequest, RecordGateway> records = context.andThen(recordFacade::forClient);
+    Function<HttpServletRequest, GroupGateway> groups = context.andThen(groupFacade::forClient);
+    Function<HttpServletRequest, AuthorizedQueues> queues = context.andThen(queueFacade::forClient);
     arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
     arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
     arguments.put(SchemaAdmin.class, admin.andThen(SchemaAdmin::new));
@@ -97,17 +101,16 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(SecurityAdmin.PasswordChange.class,
         request -> new SecurityAdmin.PasswordChange(admin.apply(request), user(request)));
     arguments.put(GroupAdmin.class,
-        request -> new GroupAdmin(gateways, AuthenticationFilter.context(request), ApiFilter.memory(request)));
-    Function<HttpServletRequest, AuthorizedQueues> queues = request -> new AuthorizedQueues(queueGateways,
-        admin.apply(request), access, AuthenticationFilter.context(request));
+        request -> new GroupAdmin(admin.apply(request), groups.apply(request), records.apply(request),
+            ApiFilter.memory(request)));
     arguments.put(AuthorizedQueues.class, queues);
     arguments.put(QueueAdmin.class, request -> new QueueAdmin(queues.apply(request), admin.apply(request),
-        gateways.records(AuthenticationFilter.context(request)), queueAdministration));
+        records.apply(request), queueAdministration));
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
         ClientListener.namesConfluent(request)));
-    arguments.put(RecordGateway.class, request -> gateways.records(AuthenticationFilter.context(request)));
-    arguments.put(GroupGateway.class, request -> gateways.groups(AuthenticationFilter.context(request)));
-    arguments.put(RequestContext.class, AuthenticationFilter::context);
+    arguments.put(RecordGateway.class, records);
+    arguments.put(GroupGateway.class, groups);
+    arguments.put(RequestContext.class, context);
     arguments.put(HeldMemory.class, ApiFilter::memory);
     arguments.put(ClientListener.class, ClientListener::of);
     arguments.put(BaseUrl.class, BaseUrl::of);

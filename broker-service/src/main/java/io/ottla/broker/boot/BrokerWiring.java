@@ -1,34 +1,21 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.admin.AppliedEverywhere;
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.GroupMemoryMetrics;
 import io.ottla.broker.group.GroupMetrics;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapPlan;
-import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
-import io.ottla.broker.http.outbound.HttpAppliedCalls;
-import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.metrics.CleanerMetrics;
 import io.ottla.broker.metrics.HeapMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.metrics.TrafficRecorder;
-import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.records.ClusterRecordGateway;
-import io.ottla.broker.records.direct.DirectGateway;
-import io.ottla.broker.records.produce.ProducerIdManager;
-import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.schema.SchemaMetrics;
-import io.ottla.broker.schema.SchemaValidator;
-import io.ottla.broker.transaction.AtomicWriteGateway;
-import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.fault.NodeFaults;
@@ -37,14 +24,12 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.SmartLifecycle;
@@ -52,7 +37,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Spring configuration of a broker process: the {@link BrokerNode}, the gateways on top of it, and the client API on
@@ -60,7 +44,8 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @Configuration(proxyBeanMethods = false)
 @Import({ClientApiWiring.class, MonitorWiring.class, BrokerHealthWiring.class, ResilienceWiring.class,
-    KafkaWiring.class, QueueWiring.class, TransactionWiring.class})
+    KafkaWiring.class, AdminWiring.class, RecordWiring.class, GroupWiring.class, QueueWiring.class,
+    TransactionWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {
@@ -132,47 +117,6 @@ public class BrokerWiring {
     return new StreamLoop(faults, server.credentials());
   }
 
-  @Bean
-  ProducerIdManager producerIds(BrokerNode node, BrokerView view, MonotonicClock clock) {
-    return new ProducerIdManager(node.controllers(), view, clock);
-  }
-
-  @Bean
-  SchemaValidator schemaValidator(MeterRegistry registry, BrokerView view, HeapLedger heap) {
-    return new SchemaValidator(new SchemaMetrics(registry, topic -> view.image().topic(topic).isPresent()),
-        heap.account(HeapShare.SCHEMAS));
-  }
-
-  @Bean
-  ClusterRecordGateway recordGateway(BrokerNode node, BrokerView view, StreamLoop peers,
-      MonotonicClock clock,
-      NodeConfig config, PartitionMetrics metrics, SchemaValidator schemas, ProducerIdManager producerIds,
-      MemoryBudget memory) {
-    return new ClusterRecordGateway(view, node::partitions,
-        (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
-            node.aclEnforcer().toForward(callers)),
-        clock,
-        GatewayLimits.standard(config.broker().messageMaxBytes())
-            .withProducerExpiry(config.broker().producerExpirationMs()),
-        producerIds, metrics::queued, peers.eventLoop(), schemas,
-        LargeBatchMemory.of(memory, MemoryUse.READ));
-  }
-
-  @Bean
-  AtomicWriteGateway atomicWriteGateway(BrokerView view, ClusterRecordGateway records, TransactionGateway transactions) {
-    return AtomicWriteGateway.of(view, records, transactions);
-  }
-
-  @Bean
-  GatewayFactory gatewayFactory(BrokerNode node, StreamLoop peers, ClusterRecordGateway records,
-      HttpAppliedCalls applied, ProducerIdManager producerIds, SchemaValidator schemas,
-      MemoryBudget memory, MonotonicClock clock, RandomSource random, ObjectProvider<TransactionGateway> transactions) {
-    DirectGateway direct =
-        new DirectGateway(node.view(), node::partition, producerIds, clock, peers.eventLoop(), schemas);
-    return new NodeGateways(node, peers, records, direct, new AppliedEverywhere(node.view(), applied, clock), memory,
-        clock, random, SingletonSupplier.of(transactions::getObject));
-  }
-
   @Bean(initMethod = "start")
   GroupMetrics groupMetrics(MeterRegistry registry, BrokerView view, BrokerNode node, ClusterRecordGateway records) {
     return new GroupMetrics(registry, view,
@@ -190,11 +134,6 @@ public class BrokerWiring {
         () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::unloadedPartitions).orElse(0));
     metrics.bindTo(registry);
     return metrics;
-  }
-
-  @Bean
-  HttpAppliedCalls appliedCalls(NodeFaults faults, InternalServer server) {
-    return new HttpAppliedCalls(faults, server.credentials());
   }
 
   @Bean

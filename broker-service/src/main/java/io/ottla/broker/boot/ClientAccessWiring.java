@@ -1,14 +1,17 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.admission.UserLimits;
-import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.SessionCookies;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.queue.QueueFacade;
+import io.ottla.broker.records.RecordFacade;
+import io.ottla.broker.records.tail.TailFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessTokens;
@@ -16,6 +19,8 @@ import io.ottla.broker.security.Admission;
 import io.ottla.broker.security.Authenticator;
 import io.ottla.broker.security.SecurityWarnings;
 import io.ottla.broker.security.Throttle;
+import io.ottla.broker.transaction.AtomicWriteFacade;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.KafkaSecurity;
 import io.ottla.common.config.Listener;
@@ -34,10 +39,16 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
-/** Spring configuration of client authentication, authorization and quotas. */
+/**
+ * Spring configuration of client authentication, authorization and quotas. The protocol adapters access the cluster
+ * only through the facades, which enforce ACLs.
+ */
 @Configuration(proxyBeanMethods = false)
+@Import({AdminFacade.class, RecordFacade.class, TailFacade.class, GroupFacade.class, TransactionFacade.class,
+    AtomicWriteFacade.class, QueueFacade.class})
 class ClientAccessWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAccessWiring.class);
   private static final int MAX_SILENCE_MS = 60_000;
@@ -58,12 +69,6 @@ class ClientAccessWiring {
               + "controllers. Retry the request.");
     }
     return view.image().security();
-  }
-
-  /** Creates the gateways that enforce ACLs. The REST controllers access the cluster only through them. */
-  @Bean
-  ClientGateways clientGateways(Access access, BrokerView view, GatewayFactory gateways) {
-    return new ClientGateways(access, view, gateways);
   }
 
   @Bean

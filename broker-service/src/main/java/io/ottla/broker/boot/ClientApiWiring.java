@@ -1,8 +1,6 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.admin.AdminGateway;
-import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.http.api.AdmissionFilter;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.AuthenticationFilter;
@@ -25,10 +23,10 @@ import io.ottla.broker.http.api.records.read.RawRecordController;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TopicRecordsController;
 import io.ottla.broker.http.api.schema.SchemaController;
+import io.ottla.broker.http.api.transaction.AtomicWriteController;
 import io.ottla.broker.http.api.transaction.TransactionsController;
 import io.ottla.broker.http.console.ConsolePages;
 import io.ottla.broker.metrics.ErrorCounters;
-import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.common.config.Dialect;
@@ -52,15 +50,15 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Spring configuration of the broker's REST API: the REST controllers, which call the gateways, and the filters and
- * error handling in front of them. Requires {@link NodeConfig}, {@link BrokerView}, {@link RecordGateway},
- * {@link GroupGateway} and {@link AdminGateway} beans.
+ * Spring configuration of the broker's REST API: the REST controllers, which call the facades, and the filters and
+ * error handling in front of them. Requires {@link NodeConfig} and {@link BrokerView} beans, and the gateways that the
+ * facades of {@link ClientAccessWiring} use.
  */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
     SchemaController.class,
-    AdminApiWiring.class, AtomicWriteWiring.class, QueueApiWiring.class, TailWiring.class, ConsoleWiring.class,
+    AdminApiWiring.class, AtomicWriteController.class, QueueApiWiring.class, TailWiring.class, ConsoleWiring.class,
     ErrorAdvice.class,
     MetadataController.class,
     AdminController.class,

@@ -1,8 +1,9 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.KafkaGroupSettings;
 import io.ottla.broker.kafka.api.group.GroupApis;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.context.annotation.Bean;
@@ -12,9 +13,11 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class KafkaGroupsWiring {
   @Bean
-  GroupApis groupApis(ClientGateways gateways, NodeConfig config) {
+  GroupApis groupApis(GroupFacade groupFacade, TransactionFacade transactionFacade, NodeConfig config) {
     NodeConfig.GroupDefaults groups = config.groups();
-    return new GroupApis(gateways, new KafkaGroupSettings(groups.initialDelayMs(), groups.minSessionMs(),
-        groups.maxSessionMs(), groups.heartbeatMs()), MonotonicClock.system());
+    return new GroupApis(groupFacade, transactionFacade,
+        new KafkaGroupSettings(groups.initialDelayMs(), groups.minSessionMs(),
+            groups.maxSessionMs(), groups.heartbeatMs()),
+        MonotonicClock.system());
   }
 }

@@ -1,11 +1,12 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.records.FetchApi;
 import io.ottla.broker.kafka.api.records.LogApis;
 import io.ottla.broker.kafka.api.records.ProduceApis;
 import io.ottla.broker.kafka.api.transaction.TransactionApis;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.context.annotation.Bean;
@@ -15,23 +16,24 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class KafkaRecordsWiring {
   @Bean
-  ProduceApis kafkaProduceApis(ClientGateways gateways) {
-    return new ProduceApis(gateways);
+  ProduceApis kafkaProduceApis(RecordFacade records) {
+    return new ProduceApis(records);
   }
 
   @Bean
-  FetchApi kafkaFetchApi(ClientGateways gateways) {
-    return new FetchApi(gateways);
+  FetchApi kafkaFetchApi(RecordFacade records) {
+    return new FetchApi(records);
   }
 
   @Bean
-  LogApis kafkaLogApis(ClientGateways gateways) {
-    return new LogApis(gateways);
+  LogApis kafkaLogApis(RecordFacade records) {
+    return new LogApis(records);
   }
 
   @Bean
-  TransactionApis kafkaTransactionApis(ClientGateways gateways, BrokerView view, MonotonicClock clock,
+  TransactionApis kafkaTransactionApis(RecordFacade records, TransactionFacade transactions, BrokerView view,
+      MonotonicClock clock,
       NodeFaults faults) {
-    return new TransactionApis(gateways, view, clock, faults::wallMs);
+    return new TransactionApis(records, transactions, view, clock, faults::wallMs);
   }
 }

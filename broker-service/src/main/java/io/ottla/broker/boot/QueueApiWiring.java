@@ -1,8 +1,8 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.http.api.queue.MessagesController;
 import io.ottla.broker.http.api.queue.QueuesController;
 import io.ottla.broker.http.api.queue.SubscriptionsController;
@@ -47,8 +47,8 @@ class QueueApiWiring {
   }
 
   @Bean
-  QueueAdmin.Shared queueAdministration(Destinations destinations, BrokerView view, GatewayFactory gateways) {
-    return new QueueAdmin.Shared(destinations, name -> isGroup(gateways.groups(List.of(), () -> true), name),
+  QueueAdmin.Shared queueAdministration(Destinations destinations, BrokerView view, GroupGatewayFactory groups) {
+    return new QueueAdmin.Shared(destinations, name -> isGroup(groups.forBroker(), name),
         view::recordTimeMs, MonotonicClock.system(), new SecureRandomSource());
   }
 

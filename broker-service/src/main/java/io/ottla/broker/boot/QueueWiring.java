@@ -1,8 +1,8 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorRouter;
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.QueueEndpoint;
 import io.ottla.broker.http.outbound.PeerQueueCalls;
@@ -40,7 +40,7 @@ class QueueWiring {
 
   @Bean(initMethod = "start")
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
-      GatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
+      AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
         webhooks, new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
         task -> NodeThreads.startVirtual("ottla-queue", task), new LongAdder(), new AtomicInteger()), node::leadership);

@@ -1,14 +1,17 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.group.GroupCoordinators;
+import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.TransactionEndpoints;
 import io.ottla.broker.http.outbound.PeerTransactionCalls;
+import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.produce.ProducerIdManager;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.ClusterTransactionGateway;
 import io.ottla.broker.transaction.LocalMarkers;
 import io.ottla.broker.transaction.MarkerCalls;
@@ -42,14 +45,14 @@ class TransactionWiring {
 
   @Bean(initMethod = "start")
   TransactionCoordinators transactionCoordinators(NodeConfig config, BrokerNode node, BrokerView view, StreamLoop peers,
-      GatewayFactory gateways,
+      GroupGatewayFactory groups,
       ObjectProvider<TransactionGateway> gateway, ProducerIdManager producerIds, MemoryBudget budget,
       MonotonicClock clock) {
     MarkerCalls local = new LocalMarkers(node::partition, id -> CompletableFuture
         .supplyAsync(() -> gateway.getObject().call(new TransactionCall.Describe(id, true)), THREADS));
     MarkerWriter markers =
         new MarkerWriter(view, local, at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget),
-            gateways.groups(List.of(), () -> true), clock);
+            groups.forBroker(), clock);
     TransactionCoordinators coordinators = new TransactionCoordinators(
         new TransactionServices(view, markers, producerIds, memory(node.heap(), config.idempotency()),
             config.transactionMaxTimeoutMs(), node::now, THREADS),
@@ -66,9 +69,9 @@ class TransactionWiring {
   @Bean
   TransactionGateway transactionGateway(BrokerNode node, BrokerView view, TransactionCoordinators local,
       StreamLoop peers,
-      GatewayFactory gateways, MemoryBudget budget, MonotonicClock clock) {
+      AdminGatewayFactory admin, MemoryBudget budget, MonotonicClock clock) {
     TransactionGateway gateway = new ClusterTransactionGateway(view, local,
-        at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget), gateways.admin(List.of()), clock,
+        at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget), admin.admin(List.of()), clock,
         THREADS);
     node.verifyTransactionsWith(gateway);
     return gateway;
@@ -76,10 +79,16 @@ class TransactionWiring {
 
   @Bean(initMethod = "start")
   PendingOffsetResolver pendingOffsetResolver(BrokerNode node, BrokerView view, TransactionGateway transactions,
-      GatewayFactory gateways) {
+      GroupGatewayFactory groups) {
     return new PendingOffsetResolver(
         () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::overdueTransactions).orElse(List.of()),
-        view, transactions, gateways.groups(List.of(), () -> true));
+        view, transactions, groups.forBroker());
+  }
+
+  @Bean
+  AtomicWriteGateway atomicWriteGateway(BrokerView view, ClusterRecordGateway records,
+      TransactionGateway transactions) {
+    return AtomicWriteGateway.of(view, records, transactions);
   }
 
   @Bean

@@ -16,11 +16,14 @@ final class AuditedGroupChanges {
   /** Runs a group request, and audits it if it is an administrative change. Consumers' own requests are not audited. */
   static <A> A run(Caller caller, GroupCall<?> call, Supplier<A> change) {
     return switch (call) {
-      case GroupCall.DeleteGroup delete -> AuditedChanges.run(caller, List.of("delete group " + delete.group()), change);
+      case GroupCall.DeleteGroup delete ->
+          AuditedChanges.run(caller, List.of("delete group " + delete.group()), change);
       case GroupCall.DeleteOffsets delete ->
-          AuditedChanges.run(caller, List.of("delete the offsets of group " + delete.group() + " in topic " + delete.topic()), change);
+          AuditedChanges.run(caller,
+              List.of("delete the offsets of group " + delete.group() + " in topic " + delete.topic()), change);
       case GroupCall.CommitForGroup commit ->
-          AuditedChanges.run(caller, List.of("set the offsets of group " + commit.group() + ": " + describe(commit.offsets())),
+          AuditedChanges.run(caller,
+              List.of("set the offsets of group " + commit.group() + ": " + describe(commit.offsets())),
               change);
       case GroupCall.StageOffsets stage when stage.member() == null ->
           stage(caller, stage.group(), stage.offsets(), change);

@@ -66,7 +66,7 @@ public final class AuthorizedKafkaGroups {
   public record Offsets(SortedMap<TopicPartition, CommittedOffset> found, Set<TopicPartition> unstable,
       Set<String> denied) {}
 
-  public AuthorizedKafkaGroups(LocalCoordinators coordinators, Access access, RequestContext context) {
+  AuthorizedKafkaGroups(LocalCoordinators coordinators, Access access, RequestContext context) {
     this.coordinators = coordinators;
     this.access = access;
     this.context = context;

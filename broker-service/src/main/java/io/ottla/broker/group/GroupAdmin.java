@@ -2,14 +2,12 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.coordinator.StatePartition;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionOffsets;
-import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.PartitionState;
@@ -25,8 +23,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admin operations on consumer groups, authorized by {@link ClientGateways}. Results count against the broker's memory
- * budget, because they stay in memory until the client, which may be slow, has read the response.
+ * Admin operations on consumer groups, through the authorized gateways of one request. Results count against the
+ * broker's memory budget, because they stay in memory until the client, which may be slow, has read the response.
  */
 public final class GroupAdmin {
   private static final long ENTRY_BYTES = 150;
@@ -37,10 +35,10 @@ public final class GroupAdmin {
   private final RecordGateway records;
   private final HeldMemory memory;
 
-  public GroupAdmin(ClientGateways gateways, RequestContext context, HeldMemory memory) {
-    this.cluster = gateways.admin(context);
-    this.groups = gateways.groups(context);
-    this.records = gateways.records(context);
+  public GroupAdmin(AuthorizedAdmin cluster, GroupGateway groups, RecordGateway records, HeldMemory memory) {
+    this.cluster = cluster;
+    this.groups = groups;
+    this.records = records;
     this.memory = memory;
   }
 

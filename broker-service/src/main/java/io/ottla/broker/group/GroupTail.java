@@ -49,6 +49,7 @@ public final class GroupTail {
   private static final Set<ErrorCode> FINAL_ERRORS = Set.of(ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.ILLEGAL_GROUP_STATE,
       ErrorCode.UNDECODABLE_RECORD, ErrorCode.OFFSET_TRIMMED);
 
+  private final GroupFacade facade;
   private final TailSession session;
   private final GroupGateway groups;
   private final RecordGateway records;
@@ -65,9 +66,11 @@ public final class GroupTail {
    * @param format the record format, which is stored with the member
    * @param offsetReset where to start in a partition in which the group has no offset
    */
-  public GroupTail(TailSession session, String group, String format, String offsetReset, boolean autoCommit) {
+  public GroupTail(GroupFacade facade, TailSession session, String group, String format, String offsetReset,
+      boolean autoCommit) {
+    this.facade = facade;
     this.session = session;
-    this.groups = session.access().groups();
+    this.groups = facade.forTail(session.access());
     this.records = session.access().records();
     this.reset = new OffsetReset(groups, records, System::currentTimeMillis);
     this.group = group;
@@ -261,7 +264,7 @@ public final class GroupTail {
   /** Leaves the group. With auto commit, the coordinator then commits the confirmed records. */
   private void leave() {
     try {
-      session.access().leave(group, member);
+      facade.removeTailMember(group, member);
     } catch (OttlaException e) {
       LOG.debug("event=tail_leave_failed member={}", member, e); // the member's session will expire
     }

@@ -28,7 +28,7 @@ public final class AuthorizedQueues {
   private final Access access;
   private final RequestContext context;
 
-  public AuthorizedQueues(QueueGatewayFactory factory, AuthorizedAdmin cluster, Access access, RequestContext context) {
+  AuthorizedQueues(QueueGatewayFactory factory, AuthorizedAdmin cluster, Access access, RequestContext context) {
     this.queues = factory.queues(List.of(context.caller()));
     this.cluster = cluster;
     this.access = access;

@@ -6,8 +6,7 @@ import static io.ottla.common.security.AclOperation.IDEMPOTENT_WRITE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
-import io.ottla.broker.coordinator.core.Producer;
-import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchResult;
@@ -41,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * they pause a whole connection. Not thread-safe.
  */
 public final class AuthorizedPartitions {
-  private final GatewayFactory gateways;
   private final DirectGateway direct;
+  private final TransactionVerifier verifier;
   private final Access access;
   private final RequestContext context;
   /** The last denial, so that a request for many partitions of a topic writes one audit record. */
@@ -52,14 +51,14 @@ public final class AuthorizedPartitions {
 
   private record Denial(AclOperation operation, String topic, OttlaException error) {}
 
-  public AuthorizedPartitions(GatewayFactory gateways, Access access, RequestContext context) {
-    this.gateways = gateways;
-    this.direct = gateways.direct();
+  AuthorizedPartitions(DirectGateway direct, TransactionVerifier verifier, Access access, RequestContext context) {
+    this.direct = direct;
+    this.verifier = verifier;
     this.access = access;
     this.context = context;
   }
 
-  private static void requireValidLength(String topic) {
+  public static void requireValidLength(String topic) {
     if (topic.length() > TopicName.MAX_LENGTH) {
       // Error messages and audit records repeat the name for each partition of the request.
       throw ErrorCode.UNKNOWN_TOPIC.exception("A topic name has at most " + TopicName.MAX_LENGTH + " characters.");
@@ -121,7 +120,7 @@ public final class AuthorizedPartitions {
         throw e;
       });
     }
-    return direct.produce(queue, batches, options, transaction, gateways.transactions(), batch -> {
+    return direct.produce(queue, batches, options, transaction, verifier, batch -> {
       require(transaction);
       require(WRITE, batch.topic());
       check.accept(batch);
@@ -171,16 +170,5 @@ public final class AuthorizedPartitions {
     return AuditedChanges.run(context.caller(),
         List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
         () -> direct.deleteRecords(topic, partition, offset, timeoutMs));
-  }
-
-  /** See {@link DirectGateway#abortTransaction}. As in Kafka, it requires ALTER on the cluster. */
-  public void abortTransaction(String topic, int partition, Producer producer) {
-    access.requireOnCluster(context, AclOperation.ALTER);
-    requireValidLength(topic);
-    AuditedChanges.run(context.caller(),
-        List.of("abort the transaction of producer " + producer.id() + " in " + topic + "-" + partition), () -> {
-          direct.abortTransaction(topic, partition, producer, gateways.transactions());
-          return true;
-        });
   }
 }

@@ -1,6 +1,6 @@
 package io.ottla.broker.transaction;
 
-import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.group.AuthorizedGroups;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
@@ -16,17 +16,23 @@ import java.util.List;
 
 /**
  * Applies ACLs and quotas to atomic writes. A write needs the permissions of the produce requests and of the offset
- * commit that it combines, and none on a transactional id. Thread-safe.
+ * commit that it combines, and none on a transactional id.
  */
 public final class AuthorizedAtomicWrites {
   private final AtomicWriteGateway writes;
-  private final ClientGateways gateways;
+  private final AdminFacade admin;
+  private final GroupGateway groups;
   private final Access access;
+  private final RequestContext context;
 
-  public AuthorizedAtomicWrites(AtomicWriteGateway writes, ClientGateways gateways, Access access) {
+  /** @param groups the authorized group operations of the same request */
+  AuthorizedAtomicWrites(AtomicWriteGateway writes, AdminFacade admin, GroupGateway groups, Access access,
+      RequestContext context) {
     this.writes = writes;
-    this.gateways = gateways;
+    this.admin = admin;
+    this.groups = groups;
     this.access = access;
+    this.context = context;
   }
 
   /**
@@ -34,13 +40,13 @@ public final class AuthorizedAtomicWrites {
    *
    * @throws OttlaException THROTTLED
    */
-  public void admit(RequestContext context) {
+  public void admit() {
     context.usage().admit(Quotas.PRODUCE);
   }
 
   /** Checks all permissions before anything is written, and then calls {@link AtomicWriteGateway#write}. */
-  public AtomicWriteResult write(RequestContext context, AtomicWriteCommand command, HeldMemory memory) {
-    admit(context);
+  public AtomicWriteResult write(AtomicWriteCommand command, HeldMemory memory) {
+    admit();
     context.usage().charge();
     List<String> topics = command.distinctTopics();
     topics.forEach(topic -> access.require(context, AclOperation.WRITE, ResourceType.TOPIC, topic));
@@ -49,11 +55,10 @@ public final class AuthorizedAtomicWrites {
       AuthorizedGroups.actions(new GroupCall.CommitForGroup(commit.group(), commit.offsets()))
           .forEach(one -> access.require(context, one.operation(), one.type(), one.name()));
     }
-    GroupGateway groups = gateways.groups(context);
     try {
       return writes.write(command, context.caller(), groups, memory);
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.UNKNOWN_TOPIC || !gateways.autoCreateMissing(context, topics)) {
+      if (e.code() != ErrorCode.UNKNOWN_TOPIC || !admin.autoCreateMissing(context, topics)) {
         throw e;
       }
       return writes.write(command, context.caller(), groups, memory);

@@ -8,8 +8,11 @@ import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.AuthorizedGroups;
 import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.records.AuthorizedPartitions;
+import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
+import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -29,20 +32,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of a transactional Kafka producer for one request, with Kafka's ACL checks. A method throws
- * NOT_AUTHORIZED only if the transactional id is denied. The methods block. Not thread-safe.
+ * The transaction operations of one Kafka request, with Kafka's ACL checks. A method that takes a transactional id
+ * throws NOT_AUTHORIZED only if that id is denied. The methods block. Not thread-safe.
  */
 public final class AuthorizedKafkaTransactions {
   private final TransactionGateway transactions;
+  private final DirectGateway direct;
   private final BrokerView view;
   private final Access access;
   private final RequestContext context;
   /** Keeps a lookup of many ids from requesting the creation of the transaction state topic for each of them. */
   private @Nullable OttlaException lookupFailure;
 
-  public AuthorizedKafkaTransactions(TransactionGateway transactions, BrokerView view, Access access,
+  AuthorizedKafkaTransactions(TransactionGateway transactions, DirectGateway direct, BrokerView view, Access access,
       RequestContext context) {
     this.transactions = transactions;
+    this.direct = direct;
     this.view = view;
     this.access = access;
     this.context = context;
@@ -108,6 +113,23 @@ public final class AuthorizedKafkaTransactions {
   public Producer end(String id, Producer producer, boolean commit, boolean newEpoch) {
     requireWrite(id);
     return call(new TransactionCall.End(id, producer, commit, newEpoch));
+  }
+
+  /**
+   * Aborts the producer's open transaction in a partition, and in all its other partitions unless it is hanging. As in
+   * Kafka, it requires ALTER on the cluster.
+   *
+   * @throws OttlaException INVALID_TXN_STATE if the transaction has ended or is committing
+   */
+  public void abortInPartition(String topic, int partition, Producer producer) {
+    access.requireOnCluster(context, AclOperation.ALTER);
+    AuthorizedPartitions.requireValidLength(topic);
+    AuditedChanges.run(context.caller(),
+        List.of("abort the transaction of producer " + producer.id() + " in " + topic + "-" + partition), () -> {
+          DirectGateway.Hosted hosted = direct.writablePartition(topic, partition);
+          PartitionAbort.run(hosted.partition(), hosted.id(), producer, transactions);
+          return true;
+        });
   }
 
   /** Drops the request of a client that has disconnected, because its retry may already have overtaken it. */

@@ -42,7 +42,7 @@ public final class AuthorizedTransactions {
   public record Details(TransactionDescription transaction, SortedMap<String, List<Integer>> partitions,
       List<String> groups) {}
 
-  public AuthorizedTransactions(TransactionGateway transactions, BrokerView view, Access access,
+  AuthorizedTransactions(TransactionGateway transactions, BrokerView view, Access access,
       RequestContext context) {
     this.transactions = transactions;
     this.view = view;

@@ -8,11 +8,13 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.admission.ThrottledException;
 import io.ottla.broker.admission.UserLimits;
-import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.ReadResult;
@@ -89,9 +91,10 @@ class AuthorizedRecordsTest {
             "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
             "basic", "super.users", "User:admin", "authorizer", authorizer)).security(),
         () -> nowMs < aclRemovedMs ? ALLOWED : SecurityImage.EMPTY, new SimpleMeterRegistry());
-    GatewayFactory gateways = mock(GatewayFactory.class);
+    RecordGatewayFactory gateways = mock(RecordGatewayFactory.class);
     when(gateways.records(List.of(ALICE))).thenReturn(cluster);
-    return new ClientGateways(access, mock(BrokerView.class), gateways).records(context);
+    return new RecordFacade(gateways, mock(DirectGateway.class), mock(TransactionVerifier.class),
+        new AdminFacade(mock(AdminGatewayFactory.class), mock(BrokerView.class), access), access).forClient(context);
   }
 
   private static ReadCommand waiting(int ms) {

@@ -2,9 +2,11 @@ package io.ottla.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
@@ -14,14 +16,13 @@ import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.TransactionalIds;
-import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.AuthorizedGroups;
 import io.ottla.broker.group.ClusterGroupGateway;
 import io.ottla.broker.group.FakeGroups;
 import io.ottla.broker.group.FakeOffsetsTopic;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupCoordinators;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.MemberOwner;
 import io.ottla.broker.group.core.GroupMemory;
@@ -34,6 +35,10 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
 import io.ottla.broker.kafka.api.group.GroupApis;
+import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.TransactionFacade;
+import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
@@ -178,8 +183,10 @@ class GroupApisTest {
   }
 
   private <R extends AbstractResponse> R send(ApiKeys key, Class<R> type, Function<Short, ApiMessage> request) {
+    BrokerView view = new FixedView(brokerId, 1, image);
     KafkaApi api = new GroupApis(
-        new ClientGateways(access, new FixedView(brokerId, 1, image), returning(GatewayFactory.class, groups)),
+        new GroupFacade((_, _) -> groups, returning(AdminGatewayFactory.class, groups), view, access),
+        new TransactionFacade(mock(TransactionGateway.class), mock(DirectGateway.class), view, access),
         new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0).apis().stream().filter(one -> one.key() == key)
         .findFirst().orElseThrow();
     short version = oldest ? api.minVersion() : api.maxVersion();

@@ -3,12 +3,12 @@ package io.ottla.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.admin.ScramAdmin;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
-import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
@@ -101,7 +101,7 @@ class ScramApisTest {
         new UserLimits(100, 2))
         .admit(new Authentication(Caller.user(caller, "127.0.0.1"), true, () -> true), "KAFKA", new FakeTransport());
     KafkaApi api = new ScramApis(new AdminCalls(
-        new ClientGateways(access, new FixedView(1, 1, image), always(GatewayFactory.class, controller)), () -> 0))
+        new AdminFacade(always(AdminGatewayFactory.class, controller), new FixedView(1, 1, image), access), () -> 0))
         .apis().stream().filter(one -> one.key() == request.apiKey()).findFirst().orElseThrow();
     AbstractResponse response = api.handler()
         .apply(new KafkaCall(context, VERSION, "", HeldMemory.unlimited(), always(KafkaSession.class, "")), request)

@@ -1,15 +1,16 @@
 package io.ottla.broker.http.console;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.monitor.ChangeLog;
 import io.ottla.broker.admin.monitor.EventFeed;
 import io.ottla.broker.admin.monitor.QuorumMonitor;
 import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.admission.UserLimits.Connection;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
@@ -35,7 +36,8 @@ public final class EventsController {
   /** The heap of a stream's thread and objects. The listener accounts for the socket. */
   private static final int STREAM_BYTES = 8 * 1024;
 
-  private final ClientGateways gateways;
+  private final AdminFacade adminFacade;
+  private final RecordFacade recordFacade;
   private final TailLimits limits;
   private final MemoryBudget budget;
   private final ChangeLog changes;
@@ -61,9 +63,11 @@ public final class EventsController {
     }
   }
 
-  EventsController(ClientGateways gateways, TailLimits limits, MemoryBudget budget, ChangeLog changes,
+  EventsController(AdminFacade adminFacade, RecordFacade recordFacade, TailLimits limits, MemoryBudget budget,
+      ChangeLog changes,
       QuorumMonitor quorum, ObjectMapper json, MonotonicClock clock, NodeConfig config) {
-    this.gateways = gateways;
+    this.adminFacade = adminFacade;
+    this.recordFacade = recordFacade;
     this.limits = limits;
     this.budget = budget;
     this.changes = changes;
@@ -78,13 +82,13 @@ public final class EventsController {
     int keepAliveMs = QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000);
     DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
     RequestContext context = opening.detached(new Transport(opening.transport().connection(), body));
-    RecordGateway records = gateways.records(context);
+    RecordGateway records = recordFacade.forClient(context);
     if (records.pollsEnded()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("This broker is stopping. Open the stream on another broker.");
     }
     long expiresMs = clock.millis() + maxAgeMs;
     ClusterEventStream stream =
-        new ClusterEventStream(new EventFeed(gateways.admin(context), changes, quorum, lastEventId(request)),
+        new ClusterEventStream(new EventFeed(adminFacade.forClient(context), changes, quorum, lastEventId(request)),
             context.authentication(), body, json, ErrorResponseWriter.detached(request), clock);
     limits.acquire(context.caller());
     HeldMemory memory = budget.open(MemoryUse.READ);

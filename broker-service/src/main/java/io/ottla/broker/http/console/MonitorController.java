@@ -1,5 +1,6 @@
 package io.ottla.broker.http.console;
 
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.monitor.ClusterMonitor;
 import io.ottla.broker.admin.monitor.MetadataBrowser;
 import io.ottla.broker.admin.monitor.NodeQueries;
@@ -10,7 +11,6 @@ import io.ottla.broker.admin.monitor.QuorumMonitor;
 import io.ottla.broker.admin.monitor.QuorumView;
 import io.ottla.broker.admin.monitor.TopicMonitor;
 import io.ottla.broker.admin.monitor.TopicMonitor.SortKey;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
@@ -37,7 +37,7 @@ public final class MonitorController {
   private static final int ENTRIES = 100;
   private static final int MAX_ENTRIES = 1_000;
 
-  private final ClientGateways gateways;
+  private final AdminFacade adminFacade;
   private final NodeQueries nodes;
   private final QuorumMonitor quorum;
   private final MetadataBrowser metadata;
@@ -47,9 +47,9 @@ public final class MonitorController {
 
   record Replicas(List<PartitionMonitor.PartitionLogs> partitions) {}
 
-  MonitorController(ClientGateways gateways, NodeQueries nodes, QuorumMonitor quorum, MetadataBrowser metadata,
+  MonitorController(AdminFacade adminFacade, NodeQueries nodes, QuorumMonitor quorum, MetadataBrowser metadata,
       NodeConfig config) {
-    this.gateways = gateways;
+    this.adminFacade = adminFacade;
     this.nodes = nodes;
     this.quorum = quorum;
     this.metadata = metadata;
@@ -59,17 +59,17 @@ public final class MonitorController {
   @GetMapping("/overview")
   ClusterMonitor.Overview overview(RequestContext context) {
     ConsolePages.requireEnabled(config.console());
-    return new ClusterMonitor(gateways.admin(context), nodes).overview();
+    return new ClusterMonitor(adminFacade.forClient(context), nodes).overview();
   }
 
   @GetMapping("/brokers")
   Brokers brokers(RequestContext context) {
-    return new Brokers(new ClusterMonitor(gateways.admin(context), nodes).brokers());
+    return new Brokers(new ClusterMonitor(adminFacade.forClient(context), nodes).brokers());
   }
 
   @GetMapping("/quorum")
   QuorumView quorum(RequestContext context) {
-    return quorum.describe(gateways.admin(context));
+    return quorum.describe(adminFacade.forClient(context));
   }
 
   @GetMapping("/topics")
@@ -80,20 +80,21 @@ public final class MonitorController {
         QueryParameters.flag(request, "internal", false),
         sort.isEmpty() ? SortKey.NAME : choice("sort", sort.substring(descending ? 1 : 0), SortKey.values()),
         descending);
-    return new TopicMonitor(gateways.admin(context), nodes).list(query, paging(request, MAX_TOPICS), memory);
+    return new TopicMonitor(adminFacade.forClient(context), nodes).list(query, paging(request, MAX_TOPICS), memory);
   }
 
   @GetMapping("/partitions")
   PartitionMonitor.PartitionPage partitions(RequestContext context, HttpServletRequest request) {
     Integer broker =
         text(request, "broker").isEmpty() ? null : QueryParameters.number(request, "broker", 0, 0, Integer.MAX_VALUE);
-    return new PartitionMonitor(gateways.admin(context), nodes).list(text(request, "q"), problem(request), broker,
+    return new PartitionMonitor(adminFacade.forClient(context), nodes).list(text(request, "q"), problem(request),
+        broker,
         paging(request, MAX_PARTITIONS));
   }
 
   @GetMapping("/topics/{topic}/replicas")
   Replicas replicas(RequestContext context, @PathVariable String topic, HeldMemory memory) {
-    return new Replicas(new PartitionMonitor(gateways.admin(context), nodes).replicas(topic, memory));
+    return new Replicas(new PartitionMonitor(adminFacade.forClient(context), nodes).replicas(topic, memory));
   }
 
   @GetMapping("/metadata")
@@ -102,7 +103,7 @@ public final class MonitorController {
     if (!from.matches("|[1-9]\\d{0,17}")) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'from' must be a whole number of at least 1.");
     }
-    return metadata.read(gateways.admin(context), context, from.isEmpty() ? null : Long.valueOf(from),
+    return metadata.read(adminFacade.forClient(context), context, from.isEmpty() ? null : Long.valueOf(from),
         QueryParameters.number(request, "max", ENTRIES, 1, MAX_ENTRIES), memory);
   }
 

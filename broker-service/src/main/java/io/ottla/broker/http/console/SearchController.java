@@ -1,9 +1,7 @@
 package io.ottla.broker.http.console;
 
-import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.admission.ThrottledException;
 import io.ottla.broker.admission.UserLimits.Connection;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
@@ -12,7 +10,8 @@ import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.search.SearchScan;
 import io.ottla.broker.records.search.TopicSearch;
-import io.ottla.broker.records.tail.TailAccess;
+import io.ottla.broker.records.tail.AuthorizedTail;
+import io.ottla.broker.records.tail.TailFacade;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
 import io.ottla.broker.security.ClientTransport;
@@ -44,9 +43,8 @@ public final class SearchController {
   private static final int MAX_CURSOR_LENGTH = 12_000;
 
   private final Semaphore permits = new Semaphore(MAX_SEARCHES);
-  private final ClientGateways gateways;
+  private final TailFacade tailFacade;
   private final Tails tails;
-  private final TailLimits limits;
 
   /** Reports the scanned bytes as part of the response, so that the quota also limits a search without hits. */
   private record Transport(Connection connection, DetachedResponse body,
@@ -67,10 +65,9 @@ public final class SearchController {
     }
   }
 
-  SearchController(ClientGateways gateways, Tails tails, TailLimits limits) {
-    this.gateways = gateways;
+  SearchController(TailFacade tailFacade, Tails tails) {
+    this.tailFacade = tailFacade;
     this.tails = tails;
-    this.limits = limits;
   }
 
   @GetMapping("/ottla/v1/topics/{topic}/search")
@@ -84,8 +81,8 @@ public final class SearchController {
 
     DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
     AtomicLong scannedBytes = new AtomicLong();
-    TailAccess access = gateways.tail(context, new Transport(context.transport().connection(), body, scannedBytes),
-        limits, List.of(topic), null);
+    AuthorizedTail access = tailFacade.forClient(context,
+        new Transport(context.transport().connection(), body, scannedBytes), List.of(topic), null);
     Runnable release = access::close;
     try {
       TailSession session = tails.session(List.of(topic), TopicSearch.OPTIONS, access);

@@ -1,7 +1,6 @@
 package io.ottla.broker.records.direct;
 
 import io.ottla.broker.coordinator.TransactionVerifier;
-import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
@@ -15,7 +14,6 @@ import io.ottla.broker.records.produce.ProducerKind;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.schema.SchemaValidator;
-import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -226,15 +224,13 @@ public final class DirectGateway {
     return target.deleteRecords(offset, timeoutMs);
   }
 
-  /**
-   * Aborts the producer's open transaction in a partition, and in all its other partitions unless it is hanging.
-   *
-   * @throws OttlaException INVALID_TXN_STATE if the transaction has ended or is committing
-   */
-  public void abortTransaction(String topicName, int partition, Producer producer, TransactionGateway transactions) {
+  /** A partition of which this broker has a replica. */
+  public record Hosted(TopicIdPartition id, DirectPartition partition) {}
+
+  /** Returns a partition to which clients may write, for an operation that another feature implements. */
+  public Hosted writablePartition(String topicName, int partition) {
     TopicImage topic = writableTopic(view.image(), topicName);
-    PartitionAbort.run(partition(topic, partition), new TopicIdPartition(topic.id(), partition), producer,
-        transactions);
+    return new Hosted(new TopicIdPartition(topic.id(), partition), partition(topic, partition));
   }
 
   private static TopicImage writableTopic(MetadataImage image, String name) {

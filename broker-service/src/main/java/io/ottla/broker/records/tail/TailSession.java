@@ -33,7 +33,7 @@ public final class TailSession {
 
   private final Tails tails;
   private final TailOptions options;
-  private final TailAccess access;
+  private final AuthorizedTail access;
   private final HeldMemory memory;
   private final long expiresMs;
   private volatile List<TopicImage> topics;
@@ -56,7 +56,7 @@ public final class TailSession {
     }
   }
 
-  TailSession(Tails tails, List<String> names, TailOptions options, TailAccess access, HeldMemory memory,
+  TailSession(Tails tails, List<String> names, TailOptions options, AuthorizedTail access, HeldMemory memory,
       long expiresMs) {
     this.tails = tails;
     this.options = options;
@@ -77,7 +77,7 @@ public final class TailSession {
     return options;
   }
 
-  public TailAccess access() {
+  public AuthorizedTail access() {
     return access;
   }
 

@@ -66,7 +66,7 @@ public final class Tails {
    *
    * @throws io.ottla.common.error.OttlaException UNKNOWN_TOPIC
    */
-  public TailSession session(List<String> topics, TailOptions options, TailAccess access) {
+  public TailSession session(List<String> topics, TailOptions options, AuthorizedTail access) {
     return new TailSession(this, topics, options, access, memory.open(MemoryUse.READ), clock.millis() + maxAgeMs);
   }
 

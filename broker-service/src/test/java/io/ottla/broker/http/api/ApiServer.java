@@ -14,11 +14,15 @@ import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.AtomicWriteGateway;
+import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import java.io.IOException;
@@ -46,6 +50,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 
 /**
  * The client API as a broker serves it, on a port of its own, above a {@link FakeCluster}. Started once for all tests.
@@ -92,6 +98,20 @@ final class ApiServer {
     @Bean
     QueueGatewayFactory queues(FakeCluster cluster) {
       return callers -> cluster.queues.queues(callers);
+    }
+
+    /** A proxy, because each reset of the cluster replaces its transaction coordinator. */
+    @Bean
+    @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
+    TransactionGateway transactions(FakeCluster cluster) {
+      return cluster.transactions;
+    }
+
+    @Bean
+    DirectGateway direct(FakeCluster cluster) {
+      return new DirectGateway(cluster, _ -> {
+        throw new UnsupportedOperationException("the REST API does not use this gateway");
+      }, OptionalLong::empty, MonotonicClock.system(), EventLoop.NONE, SchemaValidator.withoutMetrics());
     }
 
     @Bean

@@ -1,13 +1,14 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.admin.monitor.FakeNodes;
 import io.ottla.broker.catalog.MetadataListener;
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.group.FakeGroups;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupCoordinators.ReadAuthorizer;
 import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
@@ -16,7 +17,7 @@ import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.queue.FakeQueues;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.RecordGateway;
-import io.ottla.broker.records.direct.DirectGateway;
+import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.fetch.BatchPage;
 import io.ottla.broker.records.fetch.OffsetLookup;
 import io.ottla.broker.records.fetch.PartitionOffsets;
@@ -33,7 +34,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.broker.transaction.AtomicWriteCommand;
 import io.ottla.broker.transaction.AtomicWriteResult;
-import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
@@ -110,7 +110,15 @@ import org.jspecify.annotations.Nullable;
  * moves from broker 3 to 1. Records are kept in one list, whatever the topic, except for those of {@link
  * #DEAD_LETTERS}.
  */
-final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, GroupGateway, GatewayFactory {
+final class FakeCluster
+    implements
+      BrokerView,
+      RecordGateway,
+      AdminGateway,
+      GroupGateway,
+      RecordGatewayFactory,
+      AdminGatewayFactory,
+      GroupGatewayFactory {
   static final String CLUSTER_ID = "c1";
   static final long ARRIVAL = 1_700_000_000_000L;
   /** A topic with a log of its own, for tests that create it. */
@@ -427,16 +435,6 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   @Override
   public GroupGateway groups(List<Caller> callers, BooleanSupplier connected) {
     return this;
-  }
-
-  @Override
-  public TransactionGateway transactions() {
-    return transactions;
-  }
-
-  @Override
-  public DirectGateway direct() {
-    throw new UnsupportedOperationException("the REST API does not use this gateway");
   }
 
   @Override

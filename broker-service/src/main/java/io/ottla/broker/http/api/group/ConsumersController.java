@@ -1,8 +1,9 @@
 package io.ottla.broker.http.api.group;
 
-import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.group.ConsumerSettings;
 import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.OffsetReset;
 import io.ottla.broker.group.core.Assignment;
@@ -19,6 +20,7 @@ import io.ottla.broker.http.api.group.ConsumerSchemas.AssignedPartition;
 import io.ottla.broker.http.api.group.ConsumerSchemas.CreateConsumerRequest;
 import io.ottla.broker.http.api.group.ConsumerSchemas.PartitionsRequest;
 import io.ottla.broker.http.api.group.ConsumerSchemas.SubscriptionRequest;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
@@ -58,11 +60,15 @@ public final class ConsumersController {
   /** How long a subscribe request waits for other consumers to release partitions, which they do in their next poll. */
   private static final long JOIN_MS = 500;
 
-  private final ClientGateways gateways;
+  private final AdminFacade adminFacade;
+  private final RecordFacade recordFacade;
+  private final GroupFacade groupFacade;
   private final NodeConfig config;
 
-  ConsumersController(ClientGateways gateways, NodeConfig config) {
-    this.gateways = gateways;
+  ConsumersController(AdminFacade adminFacade, RecordFacade recordFacade, GroupFacade groupFacade, NodeConfig config) {
+    this.adminFacade = adminFacade;
+    this.recordFacade = recordFacade;
+    this.groupFacade = groupFacade;
     this.config = config;
   }
 
@@ -181,7 +187,7 @@ public final class ConsumersController {
   private ResponseEntity<Void> join(RequestContext context, String group, String instance, Subscription subscription,
       List<String> bodyWarnings) {
     SubscriptionCheck.requireLegalNames(subscription);
-    GroupGateway groups = gateways.groups(context);
+    GroupGateway groups = groupFacade.forClient(context);
     ConsumerSettings settings =
         ConsumerSettings.of(groups.call(new GroupCall.DescribeMember(group, instance)).settings());
     Assignment assignment = groups.call(new GroupCall.Subscribe(group, instance, subscription));
@@ -189,11 +195,12 @@ public final class ConsumersController {
       assignment = groups.call(new GroupCall.AwaitAssignment(group, instance, JOIN_MS));
     }
     if (!settings.offsetReset().equals(OffsetReset.NONE)) {
-      assignment = new OffsetReset(groups, gateways.records(context), System::currentTimeMillis).begin(group, instance,
-          settings, assignment);
+      assignment =
+          new OffsetReset(groups, recordFacade.forClient(context), System::currentTimeMillis).begin(group, instance,
+              settings, assignment);
     }
     List<String> warnings = new ArrayList<>();
-    SubscriptionCheck.warning(subscription, gateways.admin(context).visibleImage()).ifPresent(warnings::add);
+    SubscriptionCheck.warning(subscription, adminFacade.forClient(context).visibleImage()).ifPresent(warnings::add);
     List<String> unplaced = assignment.parts().stream().filter(part -> part.position() == null)
         .map(part -> part.topic() + "-" + part.id().partition()).toList();
     if (settings.offsetReset().equals("latest") && !unplaced.isEmpty()) {

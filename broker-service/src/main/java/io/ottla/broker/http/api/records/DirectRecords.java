@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.records;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.DirectHandler;
@@ -14,6 +13,7 @@ import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TopicRecordsController;
 import io.ottla.broker.metrics.RequestTimers;
 import io.ottla.broker.metrics.RequestTimers.Call;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -31,7 +31,7 @@ public final class DirectRecords implements DirectHandler {
   /** Matches the produce and read paths, but only if the topic and partition need no percent-decoding. */
   private static final Pattern PATH = Pattern.compile("/topics/([\\w.-]+)(?:/partitions/([\\w.-]+))?(/records)?");
 
-  private final ClientGateways gateways;
+  private final RecordFacade recordFacade;
   private final ProduceController produces;
   private final BodyProduceController bodies;
   private final RecordsController reads;
@@ -40,10 +40,10 @@ public final class DirectRecords implements DirectHandler {
   private final ErrorAdvice errors;
   private final RequestTimers timers;
 
-  DirectRecords(ClientGateways gateways, ProduceController produces, BodyProduceController bodies,
+  DirectRecords(RecordFacade recordFacade, ProduceController produces, BodyProduceController bodies,
       RecordsController reads,
       TopicRecordsController topicReads, StartedInterceptor started, ErrorAdvice errors, MeterRegistry meters) {
-    this.gateways = gateways;
+    this.recordFacade = recordFacade;
     this.produces = produces;
     this.bodies = bodies;
     this.reads = reads;
@@ -90,7 +90,7 @@ public final class DirectRecords implements DirectHandler {
     if (!read && !anyBody) {
       Accept.requireJson(request);
     }
-    RecordGateway records = gateways.records(AuthenticationFilter.context(request));
+    RecordGateway records = recordFacade.forClient(AuthenticationFilter.context(request));
     if (partition == null && anyBody) {
       bodies.produce(records, topic, request, response);
     } else if (partition != null && anyBody) {

@@ -12,6 +12,7 @@ import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.transaction.AtomicWriteCommand;
+import io.ottla.broker.transaction.AtomicWriteFacade;
 import io.ottla.broker.transaction.AtomicWriteResult;
 import io.ottla.broker.transaction.AuthorizedAtomicWrites;
 import io.ottla.common.config.NodeConfig;
@@ -44,12 +45,12 @@ public final class AtomicWriteController {
   private static final byte[] OFFSET = JsonBytes.ascii(",\"offset\":");
   private static final int BYTES_PER_ENTRY = 64;
 
-  private final AuthorizedAtomicWrites writes;
+  private final AtomicWriteFacade writeFacade;
   private final BrokerView cluster;
   private final HttpLimits limits;
 
-  AtomicWriteController(AuthorizedAtomicWrites writes, BrokerView cluster, NodeConfig config) {
-    this.writes = writes;
+  AtomicWriteController(AtomicWriteFacade writeFacade, BrokerView cluster, NodeConfig config) {
+    this.writeFacade = writeFacade;
     this.cluster = cluster;
     this.limits = config.http();
   }
@@ -86,11 +87,12 @@ public final class AtomicWriteController {
   @ApiDoc(errors = {ErrorResponse.WRITE_TARGET_NOT_FOUND, ErrorResponse.WRITE_CONFLICT})
   @PostMapping("/transactions")
   void write(RequestContext context, HttpServletRequest request, HttpServletResponse response) throws IOException {
-    writes.admit(context);
+    AuthorizedAtomicWrites writes = writeFacade.forClient(context);
+    writes.admit();
     AtomicWriteCommand command = AtomicWriteBody.read(request, cluster, limits);
     AtomicWriteResult result;
     try {
-      result = writes.write(context, command, ApiFilter.memory(request));
+      result = writes.write(command, ApiFilter.memory(request));
     } catch (OttlaException e) {
       if (e.code().retriable() && HttpError.of(e.code()).status() == HttpServletResponse.SC_CONFLICT) {
         response.setHeader("Retry-After", "1");

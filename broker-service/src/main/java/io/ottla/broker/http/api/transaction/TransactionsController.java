@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.transaction;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -9,6 +8,7 @@ import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.transaction.AuthorizedTransactions;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -38,11 +38,11 @@ public final class TransactionsController {
   private static final String START = "When the open transaction started, or null if none is open.";
   private static final String STATE = "Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit or CompleteAbort.";
 
-  private final ClientGateways gateways;
+  private final TransactionFacade transactionFacade;
   private final BrokerView view;
 
-  public TransactionsController(ClientGateways gateways, BrokerView view) {
-    this.gateways = gateways;
+  public TransactionsController(TransactionFacade transactionFacade, BrokerView view) {
+    this.transactionFacade = transactionFacade;
     this.view = view;
   }
 
@@ -86,7 +86,7 @@ public final class TransactionsController {
   TransactionList list(RequestContext context, HttpServletRequest request) {
     boolean all = QueryParameters.flag(request, "all", false);
     int limit = QueryParameters.number(request, "limit", DEFAULT_LIMIT, 1, MAX_LIMIT);
-    List<TransactionDescription> found = gateways.transactions(context).list(!all);
+    List<TransactionDescription> found = transactionFacade.forClient(context).list(!all);
     long nowMs = view.recordTimeMs();
     return new TransactionList(found.stream()
         .sorted(Comparator.comparingLong(one -> one.state().isOpen() ? one.startMs() : Long.MAX_VALUE)).limit(limit)
@@ -98,7 +98,7 @@ public final class TransactionsController {
   @ApiDoc(errors = ErrorResponse.NO_TRANSACTIONAL_ID)
   @GetMapping("/{transaction}")
   TransactionDetails describe(RequestContext context, @PathVariable String transaction) {
-    AuthorizedTransactions.Details found = gateways.transactions(context).describe(transaction);
+    AuthorizedTransactions.Details found = transactionFacade.forClient(context).describe(transaction);
     TransactionSummary one = TransactionSummary.of(found.transaction(), view.recordTimeMs());
     List<TransactionPartition> partitions = new ArrayList<>();
     found.partitions()
@@ -114,6 +114,6 @@ public final class TransactionsController {
   @ApiDoc(errors = ErrorResponse.NO_TRANSACTIONAL_ID)
   @PostMapping("/{transaction}/abort")
   AbortResult abort(RequestContext context, @PathVariable String transaction) {
-    return new AbortResult(gateways.transactions(context).abort(transaction));
+    return new AbortResult(transactionFacade.forClient(context).abort(transaction));
   }
 }

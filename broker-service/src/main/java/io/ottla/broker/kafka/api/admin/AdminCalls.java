@@ -1,8 +1,8 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.AutoTopicCreation;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
@@ -41,7 +41,7 @@ public final class AdminCalls {
   private static final int RESULT_BYTES = 512;
   private static final int MAX_REQUEST_BYTES_FOR_MESSAGE = 16 * 1024;
 
-  private final ClientGateways gateways;
+  private final AdminFacade adminFacade;
   private final MonotonicClock clock;
   private final Semaphore permits = new Semaphore(ITEMS_PER_BROKER, true);
 
@@ -50,8 +50,8 @@ public final class AdminCalls {
     AbstractResponse handle(KafkaCall call, AuthorizedAdmin cluster, R request);
   }
 
-  public AdminCalls(ClientGateways gateways, MonotonicClock clock) {
-    this.gateways = gateways;
+  public AdminCalls(AdminFacade adminFacade, MonotonicClock clock) {
+    this.adminFacade = adminFacade;
     this.clock = clock;
   }
 
@@ -70,7 +70,7 @@ public final class AdminCalls {
   }
 
   AutoTopicCreation autoTopicCreation() {
-    return gateways.autoTopicCreation();
+    return adminFacade.autoTopicCreation();
   }
 
   /** Runs an action that sends one request to the controller. */
@@ -99,7 +99,7 @@ public final class AdminCalls {
 
   /** Returns the caller's access to the cluster, once this broker's topics and ACLs are recent enough to use. */
   AuthorizedAdmin cluster(KafkaCall call) {
-    AuthorizedAdmin cluster = gateways.admin(call.context());
+    AuthorizedAdmin cluster = adminFacade.forClient(call.context());
     cluster.requireCurrent();
     return cluster;
   }

@@ -1,10 +1,11 @@
 package io.ottla.broker.kafka.api.group;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.AuthorizedKafkaGroups;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaNodes;
 import io.ottla.broker.transaction.AuthorizedKafkaTransactions;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
@@ -24,10 +25,12 @@ final class FindCoordinatorHandler {
   private static final byte SHARE = 2;
   private static final long ENTRY_BYTES = 300;
 
-  private final ClientGateways gateways;
+  private final GroupFacade groupFacade;
+  private final TransactionFacade transactionFacade;
 
-  FindCoordinatorHandler(ClientGateways gateways) {
-    this.gateways = gateways;
+  FindCoordinatorHandler(GroupFacade groupFacade, TransactionFacade transactionFacade) {
+    this.groupFacade = groupFacade;
+    this.transactionFacade = transactionFacade;
   }
 
   FindCoordinatorResponse find(KafkaCall call, FindCoordinatorRequest request) {
@@ -48,11 +51,11 @@ final class FindCoordinatorHandler {
   private Function<String, Coordinator> lookup(KafkaCall call, byte type) {
     return switch (type) {
       case GROUP -> {
-        AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+        AuthorizedKafkaGroups groups = groupFacade.forKafkaClient(call.context());
         yield group -> findGroup(call, groups, group);
       }
       case TRANSACTION -> {
-        AuthorizedKafkaTransactions transactions = gateways.kafkaTransactions(call.context());
+        AuthorizedKafkaTransactions transactions = transactionFacade.forKafkaClient(call.context());
         yield id -> findTransaction(call, transactions, id);
       }
       case SHARE -> key -> failure(key, Errors.UNSUPPORTED_VERSION,

@@ -1,8 +1,8 @@
 package io.ottla.broker.kafka.api.group;
 
 import io.ottla.broker.coordinator.core.Opaque;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.AuthorizedKafkaGroups;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.ConsumerEmbedding;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupDescription.Phase;
@@ -48,11 +48,11 @@ final class GroupAdminHandlers {
   private static final List<AclOperation> GROUP_OPERATIONS = List.of(AclOperation.READ, AclOperation.DELETE,
       AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
 
-  private final ClientGateways gateways;
+  private final GroupFacade groupFacade;
   private final GroupErrors errors;
 
-  GroupAdminHandlers(ClientGateways gateways, GroupErrors errors) {
-    this.gateways = gateways;
+  GroupAdminHandlers(GroupFacade groupFacade, GroupErrors errors) {
+    this.groupFacade = groupFacade;
     this.errors = errors;
   }
 
@@ -66,7 +66,7 @@ final class GroupAdminHandlers {
     Set<String> types = lowerCase(request.data().typesFilter());
     ListGroupsResponseData response = new ListGroupsResponseData();
     try {
-      List<Summary> found = gateways.kafkaGroups(call.context()).list();
+      List<Summary> found = groupFacade.forKafkaClient(call.context()).list();
       call.memory().addUpToAll(ENTRY_BYTES * found.size());
       for (Summary group : found) {
         String type = isConsumerGroup(group) ? "consumer" : "classic";
@@ -119,7 +119,7 @@ final class GroupAdminHandlers {
 
   /** Describes groups of both types, so that tools which predate the consumer protocol also see all members. */
   DescribeGroupsResponse describe(KafkaCall call, DescribeGroupsRequest request) {
-    AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+    AuthorizedKafkaGroups groups = groupFacade.forKafkaClient(call.context());
     DescribeGroupsResponseData response = new DescribeGroupsResponseData();
     for (String id : distinct(call, request.data().groups())) {
       DescribeGroupsResponseData.DescribedGroup result = new DescribeGroupsResponseData.DescribedGroup().setGroupId(id);
@@ -159,7 +159,7 @@ final class GroupAdminHandlers {
   }
 
   ConsumerGroupDescribeResponse describeConsumerGroups(KafkaCall call, ConsumerGroupDescribeRequest request) {
-    AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+    AuthorizedKafkaGroups groups = groupFacade.forKafkaClient(call.context());
     ConsumerGroupDescribeResponseData response = new ConsumerGroupDescribeResponseData();
     for (String id : distinct(call, request.data().groupIds())) {
       ConsumerGroupDescribeResponseData.DescribedGroup result = new ConsumerGroupDescribeResponseData.DescribedGroup()
@@ -225,7 +225,7 @@ final class GroupAdminHandlers {
   }
 
   DeleteGroupsResponse delete(KafkaCall call, DeleteGroupsRequest request) {
-    AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+    AuthorizedKafkaGroups groups = groupFacade.forKafkaClient(call.context());
     DeleteGroupsResponseData response = new DeleteGroupsResponseData();
     for (String id : distinct(call, request.data().groupsNames())) {
       Errors error = Errors.NONE;

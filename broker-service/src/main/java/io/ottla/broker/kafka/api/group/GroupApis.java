@@ -1,8 +1,9 @@
 package io.ottla.broker.kafka.api.group;
 
-import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.KafkaGroupSettings;
 import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,13 +30,14 @@ public final class GroupApis implements KafkaApi.Family {
   private final TxnOffsetCommitHandler transactionalOffsets;
   private final GroupAdminHandlers admin;
 
-  public GroupApis(ClientGateways gateways, KafkaGroupSettings settings, MonotonicClock clock) {
+  public GroupApis(GroupFacade groupFacade, TransactionFacade transactionFacade, KafkaGroupSettings settings,
+      MonotonicClock clock) {
     GroupErrors errors = new GroupErrors(clock);
-    coordinators = new FindCoordinatorHandler(gateways);
-    members = new MembershipHandlers(gateways, settings, errors);
-    offsets = new OffsetHandlers(gateways, errors);
-    transactionalOffsets = new TxnOffsetCommitHandler(gateways, errors);
-    admin = new GroupAdminHandlers(gateways, errors);
+    coordinators = new FindCoordinatorHandler(groupFacade, transactionFacade);
+    members = new MembershipHandlers(groupFacade, settings, errors);
+    offsets = new OffsetHandlers(groupFacade, errors);
+    transactionalOffsets = new TxnOffsetCommitHandler(groupFacade, errors);
+    admin = new GroupAdminHandlers(groupFacade, errors);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ottla.broker.kafka.api.group;
 
 import io.ottla.broker.coordinator.core.Opaque;
-import io.ottla.broker.gateway.ClientGateways;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.ClassicMessages.Join;
 import io.ottla.broker.group.core.ClassicMessages.Joined;
 import io.ottla.broker.group.core.ClassicMessages.Leaver;
@@ -57,12 +57,12 @@ final class MembershipHandlers {
   private static final int MAX_CLIENT_ID = 100;
   private static final long PEER_BYTES = 400;
 
-  private final ClientGateways gateways;
+  private final GroupFacade groupFacade;
   private final KafkaGroupSettings settings;
   private final GroupErrors errors;
 
-  MembershipHandlers(ClientGateways gateways, KafkaGroupSettings settings, GroupErrors errors) {
-    this.gateways = gateways;
+  MembershipHandlers(GroupFacade groupFacade, KafkaGroupSettings settings, GroupErrors errors) {
+    this.groupFacade = groupFacade;
     this.settings = settings;
     this.errors = errors;
   }
@@ -79,7 +79,7 @@ final class MembershipHandlers {
         JoinGroupRequest.supportsSkippingAssignment(call.version()));
     JoinGroupResponseData response = new JoinGroupResponseData().setMemberId(data.memberId());
     try {
-      Joined joined = gateways.kafkaGroups(call.context()).join(join, settings);
+      Joined joined = groupFacade.forKafkaClient(call.context()).join(join, settings);
       call.memory().addUpToAll(joined.members().stream().mapToLong(one -> PEER_BYTES + one.metadata().size()).sum());
       response.setMemberId(joined.memberId());
       if (joined.generation() == Joined.ID_REQUIRED) {
@@ -113,7 +113,7 @@ final class MembershipHandlers {
     data.assignments().forEach(one -> assignments.put(one.memberId(), new Opaque(one.assignment())));
     SyncGroupResponseData response = new SyncGroupResponseData();
     try {
-      Synced synced = gateways.kafkaGroups(call.context())
+      Synced synced = groupFacade.forKafkaClient(call.context())
           .sync(new Sync(new Sender(data.groupId(), data.memberId(), data.groupInstanceId(), data.generationId()),
               data.protocolType(), data.protocolName(), assignments));
       call.memory().addUpToAll(synced.assignment().size());
@@ -129,7 +129,7 @@ final class MembershipHandlers {
     HeartbeatRequestData data = request.data();
     HeartbeatResponseData response = new HeartbeatResponseData();
     try {
-      gateways.kafkaGroups(call.context())
+      groupFacade.forKafkaClient(call.context())
           .heartbeat(new Sender(data.groupId(), data.memberId(), data.groupInstanceId(), data.generationId()));
     } catch (OttlaException e) {
       // As in Kafka, a member keeps consuming while its coordinator loads. Older clients cannot handle that error here.
@@ -145,7 +145,7 @@ final class MembershipHandlers {
     List<Leaver> leavers = request.members().stream().map(one -> new Leaver(one.memberId(), one.groupInstanceId()))
         .toList();
     try {
-      Map<Leaver, ErrorCode> failed = gateways.kafkaGroups(call.context()).leave(group, leavers);
+      Map<Leaver, ErrorCode> failed = groupFacade.forKafkaClient(call.context()).leave(group, leavers);
       return new LeaveGroupResponse(leavers.stream().map(one -> new MemberResponse().setMemberId(one.memberId())
           .setGroupInstanceId(one.instanceId()).setErrorCode(GroupErrors.ofItem(failed.get(one)))).toList(),
           Errors.NONE, 0, call.version());
@@ -164,7 +164,7 @@ final class MembershipHandlers {
           data.memberEpoch(), client(call, data.instanceId(), data.rackId()), data.rebalanceTimeoutMs(),
           data.subscribedTopicNames() == null ? null : new TreeSet<>(data.subscribedTopicNames()),
           data.subscribedTopicRegex(), data.serverAssignor(), owned(data));
-      gateways.kafkaGroups(call.context()).heartbeat(beat, settings).ifPresentOrElse(
+      groupFacade.forKafkaClient(call.context()).heartbeat(beat, settings).ifPresentOrElse(
           reply -> response.setMemberId(memberId).setMemberEpoch(reply.epoch())
               .setHeartbeatIntervalMs(reply.intervalMs()).setAssignment(assignment(reply.assignment())),
           () -> response.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())

@@ -1,7 +1,7 @@
 package io.ottla.broker.kafka.api.group;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.AuthorizedKafkaGroups;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.ClassicMessages.Sender;
 import io.ottla.broker.group.core.CommittedOffset;
 import io.ottla.broker.group.core.OffsetCommit;
@@ -47,11 +47,11 @@ final class OffsetHandlers {
   private static final int COMMIT_WITH_MEMBER_EPOCH = 9;
   private static final long PARTITION_BYTES = 200;
 
-  private final ClientGateways gateways;
+  private final GroupFacade groupFacade;
   private final GroupErrors errors;
 
-  OffsetHandlers(ClientGateways gateways, GroupErrors errors) {
-    this.gateways = gateways;
+  OffsetHandlers(GroupFacade groupFacade, GroupErrors errors) {
+    this.groupFacade = groupFacade;
     this.errors = errors;
   }
 
@@ -64,7 +64,7 @@ final class OffsetHandlers {
             Objects.requireNonNullElse(one.committedMetadata(), "")))));
     Map<TopicPartition, ErrorCode> failed;
     try {
-      failed = gateways.kafkaGroups(call.context()).commit(
+      failed = groupFacade.forKafkaClient(call.context()).commit(
           new Sender(data.groupId(), data.memberId(), data.groupInstanceId(), data.generationIdOrMemberEpoch()),
           offsets);
     } catch (OttlaException e) {
@@ -90,7 +90,7 @@ final class OffsetHandlers {
   }
 
   OffsetFetchResponse fetch(KafkaCall call, OffsetFetchRequest request) {
-    AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+    AuthorizedKafkaGroups groups = groupFacade.forKafkaClient(call.context());
     Set<String> seen = new HashSet<>(); // repeating a group must not multiply the size of the response
     List<OffsetFetchResponseGroup> results = new ArrayList<>();
     for (OffsetFetchRequestGroup group : request.groups()) {
@@ -152,7 +152,7 @@ final class OffsetHandlers {
       SortedSet<TopicPartition> partitions = new TreeSet<>();
       data.topics().forEach(topic -> topic.partitions()
           .forEach(one -> partitions.add(new TopicPartition(topic.name(), one.partitionIndex()))));
-      Map<TopicPartition, ErrorCode> failed = gateways.kafkaGroups(call.context()).deleteOffsets(data.groupId(),
+      Map<TopicPartition, ErrorCode> failed = groupFacade.forKafkaClient(call.context()).deleteOffsets(data.groupId(),
           partitions);
       for (TopicPartition partition : partitions) {
         if (response.topics().find(partition.topic()) == null) {

@@ -1,8 +1,8 @@
 package io.ottla.broker.kafka.api.group;
 
 import io.ottla.broker.coordinator.core.Producer;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.AuthorizedKafkaGroups;
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.ClassicMessages.Sender;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
@@ -30,17 +30,17 @@ final class TxnOffsetCommitHandler {
   /** The first version that adds the group to the transaction without AddOffsetsToTxn (KIP-890). */
   private static final int WITH_IMPLICIT_ADD = 5;
 
-  private final ClientGateways gateways;
+  private final GroupFacade groupFacade;
   private final GroupErrors errors;
 
-  TxnOffsetCommitHandler(ClientGateways gateways, GroupErrors errors) {
-    this.gateways = gateways;
+  TxnOffsetCommitHandler(GroupFacade groupFacade, GroupErrors errors) {
+    this.groupFacade = groupFacade;
     this.errors = errors;
   }
 
   TxnOffsetCommitResponse commit(KafkaCall call, TxnOffsetCommitRequest request) {
     TxnOffsetCommitRequestData data = request.data();
-    AuthorizedKafkaGroups groups = gateways.kafkaGroups(call.context());
+    AuthorizedKafkaGroups groups = groupFacade.forKafkaClient(call.context());
     try {
       groups.requireTransactionalId(data.transactionalId());
     } catch (OttlaException e) {

@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.Isolation;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.direct.FetchCommand;
 import io.ottla.common.error.ErrorCode;
 import java.nio.ByteBuffer;
@@ -35,10 +35,10 @@ public final class FetchApi implements KafkaApi.Family {
   /** Bounds how long a fetch outlives a client whose disconnect goes unnoticed. */
   private static final int MAX_WAIT_MS = 300_000;
 
-  private final ClientGateways gateways;
+  private final RecordFacade recordFacade;
 
-  public FetchApi(ClientGateways gateways) {
-    this.gateways = gateways;
+  public FetchApi(RecordFacade recordFacade) {
+    this.recordFacade = recordFacade;
   }
 
   @Override
@@ -61,7 +61,7 @@ public final class FetchApi implements KafkaApi.Family {
       }
     }
     int maxBytes = Math.min(request.maxBytes(), MAX_BYTES);
-    List<FetchResult> results = gateways.partitions(call.context()).fetch(
+    List<FetchResult> results = recordFacade.forKafkaClient(call.context()).fetch(
         new FetchCommand(positions, maxBytes, Math.min(request.minBytes(), MAX_BYTES),
             Math.min(request.maxWaitMs(), MAX_WAIT_MS)),
         call.memory(), call.session().disconnected());

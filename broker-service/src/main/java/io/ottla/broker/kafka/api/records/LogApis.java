@@ -1,10 +1,10 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.OffsetQuery;
 import io.ottla.broker.records.AuthorizedPartitions;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.direct.ActiveProducer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -54,10 +54,10 @@ public final class LogApis implements KafkaApi.Family {
   private static final long PRODUCER_BYTES = 160;
   private static final long MAX_DELETION_WAIT_MS = 60_000;
 
-  private final ClientGateways gateways;
+  private final RecordFacade recordFacade;
 
-  public LogApis(ClientGateways gateways) {
-    this.gateways = gateways;
+  public LogApis(RecordFacade recordFacade) {
+    this.recordFacade = recordFacade;
   }
 
   @Override
@@ -69,7 +69,7 @@ public final class LogApis implements KafkaApi.Family {
   }
 
   private ListOffsetsResponse listOffsets(KafkaCall call, ListOffsetsRequest request) {
-    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     boolean readCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED;
     ListOffsetsResponseData response = new ListOffsetsResponseData();
     for (ListOffsetsTopic topic : request.topics()) {
@@ -128,7 +128,7 @@ public final class LogApis implements KafkaApi.Family {
   }
 
   private OffsetsForLeaderEpochResponse epochEnds(KafkaCall call, OffsetsForLeaderEpochRequest request) {
-    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
     for (OffsetForLeaderTopic topic : request.data().topics()) {
       OffsetForLeaderTopicResult ofTopic = new OffsetForLeaderTopicResult().setTopic(topic.topic());
@@ -148,7 +148,7 @@ public final class LogApis implements KafkaApi.Family {
   }
 
   private DeleteRecordsResponse deleteRecords(KafkaCall call, DeleteRecordsRequest request) {
-    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
     long timeoutMs = Math.clamp(request.data().timeoutMs(), 0, MAX_DELETION_WAIT_MS);
     List<Runnable> waits = new ArrayList<>();
@@ -192,7 +192,7 @@ public final class LogApis implements KafkaApi.Family {
   }
 
   private DescribeProducersResponse describeProducers(KafkaCall call, DescribeProducersRequest request) {
-    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     DescribeProducersResponseData response = new DescribeProducersResponseData();
     for (TopicRequest topic : request.data().topics()) {
       TopicResponse ofTopic = new TopicResponse().setName(topic.name());

@@ -1,12 +1,12 @@
 package io.ottla.broker.kafka.api.records;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.records.AuthorizedPartitions;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.direct.PartitionBatch;
 import io.ottla.broker.records.direct.ProduceQueue;
 import io.ottla.broker.records.direct.ProduceTransaction;
@@ -41,10 +41,10 @@ public final class ProduceApis implements KafkaApi.Family {
   /** Kafka ignores the timeout unless acks=all, so clients may send 0, but Ottla still waits for its flush. */
   private static final int MIN_FLUSH_TIMEOUT_MS = 30_000;
 
-  private final ClientGateways gateways;
+  private final RecordFacade recordFacade;
 
-  public ProduceApis(ClientGateways gateways) {
-    this.gateways = gateways;
+  public ProduceApis(RecordFacade recordFacade) {
+    this.recordFacade = recordFacade;
   }
 
   @Override
@@ -67,7 +67,7 @@ public final class ProduceApis implements KafkaApi.Family {
     }
     short version = call.version();
     int timeoutMs = acks == -1 ? request.timeout() : Math.max(request.timeout(), MIN_FLUSH_TIMEOUT_MS);
-    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     ProduceQueue queue =
         call.session().state(ProduceQueue.class, () -> partitions.newProduceQueue(call.session().producerConnection()));
     int clientTimeoutMs = acks == 1 && request.timeout() > 0 ? request.timeout() : timeoutMs;

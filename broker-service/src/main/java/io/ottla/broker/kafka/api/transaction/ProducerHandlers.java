@@ -1,10 +1,11 @@
 package io.ottla.broker.kafka.api.transaction;
 
 import io.ottla.broker.coordinator.core.Producer;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
+import io.ottla.broker.records.RecordFacade;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.LinkedHashMap;
@@ -39,11 +40,13 @@ final class ProducerHandlers {
   private static final int FIRST_END_VERSION_WITH_NEW_EPOCH = 5;
   private static final long PARTITION_BYTES = 200;
 
-  private final ClientGateways gateways;
+  private final RecordFacade recordFacade;
+  private final TransactionFacade transactionFacade;
   private final TransactionErrors errors;
 
-  ProducerHandlers(ClientGateways gateways, TransactionErrors errors) {
-    this.gateways = gateways;
+  ProducerHandlers(RecordFacade recordFacade, TransactionFacade transactionFacade, TransactionErrors errors) {
+    this.recordFacade = recordFacade;
+    this.transactionFacade = transactionFacade;
     this.errors = errors;
   }
 
@@ -57,7 +60,7 @@ final class ProducerHandlers {
       return noProducer(Errors.INVALID_REQUEST);
     }
     try {
-      Producer producer = gateways.kafkaTransactions(call.context()).init(id, data.transactionTimeoutMs(),
+      Producer producer = transactionFacade.forKafkaClient(call.context()).init(id, data.transactionTimeoutMs(),
           data.producerId() == -1 ? null : new Producer(data.producerId(), data.producerEpoch()));
       return new InitProducerIdResponse(
           new InitProducerIdResponseData().setProducerId(producer.id()).setProducerEpoch(producer.epoch()));
@@ -68,7 +71,7 @@ final class ProducerHandlers {
 
   private InitProducerIdResponse initIdempotent(KafkaCall call) {
     try {
-      OptionalLong id = gateways.partitions(call.context()).newProducerId();
+      OptionalLong id = recordFacade.forKafkaClient(call.context()).newProducerId();
       return id.isEmpty() ? noProducer(Errors.COORDINATOR_LOAD_IN_PROGRESS)
           : new InitProducerIdResponse(new InitProducerIdResponseData().setProducerId(id.getAsLong()));
     } catch (OttlaException e) {
@@ -105,7 +108,7 @@ final class ProducerHandlers {
       Map<String, Set<Integer>> partitions) {
     String id = data.v3AndBelowTransactionalId();
     try {
-      Map<TopicPartition, ErrorCode> rejected = gateways.kafkaTransactions(call.context()).addPartitions(id,
+      Map<TopicPartition, ErrorCode> rejected = transactionFacade.forKafkaClient(call.context()).addPartitions(id,
           new Producer(data.v3AndBelowProducerId(), data.v3AndBelowProducerEpoch()), partitions);
       Errors others = rejected.isEmpty() ? Errors.NONE : Errors.OPERATION_NOT_ATTEMPTED;
       return partition -> rejected.containsKey(partition)
@@ -121,7 +124,7 @@ final class ProducerHandlers {
     AddOffsetsToTxnRequestData data = request.data();
     Errors error;
     try {
-      boolean allowed = gateways.kafkaTransactions(call.context()).addGroup(data.transactionalId(),
+      boolean allowed = transactionFacade.forKafkaClient(call.context()).addGroup(data.transactionalId(),
           new Producer(data.producerId(), data.producerEpoch()), data.groupId());
       error = allowed ? Errors.NONE : Errors.GROUP_AUTHORIZATION_FAILED;
     } catch (OttlaException e) {
@@ -134,7 +137,7 @@ final class ProducerHandlers {
     EndTxnRequestData data = request.data();
     EndTxnResponseData response = new EndTxnResponseData();
     try {
-      Producer next = gateways.kafkaTransactions(call.context()).end(data.transactionalId(),
+      Producer next = transactionFacade.forKafkaClient(call.context()).end(data.transactionalId(),
           new Producer(data.producerId(), data.producerEpoch()), data.committed(),
           call.version() >= FIRST_END_VERSION_WITH_NEW_EPOCH);
       response.setProducerId(next.id()).setProducerEpoch(next.epoch());

@@ -1,11 +1,11 @@
 package io.ottla.broker.kafka.api.transaction;
 
 import io.ottla.broker.coordinator.core.Producer;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaErrors;
-import io.ottla.broker.records.AuthorizedPartitions;
+import io.ottla.broker.transaction.AuthorizedKafkaTransactions;
 import io.ottla.broker.transaction.AuthorizedTransactions;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.OttlaException;
@@ -42,16 +42,16 @@ final class TransactionAdminHandlers {
       .concat(Stream.of(TransactionState.values()).map(TransactionState::label), Stream.of("Dead", "PrepareEpochFence"))
       .collect(Collectors.toUnmodifiableSet());
 
-  private final ClientGateways gateways;
+  private final TransactionFacade transactionFacade;
   private final LongSupplier wallClock;
 
-  TransactionAdminHandlers(ClientGateways gateways, LongSupplier wallClock) {
-    this.gateways = gateways;
+  TransactionAdminHandlers(TransactionFacade transactionFacade, LongSupplier wallClock) {
+    this.transactionFacade = transactionFacade;
     this.wallClock = wallClock;
   }
 
   DescribeTransactionsResponse describe(KafkaCall call, DescribeTransactionsRequest request) {
-    AuthorizedTransactions transactions = gateways.transactions(call.context());
+    AuthorizedTransactions transactions = transactionFacade.forClient(call.context());
     DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
     for (String id : new LinkedHashSet<>(request.data().transactionalIds())) {
       var result = new DescribeTransactionsResponseData.TransactionState().setTransactionalId(id);
@@ -82,7 +82,8 @@ final class TransactionAdminHandlers {
     ListTransactionsResponseData response = new ListTransactionsResponseData()
         .setUnknownStateFilters(states.stream().filter(state -> !STATES.contains(state)).toList());
     try {
-      for (TransactionDescription one : gateways.transactions(call.context()).listLocal(data.durationFilter() >= 0)) {
+      for (TransactionDescription one : transactionFacade.forClient(call.context())
+          .listLocal(data.durationFilter() >= 0)) {
         if ((states.isEmpty() || states.contains(one.state().label()))
             && (producers.isEmpty() || producers.contains(one.producer().id()))
             && (data.durationFilter() < 0 || nowMs - one.startMs() > data.durationFilter())) {
@@ -101,7 +102,7 @@ final class TransactionAdminHandlers {
   }
 
   WriteTxnMarkersResponse writeMarkers(KafkaCall call, WriteTxnMarkersRequest request) {
-    AuthorizedPartitions partitions = gateways.partitions(call.context());
+    AuthorizedKafkaTransactions transactions = transactionFacade.forKafkaClient(call.context());
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
     for (WritableTxnMarker marker : request.data().markers()) {
       WritableTxnMarkerResult ofMarker = new WritableTxnMarkerResult().setProducerId(marker.producerId());
@@ -109,7 +110,7 @@ final class TransactionAdminHandlers {
         call.memory().add(ENTRY_BYTES + PARTITION_BYTES * topic.partitionIndexes().size());
         ofMarker.topics().add(new WritableTxnMarkerTopicResult().setName(topic.name())
             .setPartitions(topic.partitionIndexes().stream().map(number -> new WritableTxnMarkerPartitionResult()
-                .setPartitionIndex(number).setErrorCode(write(partitions, marker, topic.name(), number).code()))
+                .setPartitionIndex(number).setErrorCode(write(transactions, marker, topic.name(), number).code()))
                 .toList()));
       }
       response.markers().add(ofMarker);
@@ -118,12 +119,13 @@ final class TransactionAdminHandlers {
   }
 
   /** Only a coordinator may commit, and coordinators do not use this API. */
-  private static Errors write(AuthorizedPartitions partitions, WritableTxnMarker marker, String topic, int partition) {
+  private static Errors write(AuthorizedKafkaTransactions transactions, WritableTxnMarker marker, String topic,
+      int partition) {
     if (marker.transactionResult()) {
       return Errors.INVALID_REQUEST;
     }
     try {
-      partitions.abortTransaction(topic, partition, new Producer(marker.producerId(), marker.producerEpoch()));
+      transactions.abortInPartition(topic, partition, new Producer(marker.producerId(), marker.producerEpoch()));
       return Errors.NONE;
     } catch (OttlaException e) {
       return KafkaErrors.of(e.code(), Errors.CLUSTER_AUTHORIZATION_FAILED);

@@ -1,8 +1,9 @@
 package io.ottla.broker.kafka.api.transaction;
 
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
@@ -24,9 +25,10 @@ public final class TransactionApis implements KafkaApi.Family {
   private final BrokerView view;
 
   /** @param wallClock milliseconds since the epoch */
-  public TransactionApis(ClientGateways gateways, BrokerView view, MonotonicClock clock, LongSupplier wallClock) {
-    this.producers = new ProducerHandlers(gateways, new TransactionErrors(clock));
-    this.admin = new TransactionAdminHandlers(gateways, wallClock);
+  public TransactionApis(RecordFacade recordFacade, TransactionFacade transactionFacade, BrokerView view,
+      MonotonicClock clock, LongSupplier wallClock) {
+    this.producers = new ProducerHandlers(recordFacade, transactionFacade, new TransactionErrors(clock));
+    this.admin = new TransactionAdminHandlers(transactionFacade, wallClock);
     this.view = view;
   }
 

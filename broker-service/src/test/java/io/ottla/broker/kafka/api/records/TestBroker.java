@@ -1,13 +1,14 @@
 package io.ottla.broker.kafka.api.records;
 
 import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
+import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataLog;
-import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.group.GroupFacade;
+import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.group.core.KafkaGroupSettings;
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.kafka.api.KafkaApi;
@@ -37,6 +38,8 @@ import io.ottla.broker.partition.PartitionContext;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PendingFetchUpdates;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.records.RecordFacade;
+import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.records.direct.ProduceQueue;
 import io.ottla.broker.replica.PartitionReplica;
@@ -46,6 +49,7 @@ import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.security.Access;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -111,6 +115,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   /** The gateway's clock. Each reading advances it. */
   final AtomicLong ticks = new AtomicLong();
   final BrokerSession session;
+  final RecordFacade recordFacade;
+  final TransactionFacade transactionFacade;
   /** Whether the appends of the event loop share a flush, which another thread takes over on a slow machine. */
   volatile boolean sharesFlushes = true;
 
@@ -142,11 +148,17 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
         });
     metadata.add(new MetadataRecord.ProducerIds(1, brokerEpoch(1), ALLOCATED_IDS));
     acls(acl(Permission.ALLOW, AclOperation.ALL, PatternType.LITERAL, Acl.ANY));
-    ClientGateways gateways = gateways();
+    DirectGateway direct = direct();
+    Access access = access();
+    AdminGatewayFactory admin = mock(AdminGatewayFactory.class);
+    recordFacade = new RecordFacade(mock(RecordGatewayFactory.class), direct, transactions,
+        new AdminFacade(admin, this, access), access);
+    transactionFacade = new TransactionFacade(transactions, direct, this, access);
+    GroupFacade groupFacade = new GroupFacade(mock(GroupGatewayFactory.class), admin, this, access);
     Stream
-        .of(new ProduceApis(gateways), new FetchApi(gateways), new LogApis(gateways),
-            new TransactionApis(gateways, this, () -> 0, () -> NOW),
-            new GroupApis(gateways, new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0))
+        .of(new ProduceApis(recordFacade), new FetchApi(recordFacade), new LogApis(recordFacade),
+            new TransactionApis(recordFacade, transactionFacade, this, () -> 0, () -> NOW),
+            new GroupApis(groupFacade, transactionFacade, new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0))
         .forEach(family -> apis.addAll(family.apis()));
   }
 
@@ -159,9 +171,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     }
   }
 
-  ClientGateways gateways() {
-    GatewayFactory factory = mock(GatewayFactory.class);
-    when(factory.direct()).thenReturn(new DirectGateway(this, id -> {
+  private DirectGateway direct() {
+    return new DirectGateway(this, id -> {
       Partition partition = hosted.get(id);
       return partition == null ? null : partition.direct();
     }, () -> {
@@ -169,9 +180,11 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
       ticks.addAndGet(3_000);
       return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
     }, ticks::incrementAndGet, loop, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)),
-        (task, delayMs) -> timer.schedule(task, delayMs)));
-    when(factory.transactions()).thenReturn(transactions);
-    Access access = new Access(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
+        (task, delayMs) -> timer.schedule(task, delayMs));
+  }
+
+  private Access access() {
+    return new Access(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,"
             + "INTERNAL://127.0.0.1:2",
         "authentication.mechanisms", "basic", "super.users", "User:admin", "authorizer", "acl")).security(), () -> {
@@ -180,7 +193,6 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
           }
           return security;
         }, new SimpleMeterRegistry());
-    return new ClientGateways(access, this, factory);
   }
 
   static Acl acl(Permission permission, AclOperation operation, PatternType pattern, String topic) {

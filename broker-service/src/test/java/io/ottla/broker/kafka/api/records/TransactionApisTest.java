@@ -193,7 +193,7 @@ class TransactionApisTest {
 
   @Test
   void transactionVersion2IsReportedOnlyAtMetadataLevel3() {
-    var apis = new TransactionApis(broker.gateways(), broker, () -> 0, () -> 0);
+    var apis = new TransactionApis(broker.recordFacade, broker.transactionFacade, broker, () -> 0, () -> 0);
     assertThat(apis.features()).isEmpty();
     broker.metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
     assertThat(apis.features()).map(KafkaApi.Feature::name).containsExactly("transaction.version");

@@ -322,7 +322,7 @@ class AdminApisTest {
     List<Acl> stored = List.copyOf(cluster.image().security().acls());
     assertThat(stored).singleElement().satisfies(acl -> assertThat(AclMistakes.of(acl)).as("the warning").isPresent());
 
-    assertThatThrownBy(() -> new SecurityAdmin(cluster.gateways.admin(cluster.context())).createAcls(stored))
+    assertThatThrownBy(() -> new SecurityAdmin(cluster.admin.forClient(cluster.context())).createAcls(stored))
         .hasMessageContaining("IDEMPOTENT_WRITE is not a valid operation for resource type TOPIC");
     entry.setPermissionType(AclPermissionType.DENY.code());
     assertThat(errors(request)).containsExactly(Errors.INVALID_REQUEST);

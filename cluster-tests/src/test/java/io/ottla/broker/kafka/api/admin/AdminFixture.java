@@ -1,15 +1,13 @@
 package io.ottla.broker.kafka.api.admin;
 
-import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admin.StatusAdmin;
 import io.ottla.broker.admission.UserLimits;
-import io.ottla.broker.gateway.ClientGateways;
-import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
@@ -91,8 +89,8 @@ final class AdminFixture implements BrokerView, AdminGateway {
   final List<AdminRequest<?>> requests = new CopyOnWriteArrayList<>();
   final AtomicInteger catchUps = new AtomicInteger();
   final CompletableFuture<Void> disconnected = new CompletableFuture<>();
-  final ClientGateways gateways;
-  final GatewayFactory factory = mock(GatewayFactory.class);
+  final Access access;
+  final AdminFacade admin;
   String user = "admin";
   MemoryBudget budget = MemoryBudget.unlimited();
   /** The failure of every request to the controllers, or null if they respond. */
@@ -117,10 +115,9 @@ final class AdminFixture implements BrokerView, AdminGateway {
     NodeConfig node = acls ? Settings.WITH_ACLS : Settings.WITHOUT_ACLS;
     ClientSecurity security = node.security();
     controllerAcls = new AclEnforcer(security, _ -> {});
-    when(factory.admin(any())).thenReturn(this);
-    gateways =
-        new ClientGateways(new Access(security, this::security, new SimpleMeterRegistry()), this, factory);
-    AdminCalls calls = new AdminCalls(gateways, () -> msPerRequest * requests.size());
+    access = new Access(security, this::security, new SimpleMeterRegistry());
+    admin = new AdminFacade(_ -> this, this, access);
+    AdminCalls calls = new AdminCalls(admin, () -> msPerRequest * requests.size());
     ReportedConfigs reported = new ReportedConfigs(node);
     StatusAdmin.Sources sources = new StatusAdmin.Sources(AdminFixture::logDirs, AdminFixture::quorum);
     Stream.of(new MetadataApis(calls), new TopicApis(calls, reported), new ConfigApis(calls, reported),

@@ -3,11 +3,12 @@ package io.ottla.broker.kafka.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
+import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.security.AuditLines;
@@ -177,9 +178,10 @@ class MetadataApisTest {
   private @Nullable ErrorCode produceOverHttp(String topic) {
     RecordGateway records = mock(RecordGateway.class, _ -> cluster.image().topic(topic).map(_ -> List.of())
         .orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC.exception("Topic not found.")));
-    when(cluster.factory.records(any())).thenReturn(records);
+    RecordFacade facade = new RecordFacade(_ -> records, mock(DirectGateway.class), mock(TransactionVerifier.class),
+        cluster.admin, cluster.access);
     try {
-      cluster.gateways.records(cluster.context())
+      facade.forClient(cluster.context())
           .produce(new ProduceCommand(topic, List.of(), Acks.ALL, 1_000), HeldMemory.unlimited());
       return null;
     } catch (OttlaException e) {

@@ -1,8 +1,6 @@
 package io.ottla.broker.http.api.records.tail;
 
-import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.admission.UserLimits.Connection;
-import io.ottla.broker.gateway.ClientGateways;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
@@ -14,10 +12,12 @@ import io.ottla.broker.http.api.records.read.TailOpener;
 import io.ottla.broker.http.api.records.read.TopicCursor;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.TopicReadCommand;
-import io.ottla.broker.records.tail.TailAccess;
+import io.ottla.broker.records.tail.AuthorizedTail;
 import io.ottla.broker.records.tail.TailEvents.Gap;
+import io.ottla.broker.records.tail.TailFacade;
 import io.ottla.broker.records.tail.TailOutput;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
@@ -49,15 +49,15 @@ public final class TailRequests implements TailOpener {
   private static final int WRITE_TIMEOUT_MS = 60_000;
   private static final Pattern PARTITION_ID = Pattern.compile("(\\d{1,19})@([0-9a-fA-F-]{36})");
 
-  private final ClientGateways gateways;
+  private final RecordFacade recordFacade;
+  private final TailFacade tailFacade;
   private final Tails tails;
-  private final TailLimits limits;
   private final StartedInterceptor started;
 
-  TailRequests(ClientGateways gateways, Tails tails, TailLimits limits, StartedInterceptor started) {
-    this.gateways = gateways;
+  TailRequests(RecordFacade recordFacade, TailFacade tailFacade, Tails tails, StartedInterceptor started) {
+    this.recordFacade = recordFacade;
+    this.tailFacade = tailFacade;
     this.tails = tails;
-    this.limits = limits;
     this.started = started;
   }
 
@@ -103,7 +103,7 @@ public final class TailRequests implements TailOpener {
           false);
       tail.locateStart(resumed != null, System.currentTimeMillis());
       if (resumed == null && command.from() instanceof OffsetSpec.At && !tail.cursor().gaps().isEmpty()) {
-        throw RecordsController.outOfRange(gateways.records(AuthenticationFilter.context(request)), command,
+        throw RecordsController.outOfRange(recordFacade.forClient(AuthenticationFilter.context(request)), command,
             ErrorCode.OFFSET_TRIMMED, request, response);
       }
       response.setHeader("Topic-Id", topicId.toString());
@@ -167,7 +167,7 @@ public final class TailRequests implements TailOpener {
       HttpServletResponse response, Function<TailSession, Prepared> prepare) throws IOException {
     RequestContext context = AuthenticationFilter.context(request);
     DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
-    TailAccess access = gateways.tail(context, new Transport(context.transport().connection(), body), limits, topics,
+    AuthorizedTail access = tailFacade.forClient(context, new Transport(context.transport().connection(), body), topics,
         group);
     Runnable release = access::close;
     try {

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.records.tail;
 
+import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.GroupTail;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.CrossOriginFilter;
@@ -40,11 +41,13 @@ public final class TailsController {
       + "specifies `follow=false`.";
 
   private final TailRequests tails;
+  private final GroupFacade groups;
   private final RecordsController reads;
   private final TopicRecordsController topicReads;
 
-  TailsController(TailRequests tails, RecordsController reads, TopicRecordsController topicReads) {
+  TailsController(TailRequests tails, GroupFacade groups, RecordsController reads, TopicRecordsController topicReads) {
     this.tails = tails;
+    this.groups = groups;
     this.reads = reads;
     this.topicReads = topicReads;
   }
@@ -124,7 +127,7 @@ public final class TailsController {
     List<String> topics = topics(request);
     topics.forEach(topic -> tails.awaitMetadata(request, topic, 0));
     tails.open(topics, group, query, request, response, session -> {
-      GroupTail tail = new GroupTail(session, group, query.format().name(), offset, autoCommit);
+      GroupTail tail = new GroupTail(groups, session, group, query.format().name(), offset, autoCommit);
       tail.join();
       return new TailRequests.Prepared(null, tail::start);
     });

@@ -1,15 +1,12 @@
-package io.ottla.broker.gateway;
+package io.ottla.broker.records.tail;
 
 import static io.ottla.common.security.AclOperation.READ;
 
 import io.ottla.broker.admission.TailLimits;
-import io.ottla.broker.group.AuthorizedGroups;
-import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.records.AuthorizedRecords;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.fetch.TopicReadCommand;
-import io.ottla.broker.records.tail.TailAccess;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.quota.Quotas;
@@ -18,9 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Applies ACLs, the consumer quota and the connection limits to one live tail. */
-final class AuthorizedTail implements TailAccess {
-  private final GatewayFactory gateways;
+/** Applies ACLs, the consumer quota and the connection limits to one live tail, which outlives its request. */
+public final class AuthorizedTail {
   private final Access access;
   private final RequestContext context;
   private final TailLimits limits;
@@ -30,9 +26,9 @@ final class AuthorizedTail implements TailAccess {
   private final RecordGateway records;
 
   /** Admits the tail, or throws without holding anything. */
-  AuthorizedTail(GatewayFactory gateways, Access access, RequestContext context, TailLimits limits, List<String> topics,
+  AuthorizedTail(RecordGatewayFactory gateways, Access access, RequestContext context, TailLimits limits,
+      List<String> topics,
       @Nullable String group) {
-    this.gateways = gateways;
     this.access = access;
     this.context = context;
     this.limits = limits;
@@ -45,18 +41,20 @@ final class AuthorizedTail implements TailAccess {
     limits.acquire(context.caller());
   }
 
-  @Override
   public RecordGateway records() {
     return records;
   }
 
-  @Override
-  public GroupGateway groups() {
-    // No newer request of the client can race with the tail's own commits, so they also apply after it disconnects.
-    return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> true), access, context);
+  /** Returns the context with which another feature authorizes its operations for this tail. */
+  public RequestContext context() {
+    return context;
   }
 
-  @Override
+  /**
+   * Checks that the client may still read the tail's topics and group. Thread-safe; does not block.
+   *
+   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED or NOT_AUTHORIZED
+   */
   public void check() {
     if (group != null) {
       access.require(context, READ, ResourceType.GROUP, group);
@@ -64,28 +62,23 @@ final class AuthorizedTail implements TailAccess {
     topics.forEach(topic -> access.require(context, READ, ResourceType.TOPIC, topic));
   }
 
-  @Override
+  /** Like {@link RecordGateway#awaitRecords}, but not shortened for access checks, which {@link Tails} runs. */
   public CompletableFuture<Object> awaitRecords(TopicReadCommand command, long maxWaitMs) {
     return unchecked.awaitRecords(command, maxWaitMs);
   }
 
-  @Override
+  /** Charges the bytes written since the last call to the user's quota, and returns the milliseconds to pause. */
   public long charge() {
     context.usage().charge(); // returns the wait for the debt before this charge
     return context.usage().charge();
   }
 
-  @Override
+  /** Returns how many bytes the tail may write between two calls of {@link #charge}. */
   public long burstBytes() {
     return context.usage().burstBytes(Quotas.CONSUME);
   }
 
-  @Override
-  public void leave(String ownGroup, String member) {
-    gateways.groups(List.of(), () -> true).call(new GroupCall.DeleteMember(ownGroup, member));
-  }
-
-  @Override
+  /** Releases the tail's share of the connection limits. */
   public void close() {
     limits.release(context.caller());
     context.usage().close();

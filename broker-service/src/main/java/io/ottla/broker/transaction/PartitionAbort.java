@@ -1,11 +1,9 @@
-package io.ottla.broker.records.direct;
+package io.ottla.broker.transaction;
 
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
-import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
