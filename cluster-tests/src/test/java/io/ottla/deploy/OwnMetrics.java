@@ -9,6 +9,8 @@ import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admission.TailLimits;
 import io.ottla.broker.boot.TestCertificate;
+import io.ottla.broker.coordinator.Scheduler;
+import io.ottla.broker.coordinator.StateTopic;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.group.GroupMemoryMetrics;
 import io.ottla.broker.group.GroupMetrics;
@@ -29,6 +31,7 @@ import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueMetrics;
 import io.ottla.broker.queue.QueueServices;
 import io.ottla.broker.queue.core.QueueMemory;
+import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.tail.TailMetrics;
@@ -130,9 +133,11 @@ final class OwnMetrics {
 
   private static void bindQueues(MeterRegistry registry) {
     QueueServices services = new QueueServices(unasked(BrokerView.class), unasked(RecordGateway.class),
-        unasked(AdminGateway.class), unasked(WebhookSender.class), new QueueMemory(1), MemoryBudget.unlimited(),
-        () -> new Now(0, 0), unasked(RandomSource.class), Runnable::run, new LongAdder(), new AtomicInteger());
-    new QueueMetrics(registry, new QueueCoordinators(services, _ -> null)).close();
+        unasked(AdminGateway.class), unasked(WebhookSender.class), new QueueRules(), new QueueMemory(1),
+        MemoryBudget.unlimited(), () -> new Now(0, 0), unasked(RandomSource.class), Scheduler.THREADS, new LongAdder(),
+        new AtomicInteger());
+    new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0))
+        .close();
     var _ = QueueMetrics.attemptCounter(registry);
   }
 

@@ -3,6 +3,8 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorRouter;
+import io.ottla.broker.coordinator.HostedStateTopic;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.internal.QueueEndpoint;
 import io.ottla.broker.http.outbound.PeerQueueCalls;
@@ -13,6 +15,7 @@ import io.ottla.broker.queue.QueueGatewayFactory;
 import io.ottla.broker.queue.QueueMetrics;
 import io.ottla.broker.queue.QueueServices;
 import io.ottla.broker.queue.core.QueueMemory;
+import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.queue.webhook.WebhookClient;
 import io.ottla.broker.records.ClusterRecordGateway;
@@ -20,7 +23,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.InternalTopic;
-import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
@@ -38,14 +40,17 @@ class QueueWiring {
     return new WebhookClient(destinations, view::recordTimeMs, QueueMetrics.attemptCounter(meters));
   }
 
-  @Bean(initMethod = "start")
+  @Bean
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
       AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
+    HostedStateTopic topic = new HostedStateTopic(InternalTopic.QUEUES, view, node::leadership);
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
-        webhooks, new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
-        task -> NodeThreads.startVirtual("ottla-queue", task), new LongAdder(), new AtomicInteger()), node::leadership);
+        webhooks, new QueueRules(), new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
+        Scheduler.THREADS, new LongAdder(), new AtomicInteger()), topic, Scheduler.THREADS,
+        () -> node.now().monotonicMs());
     node.addRoutes(
         new QueueEndpoint(coordinators, view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)::addTo);
+    topic.drive(coordinators.runtime());
     return coordinators;
   }
 

@@ -1,5 +1,6 @@
 package io.ottla.broker.queue;
 
+import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.queue.core.DeadRecord;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.records.produce.Acks;
@@ -46,7 +47,7 @@ final class DeadLetterWriter {
   DeadLetterWriter(QueueStore store, QueueServices services) {
     this.store = store;
     this.services = services;
-    this.passes = new SingleTask(services.executor(), this::pass);
+    this.passes = new SingleTask(services.scheduler(), this::pass);
   }
 
   /** Starts to copy the dead records, and returns a future that completes when they are copied or a copy has failed. */
@@ -63,12 +64,21 @@ final class DeadLetterWriter {
     return services.time().get().monotonicMs() < retryAtMs;
   }
 
-  private void pass() {
+  private void pass(Runnable finished) {
     CompletableFuture<Boolean> done = nextPass.getAndSet(new CompletableFuture<>());
+    continuePass(CompletableFuture.completedFuture(!isBackingOff()), () -> {
+      done.complete(true);
+      finished.run();
+    });
+  }
+
+  /** @param more the completed outcome of the previous step: whether there may be more to copy */
+  private void continuePass(CompletableFuture<Boolean> more, Runnable finished) {
     try {
-      boolean more = !isBackingOff();
-      while (more) {
-        more = copySome();
+      if (Futures.result(more)) {
+        CompletableFuture<Boolean> step = copySome();
+        step.whenComplete((_, _) -> services.scheduler().execute(() -> continuePass(step, finished)));
+        return;
       }
     } catch (OttlaException e) {
       long nowMs = services.time().get().monotonicMs();
@@ -78,29 +88,30 @@ final class DeadLetterWriter {
         LOG.warn("event=dead_letter_not_written queue={} topic={} reason=\"{}\"", store.definition().name(),
             store.definition().settings().deadLetterTopic(), e.getMessage());
       }
-    } finally {
-      done.complete(true);
     }
+    finished.run();
   }
 
-  /** Returns whether there was anything to copy. */
-  private boolean copySome() {
-    QueueStore.Uncommitted<List<DeadRecord>> dying = store.run((state, _) -> state.dying(CONCURRENT_COPIES));
-    if (dying.value().isEmpty()) {
-      return false;
-    }
+  /** Returns a future for whether there was anything to copy. */
+  private CompletableFuture<Boolean> copySome() {
+    CoordinatorResult<List<DeadRecord>> dying = store.run((state, _) -> state.dying(CONCURRENT_COPIES));
     // A death that is not committed could be undone by a failover, after which a worker could acknowledge the record.
+    return QueueStore.uncommitted(dying).isEmpty() ? CompletableFuture.completedFuture(false)
+        : store.whenCommitted(dying).thenCompose(this::copyAndSettle);
+  }
+
+  private CompletableFuture<Boolean> copyAndSettle(List<DeadRecord> dying) {
     Map<Lease, CompletableFuture<?>> copies = new LinkedHashMap<>();
-    dying.await()
-        .forEach(dead -> copies.put(dead.lease(), CompletableFuture.runAsync(() -> copy(dead), services.executor())));
-    Futures.await(CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)), Long.MAX_VALUE);
-    store.change((state, _) -> copies.forEach((lease, copy) -> {
-      if (!copy.isCompletedExceptionally()) {
-        state.copied(lease);
-      }
-    }));
-    copies.values().forEach(Futures::result);
-    return true;
+    dying.forEach(dead -> copies.put(dead.lease(), CompletableFuture.runAsync(() -> copy(dead), services.scheduler())));
+    return CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)).handleAsync((_, _) -> {
+      store.change((state, _) -> copies.forEach((lease, copy) -> {
+        if (!copy.isCompletedExceptionally()) {
+          state.copied(lease);
+        }
+      }));
+      copies.values().forEach(Futures::result);
+      return true;
+    }, services.scheduler());
   }
 
   private void copy(DeadRecord dead) {

@@ -80,9 +80,9 @@ final class PushWorker {
     attempts.addAndGet(messages.size());
     messages.forEach(message -> attemptBytes.addAndGet(ReadAhead.heapBytes(message.record())));
     receiving.set(false);
-    messages.forEach(message -> services.executor().execute(() -> attempt(message)));
+    messages.forEach(message -> services.scheduler().execute(() -> attempt(message)));
     if (!messages.isEmpty()) { // otherwise the next tick receives again
-      services.executor().execute(this::pump);
+      services.scheduler().execute(this::pump);
     }
   }
 
@@ -130,7 +130,7 @@ final class PushWorker {
     if (store.isClosed() || !disabling.compareAndSet(false, true)) {
       return;
     }
-    services.executor().execute(() -> {
+    services.scheduler().execute(() -> {
       try {
         Webhook disabled = Objects.requireNonNull(subscription.webhook()).in(Webhook.State.DISABLED);
         services.admin().administer(new AlterQueueRequest(AlterQueueRequest.Action.DISABLE,

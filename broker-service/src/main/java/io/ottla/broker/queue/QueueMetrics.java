@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
-import io.ottla.broker.group.GroupMetrics;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.webhook.WebhookSender;
@@ -32,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class QueueMetrics implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(QueueMetrics.class);
   private static final long PERIOD_MS = 15_000;
+  /** The maximum number of time series per metric. The other queues, in name order, share one extra series. */
+  private static final int MAX_SERIES = 200;
   private static final String OTHER = "_other";
 
   private final QueueCoordinators coordinators;
@@ -119,10 +120,10 @@ public final class QueueMetrics implements AutoCloseable {
   private void publish(List<Sample> samples) {
     for (Metric metric : metrics) {
       List<Row<Number>> rows = new ArrayList<>();
-      samples.stream().limit(GroupMetrics.MAX_SERIES)
+      samples.stream().limit(MAX_SERIES)
           .forEach(one -> rows.add(Row.of(Tags.of("queue", one.queue().name()), metric.value().applyAsDouble(one))));
       rows.add(Row.of(Tags.of("queue", OTHER),
-          samples.stream().skip(GroupMetrics.MAX_SERIES).mapToDouble(metric.value()).reduce(0, metric.combine())));
+          samples.stream().skip(MAX_SERIES).mapToDouble(metric.value()).reduce(0, metric.combine())));
       metric.gauge().register(rows, true);
     }
   }

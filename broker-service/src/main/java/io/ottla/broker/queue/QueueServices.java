@@ -1,9 +1,11 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.queue.core.QueueMemory;
+import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionOffsets;
@@ -21,7 +23,6 @@ import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.Record;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -34,13 +35,13 @@ import org.jspecify.annotations.Nullable;
  * @param records reads and writes topics as the broker itself
  * @param admin changes metadata as the broker itself
  * @param budget the memory for cached records and for requests to webhooks
- * @param executor runs tasks that block, each on its own thread
+ * @param scheduler runs tasks that block, each on its own thread
  * @param lostRecords counts the records that retention removed before they were settled
  * @param subscriptions the number of subscriptions that this broker runs
  */
 public record QueueServices(BrokerView view, RecordGateway records, AdminGateway admin, WebhookSender webhooks,
-    QueueMemory memory, MemoryBudget budget, Supplier<Now> time, RandomSource random, Executor executor,
-    LongAdder lostRecords, AtomicInteger subscriptions) {
+    QueueRules rules, QueueMemory memory, MemoryBudget budget, Supplier<Now> time, RandomSource random,
+    Scheduler scheduler, LongAdder lostRecords, AtomicInteger subscriptions) {
   /** Returns the topic of a queue, or throws QUEUE_NOT_FOUND. */
   TopicImage topicOf(QueueDefinition queue) {
     return view.image().topic(queue.topicId())

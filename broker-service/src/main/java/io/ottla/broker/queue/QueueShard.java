@@ -1,8 +1,10 @@
 package io.ottla.broker.queue;
 
+import io.ottla.broker.coordinator.Coordinator;
+import io.ottla.broker.coordinator.LatestRecords;
 import io.ottla.broker.coordinator.LeaderStateLog;
 import io.ottla.broker.coordinator.StatePartition;
-import io.ottla.broker.coordinator.StateTopicCoordinators;
+import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.queue.core.QueueRecordFormat;
 import io.ottla.broker.queue.core.QueueState;
@@ -10,9 +12,11 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,45 +25,63 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The queues of one partition of the queue state topic, for one leader epoch of this broker. Thread-safe. */
-public final class QueueShard implements StateTopicCoordinators.Shard {
+final class QueueShard implements Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(QueueShard.class);
 
   private final StatePartition partition;
   private final QueueServices services;
+  private final LatestRecords replayed;
   private final Map<UUID, RunningQueue> queues = new ConcurrentHashMap<>();
   /** The queues whose stored state this version cannot read. They reject all requests until they are deleted. */
   private final Set<UUID> unreadable = ConcurrentHashMap.newKeySet();
   private final ReentrantLock definitions = new ReentrantLock();
   private volatile MetadataImage applied = MetadataImage.EMPTY;
+  private volatile long unloadedBytes;
   private volatile boolean closed;
 
-  private QueueShard(StatePartition partition, QueueServices services) {
+  QueueShard(StatePartition partition, QueueServices services) {
     this.partition = partition;
     this.services = services;
+    this.replayed = new LatestRecords(services.memory().account());
   }
 
-  /** Replays the partition, and deletes the state of queues that no longer exist. */
-  public static QueueShard load(StatePartition partition, QueueServices services) {
-    Map<UUID, List<StateRecord>> stored = partition.latestRecords().stream()
-        .collect(Collectors.groupingBy(record -> QueueRecordFormat.queueId(record.key())));
-    QueueShard shard = new QueueShard(partition, services);
-    try {
-      shard.apply(services.view().image(), stored);
-      List<StateRecord> orphans =
-          stored.values().stream().flatMap(List::stream).map(record -> new StateRecord(record.key(), null)).toList();
-      if (!orphans.isEmpty()) {
-        new LeaderStateLog(partition.leadership(), () -> services.time().get().epochMs()).append(orphans);
-      }
-    } catch (OttlaException e) {
-      shard.close();
-      throw e;
+  @Override
+  public void replay(StateRecord record) {
+    replayed.add(record);
+  }
+
+  /** Restores the queues, and deletes the state of queues that no longer exist. */
+  @Override
+  public void open() {
+    Map<UUID, List<StateRecord>> stored = byQueue(replayed.take());
+    apply(services.view().image(), stored);
+    List<StateRecord> orphans =
+        stored.values().stream().flatMap(List::stream).map(record -> new StateRecord(record.key(), null)).toList();
+    if (!orphans.isEmpty()) {
+      new LeaderStateLog(partition.leadership(), () -> services.time().get().epochMs()).append(orphans);
     }
-    return shard;
+  }
+
+  /** A record whose key has no queue id is not part of any queue's state. It disables no queue, and stays stored. */
+  private Map<UUID, List<StateRecord>> byQueue(Collection<StateRecord> records) {
+    Map<UUID, List<StateRecord>> stored = new LinkedHashMap<>();
+    int ignored = 0;
+    for (StateRecord record : records) {
+      try {
+        stored.computeIfAbsent(QueueRecordFormat.queueId(record.key()), _ -> new ArrayList<>()).add(record);
+      } catch (RecordReader.MalformedStateException e) {
+        ignored++;
+      }
+    }
+    if (ignored > 0) {
+      LOG.error("event=queue_records_ignored partition={} records={} reason=\"their keys have no queue id\"",
+          partition.id().partition(), ignored);
+    }
+    return stored;
   }
 
   /**
@@ -99,14 +121,14 @@ public final class QueueShard implements StateTopicCoordinators.Shard {
         deleted.remove(id);
         running.update(definition);
       } else if (partition.owns(definition.name()) && !unreadable.contains(id)) {
-        open(definition, Objects.requireNonNullElse(stored.remove(id), List.of()));
+        restore(definition, Objects.requireNonNullElse(stored.remove(id), List.of()));
       }
     }
     deleted.forEach(id -> Objects.requireNonNull(queues.remove(id)).delete());
   }
 
-  private void open(QueueDefinition definition, List<StateRecord> records) {
-    QueueState state = new QueueState(definition, services.memory());
+  private void restore(QueueDefinition definition, List<StateRecord> records) {
+    QueueState state = new QueueState(definition, services.memory(), services.rules());
     try {
       state.restore(records, services.time().get());
       queues.put(definition.queueId(), new RunningQueue(state, partition, services, () -> closed = true));
@@ -119,7 +141,7 @@ public final class QueueShard implements StateTopicCoordinators.Shard {
   }
 
   /** Executes a request. The future fails only with an {@link OttlaException}. */
-  public <A> CompletableFuture<A> call(QueueCall<A> call) {
+  <A> CompletableFuture<A> call(QueueCall<A> call) {
     apply(services.view().image(), new HashMap<>());
     QueueCall.Target target = call.queue();
     if (unreadable.contains(target.queueId())) {
@@ -133,7 +155,7 @@ public final class QueueShard implements StateTopicCoordinators.Shard {
     return queue.call(call);
   }
 
-  public Collection<RunningQueue> queues() {
+  Collection<RunningQueue> queues() {
     return queues.values();
   }
 
@@ -149,6 +171,23 @@ public final class QueueShard implements StateTopicCoordinators.Shard {
   }
 
   @Override
+  public long bytes() {
+    return unloadedBytes + queues.values().stream().mapToLong(RunningQueue::bytes).sum();
+  }
+
+  @Override
+  public boolean unload() {
+    long bytes = bytes();
+    close();
+    unloadedBytes = bytes;
+    if (bytes > 0) {
+      LOG.warn("event=queues_unloaded partition={} bytes={} remedy=\"give this broker a larger heap\"",
+          partition.id().partition(), bytes);
+    }
+    return true;
+  }
+
+  @Override
   public boolean isClosed() {
     return closed;
   }
@@ -156,6 +195,7 @@ public final class QueueShard implements StateTopicCoordinators.Shard {
   @Override
   public void close() {
     closed = true;
+    replayed.take(); // releases the memory of a load that has not ended
     definitions.lock();
     try {
       queues.values().forEach(RunningQueue::close);

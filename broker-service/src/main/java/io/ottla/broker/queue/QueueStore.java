@@ -1,18 +1,16 @@
 package io.ottla.broker.queue;
 
-import io.ottla.broker.coordinator.LeaderStateLog;
 import io.ottla.broker.coordinator.StatePartition;
+import io.ottla.broker.coordinator.StateStore;
+import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.coordinator.core.StateLog;
-import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.queue.core.QueueMachine;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.QueueDefinition;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -20,66 +18,61 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a {@link QueueState} durable. Operations run one at a time, and their changes are appended to the queue state
- * topic. If an append fails, the state is ahead of the log, so the store closes and its partition is loaded again.
- * Thread-safe.
+ * Adapts the {@link StateStore} of one queue to operations on its {@link QueueState}. If an operation or its append
+ * fails, the store closes and its partition is loaded again. Thread-safe.
  */
 final class QueueStore {
   private static final Logger LOG = LoggerFactory.getLogger(QueueStore.class);
 
-  private final QueueState state;
-  private final StatePartition partition;
-  private final StateLog log;
-  private final Supplier<Now> time;
-  private final Listener listener;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final StateStore<QueueMachine> store;
+  private final Runnable onFailure;
   private volatile QueueDefinition definition;
-  private volatile boolean closed;
-  private long endOffset;
-
-  /** Is notified after an operation, outside the lock. */
-  interface Listener {
-    void onDeliverable();
-
-    void onDying();
-
-    void onFailure();
-  }
+  private volatile long bytes;
 
   /**
-   * The result of an operation, which must not be revealed before it is committed.
-   *
-   * @param <A> the type of the result
+   * @param onDeliverable runs outside the lock, after an operation that may have made a record deliverable
+   * @param onDying runs outside the lock, after an operation that leaves dead records to copy
+   * @param onFailure runs if the state no longer matches the log; it must not block
    */
-  record Uncommitted<A>(A value, StatePartition partition, long endOffset, boolean appended) {
-    CompletableFuture<A> committed() {
-      return partition.whenCommitted(value, endOffset, appended);
-    }
-
-    /** Blocks until the result is committed. */
-    A await() {
-      CompletableFuture<A> result = committed();
-      Futures.await(result, Long.MAX_VALUE); // the leadership limits the wait
-      return Futures.result(result);
-    }
-  }
-
-  QueueStore(QueueState state, StatePartition partition, Supplier<Now> time, Listener listener) {
-    this.state = state;
+  QueueStore(QueueState state, StatePartition partition, Supplier<Now> time, Runnable onDeliverable, Runnable onDying,
+      Runnable onFailure) {
     this.definition = state.definition();
-    this.partition = partition;
-    this.log = new LeaderStateLog(partition.leadership(), () -> time.get().epochMs());
-    this.time = time;
-    this.listener = listener;
-    this.endOffset = partition.leadership().start();
+    this.bytes = state.heapBytes();
+    this.onFailure = onFailure;
+    this.store = new StateStore<>(partition, time, log -> new QueueMachine(state, log, partition.leadership().start()),
+        new StateStore.Listener<>() {
+          @Override
+          public void afterOperation(QueueMachine machine) {
+            definition = state.definition();
+            bytes = state.heapBytes();
+            if (state.takeDeliverable()) {
+              store.afterUnlock(onDeliverable);
+            }
+            if (state.hasDying()) {
+              store.afterUnlock(onDying);
+            }
+          }
+
+          @Override
+          public OttlaException onFailure(RuntimeException failure) {
+            LOG.error("event=queue_failed queue={}", definition.name(), failure);
+            return ErrorCode.INTERNAL
+                .exception("The queue's coordinator failed to process the request. Its log has the cause.");
+          }
+        });
   }
 
   QueueDefinition definition() {
     return definition;
   }
 
+  /** Returns the estimated heap size of the state after the last operation. */
+  long bytes() {
+    return bytes;
+  }
+
   boolean isClosed() {
-    return closed;
+    return store.isClosed();
   }
 
   /**
@@ -87,79 +80,48 @@ final class QueueStore {
    *
    * @throws OttlaException if the store is closed or the append fails
    */
-  <A> Uncommitted<A> run(BiFunction<QueueState, Now, A> operation) {
-    Uncommitted<A> result;
-    boolean deliverable;
-    boolean dying;
-    lock.lock();
-    try {
-      result = execute(operation);
-      deliverable = state.takeDeliverable();
-      dying = state.hasDying();
-    } finally {
-      lock.unlock();
-    }
-    if (deliverable) {
-      listener.onDeliverable();
-    }
-    if (dying) {
-      listener.onDying();
-    }
-    return result;
+  <A> CoordinatorResult<A> run(BiFunction<QueueState, Now, A> operation) {
+    return store.run((machine, now) -> {
+      try {
+        return machine.execute(state -> operation.apply(state, now));
+      } finally {
+        if (machine.isClosed()) {
+          onFailure.run();
+        }
+      }
+    });
   }
 
   /** Like {@link #run}, for an operation without a result. */
-  Uncommitted<Boolean> change(BiConsumer<QueueState, Now> operation) {
-    return run((queue, now) -> {
-      operation.accept(queue, now);
+  CoordinatorResult<Boolean> change(BiConsumer<QueueState, Now> operation) {
+    return run((state, now) -> {
+      operation.accept(state, now);
       return true;
     });
   }
 
-  private <A> Uncommitted<A> execute(BiFunction<QueueState, Now, A> operation) {
-    if (closed) {
-      throw StatePartition.notCoordinator();
-    }
-    try {
-      A value = operation.apply(state, time.get());
-      definition = state.definition();
-      List<StateRecord> changes = state.takeChanges();
-      if (!changes.isEmpty()) {
-        endOffset = log.append(changes);
-      }
-      return new Uncommitted<>(value, partition, endOffset, !changes.isEmpty());
-    } catch (RuntimeException e) {
-      close();
-      listener.onFailure();
-      if (e instanceof OttlaException failure) {
-        throw failure;
-      }
-      LOG.error("event=queue_failed queue={}", definition.name(), e);
-      throw ErrorCode.INTERNAL
-          .exception("The queue's coordinator failed to process the request. Its log has the cause.");
-    }
+  /** Returns the value of a result for the coordinator's own use. It must not reach a client or another topic. */
+  static <A> A uncommitted(CoordinatorResult<A> result) {
+    return ((CoordinatorResult.Accepted<A>) result.result()).value(); // a queue's operations reject nothing
+  }
+
+  <A> CompletableFuture<A> whenCommitted(CoordinatorResult<A> result) {
+    return store.partition().whenCommitted(result);
+  }
+
+  /** Blocks until a result is committed. */
+  <A> A await(CoordinatorResult<A> result) {
+    CompletableFuture<A> committed = whenCommitted(result);
+    Futures.await(committed, Long.MAX_VALUE); // the leadership limits the wait
+    return Futures.result(committed);
   }
 
   /** Closes the store of a deleted queue, and deletes its records. */
   void delete() {
-    lock.lock();
-    try {
-      if (!closed) {
-        close();
-        log.append(state.tombstones());
-      }
-    } finally {
-      lock.unlock();
-    }
+    store.change((machine, _) -> machine.delete());
   }
 
   void close() {
-    lock.lock();
-    try {
-      closed = true;
-      state.close();
-    } finally {
-      lock.unlock();
-    }
+    store.close();
   }
 }

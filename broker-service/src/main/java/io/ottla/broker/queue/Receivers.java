@@ -1,5 +1,6 @@
 package io.ottla.broker.queue;
 
+import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
@@ -77,7 +78,10 @@ final class Receivers {
     this.services = services;
     this.cache = new ReadAhead(state);
     this.cacheMemory = services.budget().open(MemoryUse.READ);
-    this.rounds = new SingleTask(services.executor(), this::round);
+    this.rounds = new SingleTask(services.scheduler(), finished -> {
+      round();
+      finished.run();
+    });
   }
 
   CompletableFuture<QueueCall.Received> receive(QueueCall.Receive call) {
@@ -102,9 +106,9 @@ final class Receivers {
   }
 
   CompletableFuture<Boolean> cancel(List<Long> holders) {
-    QueueStore.Uncommitted<List<Served>> result = store.run((state, now) -> cancel(holders, state, now));
+    CoordinatorResult<List<Served>> result = store.run((state, now) -> cancel(holders, state, now));
     respond(result);
-    return result.committed().thenApply(_ -> true);
+    return store.whenCommitted(result).thenApply(_ -> true);
   }
 
   private List<Served> cancel(List<Long> holders, QueueState state, Now now) {
@@ -170,9 +174,10 @@ final class Receivers {
     return served;
   }
 
-  private Stream<Served> respond(QueueStore.Uncommitted<List<Served>> result) {
-    if (!result.value().isEmpty()) {
-      result.committed().whenComplete((_, failure) -> result.value().forEach(one -> {
+  private Stream<Served> respond(CoordinatorResult<List<Served>> result) {
+    List<Served> served = QueueStore.uncommitted(result);
+    if (!served.isEmpty()) {
+      store.whenCommitted(result).whenComplete((_, failure) -> served.forEach(one -> {
         if (failure == null) {
           one.waiter().response().complete(new QueueCall.Received(one.messages()));
         } else {
@@ -180,7 +185,7 @@ final class Receivers {
         }
       }));
     }
-    return result.value().stream();
+    return served.stream();
   }
 
   /** Returns the number of records that the waiting requests want, up to the size of one read. */
@@ -197,17 +202,17 @@ final class Receivers {
     try {
       TopicImage topic = services.topicOf(store.definition());
       Round round = new Round();
-      read(topic, round, store.run((_, now) -> {
+      read(topic, round, QueueStore.uncommitted(store.run((_, now) -> {
         round.number = ++startedRounds;
         cache.evict(now);
         return cache.planReread(demand());
-      }).value());
-      ReadAhead.Plan admission = store.run((_, now) -> {
+      })));
+      ReadAhead.Plan admission = QueueStore.uncommitted(store.run((_, now) -> {
         int demand = demand();
         boolean enough = demand == 0 || cache.canFill(demand, Long.MAX_VALUE);
         round.progress |= enough;
         return cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now);
-      }).value();
+      }));
       read(topic, round, admission);
       finish(topic, round, admission);
     } catch (OttlaException e) {

@@ -48,7 +48,7 @@ final class Redrive {
 
   QueueCall.Redriven run() {
     TopicImage letters = deadLetterTopic();
-    RedriveCursor before = store.run((state, _) -> state.redriveCursor()).await();
+    RedriveCursor before = store.await(store.run((state, _) -> state.redriveCursor()));
     if (before.requestId() == call.requestId()) {
       return new QueueCall.Redriven(before.redriven(), before.missing(), before.more());
     }
@@ -57,10 +57,10 @@ final class Redrive {
     for (int partition = 0; partition < letters.partitions().size(); partition++) {
       offsets.add(scan(letters, partition, partition < from.size() ? from.get(partition) : 0));
     }
-    store.change((state, _) -> {
+    store.await(store.change((state, _) -> {
       found.forEach(origin -> state.partition(origin.partition()).reopen(origin.offset()));
       state.setRedriveCursor(new RedriveCursor(letters.id(), offsets, call.requestId(), found.size(), missing, more));
-    }).await();
+    }));
     return new QueueCall.Redriven(found.size(), missing, more);
   }
 
@@ -70,7 +70,7 @@ final class Redrive {
       throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The " + queue.kind().label() + " " + queue.name()
           + " has no dead-letter topic, so there is nothing to redrive.");
     }
-    if (store.run((state, _) -> state.isFull()).value()) {
+    if (QueueStore.uncommitted(store.run((state, _) -> state.isFull()))) {
       throw ErrorCode.BUSY.exception("The queue " + queue.name()
           + " has too many waiting records to redrive more. Retry when its workers have processed some.");
     }

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
@@ -26,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One queue or subscription at its coordinator. Thread-safe. */
-public final class RunningQueue {
+final class RunningQueue {
   /** How long a reject request waits for its dead letters, so that a client usually finds them immediately. */
   private static final long DEAD_LETTER_WAIT_MS = 2_000;
   /** The age of the oldest record is measured in at most this many partitions: those with the largest backlog. */
@@ -43,29 +42,26 @@ public final class RunningQueue {
   /** @param onFailure called if the state no longer matches the log; it must not block */
   RunningQueue(QueueState state, StatePartition partition, QueueServices services, Runnable onFailure) {
     this.services = services;
-    this.store = new QueueStore(state, partition, services.time(), new QueueStore.Listener() {
-      @Override
-      public void onDeliverable() {
-        receivers.wake();
-      }
-
-      @Override
-      public void onDying() {
-        deadLetters.wake();
-      }
-
-      @Override
-      public void onFailure() {
-        onFailure.run();
-      }
-    });
+    this.store = new QueueStore(state, partition, services.time(), this::onDeliverable, this::onDying, onFailure);
     this.receivers = new Receivers(store, state, services);
     this.deadLetters = new DeadLetterWriter(store, services);
     this.push = state.definition().webhook() == null ? null : new PushWorker(store, receivers, services);
     services.subscriptions().addAndGet(push == null ? 0 : 1);
   }
 
-  public QueueDefinition definition() {
+  private void onDeliverable() {
+    receivers.wake();
+  }
+
+  private void onDying() {
+    deadLetters.wake();
+  }
+
+  long bytes() {
+    return store.bytes();
+  }
+
+  QueueDefinition definition() {
     return store.definition();
   }
 
@@ -88,24 +84,26 @@ public final class RunningQueue {
       case QueueCall.Receive receive -> receivers.receive(receive);
       case QueueCall.Cancel cancel -> receivers.cancel(cancel.holders());
       case QueueCall.Settle settle -> settle(settle);
-      case QueueCall.Describe _ -> CompletableFuture.supplyAsync(this::status, services.executor());
-      case QueueCall.Redrive redrive -> CompletableFuture.supplyAsync(() -> redrive(redrive), services.executor());
+      case QueueCall.Describe _ -> CompletableFuture.supplyAsync(this::status, services.scheduler());
+      case QueueCall.Redrive redrive -> CompletableFuture.supplyAsync(() -> redrive(redrive), services.scheduler());
     };
   }
 
   private CompletableFuture<QueueCall.Settled> settle(QueueCall.Settle call) {
     boolean[] dying = {false};
-    CompletableFuture<QueueCall.Settled> settled = store.run((state, now) -> {
+    CompletableFuture<QueueCall.Settled> settled = store.whenCommitted(store.run((state, now) -> {
       List<Long> results = call.leases().stream().map(lease -> state.settle(lease, call.how(), now)).toList();
       dying[0] = state.hasDying();
       return new QueueCall.Settled(results);
-    }).committed();
+    }));
     boolean mayKill =
         call.how().action() == Settlement.Action.REJECT || call.how().action() == Settlement.Action.RELEASE;
-    return !mayKill || !dying[0] ? settled
-        : settled.thenCombine(
-            deadLetters.wake().copy().completeOnTimeout(false, DEAD_LETTER_WAIT_MS, TimeUnit.MILLISECONDS),
-            (result, _) -> result);
+    if (!mayKill || !dying[0]) {
+      return settled;
+    }
+    CompletableFuture<Boolean> copied = deadLetters.wake().copy();
+    services.scheduler().schedule(DEAD_LETTER_WAIT_MS, () -> copied.complete(false));
+    return settled.thenCombine(copied, (result, _) -> result);
   }
 
   private QueueCall.Redriven redrive(QueueCall.Redrive call) {
@@ -118,10 +116,10 @@ public final class RunningQueue {
   }
 
   /** Counts the queue's records. Blocks while it queries the leaders of the topic. */
-  public QueueCall.Status status() {
+  QueueCall.Status status() {
     TopicImage topic = services.topicOf(definition());
     Map<Integer, PartitionOffsets> ranges = services.ranges(topic);
-    return store.run((state, now) -> {
+    return store.await(store.run((state, now) -> {
       state.expire(now);
       QueueCounts counts = QueueCounts.ZERO;
       List<Long> positions = new ArrayList<>();
@@ -137,16 +135,15 @@ public final class RunningQueue {
         positions.add(state.start(number));
       }
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure());
-    }).await();
+    }));
   }
 
   /** Returns for how long the oldest available or leased record has been due, or 0 if there is none. Blocks. */
-  public long oldestAgeMs() {
+  long oldestAgeMs() {
     TopicImage topic = services.topicOf(definition());
     Map<Integer, PartitionOffsets> ranges = services.ranges(topic);
-    Map<Integer, Long> oldest = store
-        .run((state, _) -> ranges.keySet().stream().collect(Collectors.toMap(number -> number, state::oldestDue)))
-        .value();
+    Map<Integer, Long> oldest = QueueStore.uncommitted(store
+        .run((state, _) -> ranges.keySet().stream().collect(Collectors.toMap(number -> number, state::oldestDue))));
     ToLongFunction<Map.Entry<Integer, Long>> backlog =
         one -> Objects.requireNonNull(ranges.get(one.getKey())).end() - one.getValue();
     return oldest.entrySet().stream().filter(one -> backlog.applyAsLong(one) > 0)

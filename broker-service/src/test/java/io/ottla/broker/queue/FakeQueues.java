@@ -3,8 +3,11 @@ package io.ottla.broker.queue;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.FakeLeadership;
+import io.ottla.broker.coordinator.HostedStateTopic;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.QueueMemory;
+import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
@@ -47,8 +50,10 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
     this.metadata = metadata;
     coordinators = new QueueCoordinators(new QueueServices(view, records, admin,
         (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
-        new QueueMemory(64 << 20), budget, this::now, random, Thread::startVirtualThread,
-        new LongAdder(), new AtomicInteger()), _ -> leadership);
+        new QueueRules(), new QueueMemory(64 << 20), budget, this::now, random, Scheduler.THREADS,
+        new LongAdder(), new AtomicInteger()),
+        new HostedStateTopic(InternalTopic.QUEUES, view, _ -> leadership), (_, task) -> task.run(),
+        () -> now().monotonicMs());
   }
 
   private Now now() {
@@ -81,7 +86,7 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
   /** Advances the coordinator's clock and runs its timers. */
   public synchronized void skip(long ms) {
     skippedMs.addAndGet(ms);
-    coordinators.tick();
+    coordinators.runtime().round();
   }
 
   /** Replaces the coordinator with one that knows only the stored state. */

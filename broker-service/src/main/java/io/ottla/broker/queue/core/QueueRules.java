@@ -4,7 +4,7 @@ import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.metadata.queue.QueueSettings;
 
 /** The safety rules of a queue. Mutation tests override them to inject bugs. */
-class QueueRules {
+public class QueueRules {
   /** The largest difference between two brokers' clocks that cannot shorten a lease. */
   static final long CLOCK_TOLERANCE_MS = 300_000;
 

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one queue at its coordinator. Operations change the state immediately. The caller must then append
- * {@link #takeChanges} to the log, must not reveal a result before those records are committed, and must discard the
- * state if the append fails. Not thread-safe.
+ * The state of one queue at its coordinator. Operations change the state immediately. A {@link QueueMachine} then
+ * appends {@link #takeChanges} to the log, and discards the state if the append fails. A result must not be revealed
+ * before those records are committed. Not thread-safe.
  */
 public final class QueueState {
   private static final int PARTITION_HEAP_BYTES = 600;
@@ -39,11 +39,7 @@ public final class QueueState {
   private int dying;
   private boolean deliverable;
 
-  public QueueState(QueueDefinition definition, QueueMemory memory) {
-    this(definition, memory, new QueueRules());
-  }
-
-  QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules) {
+  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules) {
     this.definition = definition;
     this.memory = memory;
     this.rules = rules;
@@ -219,6 +215,10 @@ public final class QueueState {
     records.add(new StateRecord(key(QueueRecordFormat.REDRIVE), null));
     records.add(new StateRecord(key(QueueRecordFormat.FAILURE), null));
     return records;
+  }
+
+  public long heapBytes() {
+    return heapBytes;
   }
 
   /** Returns the state's memory to the budget. The state must not be used afterwards. */

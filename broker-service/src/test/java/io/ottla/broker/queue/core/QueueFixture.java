@@ -25,7 +25,6 @@ final class QueueFixture {
   final List<NavigableMap<Long, Record>> topic = new ArrayList<>();
   final List<StateRecord> log = new ArrayList<>();
   final QueueMemory memory;
-  private final QueueRules rules;
   private final long[] ends;
   QueueState state;
   ReadAhead cache;
@@ -38,18 +37,17 @@ final class QueueFixture {
   private long holders;
 
   QueueFixture(int partitions, QueueSettings settings) {
-    this(partitions, settings, new QueueMemory(Long.MAX_VALUE / 2), new QueueRules());
+    this(partitions, settings, new QueueMemory(Long.MAX_VALUE / 2));
   }
 
-  QueueFixture(int partitions, QueueSettings settings, QueueMemory memory, QueueRules rules) {
+  QueueFixture(int partitions, QueueSettings settings, QueueMemory memory) {
     this.memory = memory;
-    this.rules = rules;
     this.ends = new long[partitions];
     IntStream.range(0, partitions).forEach(_ -> topic.add(new TreeMap<>()));
     state = new QueueState(
         new QueueDefinition("q", new UUID(1, 1), 1, new UUID(2, 2), 0, "earliest", 0, List.of(), settings, null),
         memory,
-        rules);
+        new QueueRules());
     cache = new ReadAhead(state);
   }
 
@@ -119,7 +117,7 @@ final class QueueFixture {
   void load() {
     monotonicOriginMs += 777_777;
     state.close();
-    state = new QueueState(state.definition(), memory, rules);
+    state = new QueueState(state.definition(), memory, new QueueRules());
     state.restore(compacted(), now());
     cache = new ReadAhead(state);
   }

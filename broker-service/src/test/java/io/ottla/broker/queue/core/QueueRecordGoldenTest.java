@@ -98,7 +98,7 @@ class QueueRecordGoldenTest {
   }
 
   private static QueueState restore(List<StateRecord> records) {
-    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20));
+    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20), new QueueRules());
     state.restore(records, NOW);
     return state;
   }

@@ -1,29 +1,39 @@
 package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.queue.QueueCall;
+import io.ottla.broker.queue.SimQueueBroker;
+import io.ottla.broker.queue.SimStateLog;
+import io.ottla.broker.queue.SimTopics;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
+import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.QueueSettings;
-import java.util.ArrayDeque;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A seeded simulation of one queue: workers, a coordinator, its replicated log and the dead-letter topic. The faults
- * are failovers that lose any uncommitted suffix of the log, clock skew, lost responses, and workers that stall or
- * crash.
+ * A seeded simulation of one queue: workers, the production coordinator on its runtime, its replicated log and the
+ * dead-letter topic. The faults are failovers that lose any uncommitted suffix of the log, appends and commits with an
+ * unknown outcome, clock skew, tasks that run late and in any order, lost responses, and workers that stall or crash.
  */
 final class QueueSim {
   private static final int STEPS = 1_500;
-  private static final int PARTITIONS = 2;
   private static final int LEASE_MS = 1_000;
   private static final int MAX_DELIVERIES = 3;
   private static final int MAX_SKEW_MS = 1_000;
+  private static final Set<ErrorCode> EXPECTED = Set.of(ErrorCode.NOT_COORDINATOR, ErrorCode.INDETERMINATE);
 
   enum Bug {
     NONE,
@@ -49,53 +59,70 @@ final class QueueSim {
     boolean rejectSent;
     boolean acknowledged;
     boolean rejected;
+    /** The guard of the produce request that has written the dead letter. */
     @Nullable
-    Lease deadLetter;
+    ProduceGuard deadLetter;
   }
 
   private record Position(int partition, long offset) {}
 
-  private record Waiting(int endOffset, Runnable action) {}
-
   private final Random random;
   private final Bug bug;
-  private final QueueFixture queue;
+  private final SimQueueBroker broker;
+  private final SimStateLog log;
+  private final QueueCall.Target queue;
   private final Map<Position, History> histories = new LinkedHashMap<>();
   private final List<Message> held = new ArrayList<>();
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private int committed;
+  /** The copies that were acknowledged before they were written, which only an injected bug causes. */
+  private final List<ProduceCommand> unwritten = new ArrayList<>();
+  /** The first violation. The coordinator's futures would swallow an error that is thrown in their callbacks. */
+  private @Nullable Throwable violation;
+  private boolean faults = true;
+  private long skewMs;
+  private long holders;
   private int failovers;
 
   QueueSim(long seed, Bug bug) {
     this.random = new Random(seed);
     this.bug = bug;
-    this.queue = new QueueFixture(PARTITIONS,
-        new QueueSettings(LEASE_MS, MAX_DELIVERIES, List.of(random.nextLong(2) * 300), "dead", 1 + random.nextInt(60)),
-        new QueueMemory(Long.MAX_VALUE / 2), new QueueRules() {
-          @Override
-          long restoredLeaseMs(Entry entry, Now now) {
-            return switch (bug) {
-              case LEASES_END_AT_FAILOVER -> 0;
-              case LEASES_FOLLOW_THE_NEW_WALL_CLOCK -> Math.clamp(entry.untilMs - now.epochMs(), 0, entry.leaseMs);
-              default -> super.restoredLeaseMs(entry, now);
-            };
-          }
+    this.broker = new SimQueueBroker(new QueueRules() {
+      @Override
+      long restoredLeaseMs(Entry entry, Now now) {
+        return switch (bug) {
+          case LEASES_END_AT_FAILOVER -> 0;
+          case LEASES_FOLLOW_THE_NEW_WALL_CLOCK -> Math.clamp(entry.untilMs - now.epochMs(), 0, entry.leaseMs);
+          default -> super.restoredLeaseMs(entry, now);
+        };
+      }
 
-          @Override
-          boolean isHolder(Entry entry, long holder) {
-            return bug == Bug.ANY_RECEIPT_SETTLES || super.isHolder(entry, holder);
-          }
+      @Override
+      boolean isHolder(Entry entry, long holder) {
+        return bug == Bug.ANY_RECEIPT_SETTLES || super.isHolder(entry, holder);
+      }
 
-          @Override
-          boolean isExhausted(Entry entry, QueueSettings settings) {
-            return bug != Bug.NO_DELIVERY_LIMIT && super.isExhausted(entry, settings);
-          }
+      @Override
+      boolean isExhausted(Entry entry, QueueSettings settings) {
+        return bug != Bug.NO_DELIVERY_LIMIT && super.isExhausted(entry, settings);
+      }
 
-          @Override
-          boolean isDue(long deliverAtMs, Now now) {
-            return bug == Bug.DELAY_IGNORED || super.isDue(deliverAtMs, now);
-          }
-        });
+      @Override
+      boolean isDue(long deliverAtMs, Now now) {
+        return bug == Bug.DELAY_IGNORED || super.isDue(deliverAtMs, now);
+      }
+    });
+    this.queue = broker.create("q", new QueueSettings(LEASE_MS, MAX_DELIVERIES, List.of(random.nextLong(2) * 300),
+        SimTopics.DEAD, 1 + random.nextInt(60)));
+    this.log = broker.log;
+    log.order = batch -> bug == Bug.HEADER_BEFORE_PAGES ? batch.reversed() : batch;
+    log.skipsWait = () -> (bug == Bug.RESPONSE_BEFORE_COMMIT && !isCopying())
+        || (bug == Bug.COPY_BEFORE_COMMIT && isCopying());
+    broker.topics.producer = this::produceDeadLetter;
+  }
+
+  /** Returns whether the caller is the dead-letter writer, which waits at the same port as the responses. */
+  private static boolean isCopying() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".DeadLetterWriter")));
   }
 
   /** Runs the faults, then drains the queue without faults, and returns a summary of what has happened. */
@@ -109,30 +136,53 @@ final class QueueSim {
       } else if (choice < 63) {
         work();
       } else if (choice < 78) {
-        commit(committed + random.nextInt(queue.log.size() - committed + 1));
+        log.commit(random.nextInt(log.uncommitted() + 1));
+      } else if (choice < 85) {
+        broker.round();
       } else if (choice < 86) {
-        copyDeadLetters(random.nextBoolean());
+        failAppendOrCommit();
       } else if (choice < 97) {
-        queue.timeMs += random.nextInt(250);
+        broker.timeMs += random.nextInt(250);
       } else {
         failOver();
       }
+      for (int left = random.nextInt(4); left > 0; left--) {
+        broker.runTask(random::nextInt);
+      }
+      requireNoViolation();
     }
     drain();
     histories.forEach((position, history) -> {
       check(history.ackSent || history.deadLetter != null, position, "is lost");
       check(!history.rejected || history.deadLetter != null, position, "was rejected but has no dead letter");
     });
+    requireNoViolation();
     return new Summary(histories.values().stream().filter(history -> history.acknowledged).count(),
         histories.values().stream().filter(history -> history.deadLetter != null).count(), failovers);
   }
 
   record Summary(long acknowledged, long deadLetters, int failovers) {}
 
-  private static void check(boolean holds, Position position, String violation) {
-    if (!holds) {
-      throw new AssertionError(position + " " + violation);
+  private void check(boolean holds, Position position, String description) {
+    if (!holds && violation == null) {
+      violation = new AssertionError(position + " " + description);
     }
+  }
+
+  private void requireNoViolation() {
+    if (violation != null) {
+      throw new AssertionError(violation.getMessage(), violation);
+    }
+  }
+
+  /** Passes on a successful response. The faults can cause only retriable errors and unknown outcomes. */
+  private <A> void onResponse(CompletableFuture<A> response, Consumer<A> action) {
+    response.thenAccept(action).exceptionally(failure -> {
+      if (violation == null && !(failure.getCause() instanceof OttlaException e && EXPECTED.contains(e.code()))) {
+        violation = failure;
+      }
+      return null;
+    });
   }
 
   private static Position position(Lease lease) {
@@ -144,55 +194,52 @@ final class QueueSim {
   }
 
   private void produce() {
-    int partition = random.nextInt(PARTITIONS);
+    int partition = random.nextInt(SimQueueBroker.PARTITIONS);
     for (int left = 1 + random.nextInt(random.nextInt(10) == 0 ? 40 : 4); left > 0; left--) {
       History history = new History();
-      history.deliverAtMs = random.nextInt(5) == 0 ? queue.timeMs + random.nextInt(3_000) : 0;
-      long offset = queue.produce(partition, DeliverAt.header(history.deliverAtMs));
+      history.deliverAtMs = random.nextInt(5) == 0 ? broker.timeMs + random.nextInt(3_000) : 0;
+      long offset = broker.topics.append(partition, DeliverAt.header(history.deliverAtMs));
       if (random.nextInt(15) == 0) {
-        queue.topic.get(partition).remove(offset); // an offset without a record
+        broker.topics.remove(partition, offset); // an offset without a record
       } else {
         histories.put(new Position(partition, offset), history);
       }
     }
   }
 
-  /** Appends the changes, and runs the action when they are committed. */
-  private void afterCommit(boolean waits, Runnable action) {
-    List<StateRecord> changes = queue.state.takeChanges();
-    queue.log.addAll(bug == Bug.HEADER_BEFORE_PAGES ? changes.reversed() : changes);
-    if (waits) {
-      waiting.add(new Waiting(queue.log.size(), action));
+  private void failAppendOrCommit() {
+    if (random.nextInt(4) == 0) {
+      log.failsNextAppend = true;
     } else {
-      action.run();
-    }
-  }
-
-  private void commit(int offset) {
-    committed = offset;
-    while (!waiting.isEmpty() && waiting.peek().endOffset() <= committed) {
-      waiting.remove().action().run();
+      log.failWaits();
     }
   }
 
   private void failOver() {
     failovers++;
-    queue.log.subList(committed + random.nextInt(queue.log.size() - committed + 1), queue.log.size()).clear();
-    waiting.clear();
-    queue.skewMs = random.nextInt(-MAX_SKEW_MS, MAX_SKEW_MS);
-    queue.load();
+    unwritten.clear();
+    skewMs = random.nextInt(-MAX_SKEW_MS, MAX_SKEW_MS);
+    broker.failOver(random.nextInt(log.uncommitted() + 1), skewMs, random.nextBoolean());
+    broker.round();
   }
 
   private void receive(boolean arrives) {
-    List<Message> messages = queue.receive(1 + random.nextInt(5));
-    long leasedMs = queue.timeMs;
-    messages.forEach(message -> check(history(message.lease()).deliverAtMs <= leasedMs + MAX_SKEW_MS,
-        position(message.lease()), "is delivered too early"));
-    afterCommit(bug != Bug.RESPONSE_BEFORE_COMMIT, () -> {
-      if (arrives) {
-        messages.forEach(message -> deliver(message, leasedMs));
-      }
-    });
+    long holder = ++holders;
+    long coordinatorSkewMs = skewMs;
+    onResponse(broker.call(new QueueCall.Receive(queue, holder, 1 + random.nextInt(5), Integer.MAX_VALUE, 0,
+        random.nextLong(2) * 500, broker.brokerId(), List.of())), received -> {
+          for (Message message : received.messages()) {
+            long leasedMs = message.leaseExpiresAtMs() - coordinatorSkewMs - LEASE_MS;
+            check(history(message.lease()).deliverAtMs <= leasedMs + MAX_SKEW_MS, position(message.lease()),
+                "is delivered too early");
+            if (arrives) {
+              deliver(message, leasedMs);
+            }
+          }
+          if (!arrives && random.nextBoolean()) { // the client's broker has noticed that the response is lost
+            onResponse(broker.call(new QueueCall.Cancel(queue, List.of(holder))), _ -> {});
+          }
+        });
   }
 
   private void deliver(Message message, long leasedMs) {
@@ -222,17 +269,24 @@ final class QueueSim {
   }
 
   private void settle(Message message, Settlement.Action action) {
+    CompletableFuture<QueueCall.Settled> response = broker.call(
+        new QueueCall.Settle(queue, List.of(message.lease()), new Settlement(action, Settlement.DEFAULT, "reason")));
+    if (response.isCompletedExceptionally() && response.exceptionNow() instanceof OttlaException e
+        && e.code() == ErrorCode.NOT_COORDINATOR) {
+      held.add(message); // the request had no effect, so the worker still holds the record
+      return;
+    }
     History history = history(message.lease());
-    long sentMs = queue.timeMs;
+    long sentMs = broker.timeMs;
     boolean inLease = history.holder == message.lease().holder() && sentMs < history.heldUntilMs;
     history.ackSent |= action == Settlement.Action.ACK;
     history.rejectSent |= action == Settlement.Action.REJECT;
     if (history.holder == message.lease().holder() && action != Settlement.Action.EXTEND) {
       history.heldUntilMs = 0;
     }
-    boolean accepted = queue.settle(message, action) != QueuePartition.LOST;
-    check(accepted || !inLease, position(message.lease()), "has lost its lease early");
-    afterCommit(bug != Bug.RESPONSE_BEFORE_COMMIT, () -> {
+    onResponse(response, settled -> {
+      boolean accepted = settled.results().getFirst() != QueuePartition.LOST;
+      check(accepted || !inLease, position(message.lease()), "has lost its lease early");
       history.acknowledged |= inLease && action == Settlement.Action.ACK;
       history.rejected |= inLease && action == Settlement.Action.REJECT;
       check(!history.acknowledged || history.deadLetter == null, position(message.lease()), "is acknowledged and dead");
@@ -243,49 +297,61 @@ final class QueueSim {
     });
   }
 
-  /** @param settles false if the coordinator does not learn that the copies were written */
-  private void copyDeadLetters(boolean settles) {
-    queue.state.expire(queue.now());
-    List<DeadRecord> dying = queue.state.dying(5);
-    if (bug == Bug.SETTLED_BEFORE_COPY) {
-      dying.forEach(dead -> queue.state.copied(dead.lease()));
+  /** Writes a copy. Sometimes the coordinator does not learn that the copy was written. */
+  private RecordResult produceDeadLetter(ProduceCommand command) {
+    unwritten.forEach(this::copy);
+    unwritten.clear();
+    if (bug == Bug.SETTLED_BEFORE_COPY && faults) {
+      unwritten.add(command);
+    } else {
+      copy(command);
     }
-    afterCommit(bug != Bug.COPY_BEFORE_COMMIT, () -> dying.forEach(dead -> {
-      copy(dead);
-      if (settles) {
-        queue.state.copied(dead.lease());
-      }
-    }));
+    return faults && random.nextInt(4) == 0 ? new RecordResult.Failed(0, ErrorCode.INDETERMINATE, "No response.")
+        : new RecordResult.Written(0, 0, 0);
   }
 
-  private void copy(DeadRecord dead) {
-    History history = history(dead.lease());
-    Position position = position(dead.lease());
-    if (bug == Bug.COPY_WITHOUT_KEY || !dead.lease().equals(history.deadLetter)) {
+  private void copy(ProduceCommand command) {
+    Position position =
+        new Position(Integer.parseInt(header(command, "partition")), Long.parseLong(header(command, "offset")));
+    History history = Objects.requireNonNull(histories.get(position));
+    ProduceGuard guard = Objects.requireNonNull(command.guard());
+    if (bug == Bug.COPY_WITHOUT_KEY || !guard.equals(history.deadLetter)) {
       check(history.deadLetter == null, position, "has two dead letters");
       check(!history.acknowledged, position, "is acknowledged and dead");
-      check(dead.rejected() ? history.rejectSent : dead.deliveryCount() == MAX_DELIVERIES, position,
-          "is dead without a cause");
-      history.deadLetter = dead.lease();
+      check(header(command, "cause").equals("rejected") ? history.rejectSent
+          : Integer.parseInt(header(command, "delivery.count")) == MAX_DELIVERIES, position, "is dead without a cause");
+      history.deadLetter = guard;
     }
+  }
+
+  private static String header(ProduceCommand command, String name) {
+    return command.records().getFirst().headers().stream().filter(one -> one.key().equals("__dlq.errors." + name))
+        .map(one -> new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)).findFirst().orElseThrow();
   }
 
   private void drain() {
+    faults = false;
+    log.failsNextAppend = false;
     for (int round = 0; !isEmpty(); round++) {
-      check(round < 10_000, new Position(0, queue.state.start(0)), "or another record is never settled");
-      receive(true);
-      copyDeadLetters(true);
-      commit(queue.log.size());
-      while (!held.isEmpty()) {
-        settle(held.removeLast(), Settlement.Action.ACK);
+      if (round == 10_000) {
+        throw new AssertionError("Records are never settled: " + broker.counts());
       }
-      queue.timeMs += 50;
+      broker.round();
+      receive(true);
+      broker.runTasks();
+      log.commitAll();
+      List<Message> messages = List.copyOf(held);
+      held.clear();
+      messages.forEach(message -> settle(message, Settlement.Action.ACK));
+      broker.timeMs += 50;
+      requireNoViolation();
     }
-    commit(queue.log.size());
+    log.commitAll();
+    unwritten.forEach(this::copy);
   }
 
   private boolean isEmpty() {
-    QueueCounts counts = queue.counts();
-    return counts.available() + counts.leased() + counts.delayed() + counts.dying() == 0;
+    return broker.counts().stream()
+        .anyMatch(counts -> counts.available() + counts.leased() + counts.delayed() + counts.dying() == 0);
   }
 }

@@ -253,7 +253,7 @@ class QueueStateTest {
 
   @Test
   void aQueueStopsTrackingRecordsAtTheMemoryLimitAndStillDeliversTheTrackedOnes() {
-    queue = new QueueFixture(1, SETTINGS, new QueueMemory(200_000), new QueueRules());
+    queue = new QueueFixture(1, SETTINGS, new QueueMemory(200_000));
     queue.produceMany(0, 5_000, DeliverAt.header(queue.timeMs + 1));
     assertThat(queue.receive(1)).isEmpty();
     assertThat(queue.memory.used()).isBetween(200_000L, 200_200L);

@@ -1,0 +1,191 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.coordinator.HostedStateTopic;
+import io.ottla.broker.coordinator.Scheduler;
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.queue.core.QueueCounts;
+import io.ottla.broker.queue.core.QueueMemory;
+import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.InternalTopic;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.random.RandomSource;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * The production queue coordinators and their runtime, on one thread. A test decides when time passes, when a task runs
+ * and when a record is committed.
+ */
+public final class SimQueueBroker implements BrokerView {
+  public static final int PARTITIONS = 2;
+  static final UUID STATE = new UUID(6, 6);
+  private static final UUID WORK = new UUID(7, 7);
+  private static final UUID DEAD = new UUID(8, 8);
+
+  public final SimStateLog log = new SimStateLog();
+  public final SimTopics topics = new SimTopics();
+  /** The true time. */
+  public long timeMs = 1_000_000_000;
+  final QueueMemory memory = new QueueMemory(64 << 20);
+  private final QueueRules rules;
+  private final List<Task> tasks = new ArrayList<>();
+  private MetadataImage image = MetadataImage.EMPTY;
+  private long monotonicOriginMs;
+  private QueueCoordinators coordinators;
+
+  private record Task(long dueMs, Runnable action) {}
+
+  public SimQueueBroker(QueueRules rules) {
+    this.rules = rules;
+    UUID directory = new UUID(1, 1);
+    PartitionState led = PartitionState.created(List.of(1), List.of(1), List.of(directory));
+    change(new MetadataRecord.RegisterBroker(1, new UUID(0, 1), List.of(directory), List.of(), null, new TreeMap<>()),
+        MetadataRecord.BrokerChange.unfence(1, 1),
+        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+        new MetadataRecord.TopicRecord(STATE, InternalTopic.QUEUES.usualName()),
+        new MetadataRecord.PartitionRecord(STATE, 0, led),
+        new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, InternalTopic.QUEUES.idSetting(), STATE.toString()),
+        new MetadataRecord.TopicRecord(WORK, SimTopics.WORK), new MetadataRecord.PartitionRecord(WORK, 0, led),
+        new MetadataRecord.PartitionRecord(WORK, 1, led), new MetadataRecord.TopicRecord(DEAD, SimTopics.DEAD),
+        new MetadataRecord.PartitionRecord(DEAD, 0, led));
+    coordinators = start(0);
+  }
+
+  private QueueCoordinators start(long skewMs) {
+    long originMs = monotonicOriginMs += 777_777;
+    Supplier<Now> time = () -> new Now(timeMs - originMs, timeMs + skewMs);
+    Scheduler scheduler = (delayMs, action) -> tasks.add(new Task(timeMs + delayMs, action));
+    QueueServices services = new QueueServices(this, topics, unused(AdminGateway.class), unused(WebhookSender.class),
+        rules, memory, MemoryBudget.unlimited(), time, unused(RandomSource.class), scheduler, new LongAdder(),
+        new AtomicInteger());
+    return new QueueCoordinators(services, new HostedStateTopic(InternalTopic.QUEUES, this, _ -> log.lead()), scheduler,
+        () -> time.get().monotonicMs());
+  }
+
+  /** Returns a service that only push subscriptions use. */
+  private static <T> T unused(Class<T> type) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+      throw new UnsupportedOperationException(method.getName());
+    }));
+  }
+
+  void change(MetadataRecord... records) {
+    image = MetadataDelta.apply(image, image.index() + 1, 1, List.of(records));
+  }
+
+  public QueueCall.Target create(String name, QueueSettings settings) {
+    QueueDefinition queue =
+        new QueueDefinition(name, new UUID(9, image.index()), 1, WORK, 0, "earliest", 0, List.of(), settings, null);
+    change(new MetadataRecord.QueueRecord(queue));
+    return QueueCall.Target.of(queue);
+  }
+
+  public <A> CompletableFuture<A> call(QueueCall<A> call) {
+    return coordinators.call(call, 0, HeldMemory.unlimited());
+  }
+
+  /** Schedules the runtime's tasks that load and tick the coordinator. */
+  public void round() {
+    coordinators.runtime().round();
+  }
+
+  /**
+   * Runs one task that is due, and returns false if there is none.
+   *
+   * @param choice chooses an index below the number of due tasks
+   */
+  public boolean runTask(IntUnaryOperator choice) {
+    List<Task> due = tasks.stream().filter(task -> task.dueMs() <= timeMs).toList();
+    if (due.isEmpty()) {
+      return false;
+    }
+    Task task = due.get(choice.applyAsInt(due.size()));
+    tasks.remove(task);
+    task.action().run();
+    return true;
+  }
+
+  /** Runs tasks in order until none is due. */
+  public void runTasks() {
+    for (int count = 0; runTask(_ -> 0); count++) {
+      if (count > 10_000) {
+        throw new AssertionError("The coordinator's tasks never end.");
+      }
+    }
+  }
+
+  /**
+   * Replaces the coordinator with one that has its own clocks, and that loads its state in the next round.
+   *
+   * @param lost the number of uncommitted records that the new leader lacks
+   * @param skewMs the lead of the new coordinator's wall clock
+   * @param crash whether the tasks of the former coordinator are dropped; otherwise they may still run
+   */
+  public void failOver(int lost, long skewMs, boolean crash) {
+    log.elect(lost);
+    change(new MetadataRecord.PartitionChange(STATE, 0, null, null, null, null, null, null, 1, null, null));
+    coordinators.close();
+    if (crash) {
+      tasks.clear();
+    }
+    coordinators = start(skewMs);
+  }
+
+  /** Commits the log, and returns the counts of each queue that is being served. */
+  public List<QueueCounts> counts() {
+    log.onWait = log::commitAll;
+    List<QueueCounts> counts = coordinators.queues().stream().map(queue -> queue.status().counts()).toList();
+    log.onWait = () -> {};
+    return counts;
+  }
+
+  QueueCoordinators coordinators() {
+    return coordinators;
+  }
+
+  @Override
+  public int brokerId() {
+    return 1;
+  }
+
+  @Override
+  public long brokerEpoch() {
+    return 1;
+  }
+
+  @Override
+  public String clusterId() {
+    return "simulated";
+  }
+
+  @Override
+  public MetadataImage image() {
+    return image;
+  }
+
+  @Override
+  public boolean awaitIndex(long index, Duration timeout) {
+    return image.index() >= index;
+  }
+}
