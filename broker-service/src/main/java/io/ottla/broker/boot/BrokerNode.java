@@ -3,10 +3,12 @@ package io.ottla.broker.boot;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
 import io.ottla.broker.catalog.MetadataListener;
+import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.group.GroupCallCodec;
 import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.MemberOwner;
 import io.ottla.broker.group.core.GroupMemory;
@@ -233,8 +235,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
           this::now, MemberOwner.readAuthorizer(aclEnforcer), groupMemory, transactions);
       groups = coordinators;
       offsets.drive(coordinators.runtime());
-      new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
-          new ForwardedAuthorizer(aclEnforcer, view()), peers)
+      ForwardedAuthorizer authorizer = new ForwardedAuthorizer(aclEnforcer, view());
+      new ReplicaEndpoints(manager,
+          GroupCallCodec.endpoint(coordinators, new CoordinatorEndpoint.Context(view(), authorizer, memory)), session,
+          config.http().maxBodyBytes() + 1024 * 1024, memory, authorizer, peers)
           .addTo(server, routes -> otherRoutes.forEach(add -> add.accept(routes)));
       UsageEndpoint.addTo(server, manager, session);
       new AppliedEndpoint(catalog).addTo(server);

@@ -1,9 +1,10 @@
 package io.ottla.broker.boot;
 
 import io.ottla.broker.admin.AdminGatewayFactory;
+import io.ottla.broker.coordinator.CoordinatorClient;
 import io.ottla.broker.group.ClusterGroupGateway;
+import io.ottla.broker.group.GroupCallCodec;
 import io.ottla.broker.group.GroupGatewayFactory;
-import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.stream.StreamLoop;
@@ -19,7 +20,8 @@ public class GroupWiring {
       MemoryBudget memory, MonotonicClock clock) {
     BrokerView view = node.view();
     return (callers, connected) -> new ClusterGroupGateway(view, node::groups,
-        at -> new PeerGroupCalls(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers), memory),
+        at -> GroupCallCodec.remote(
+            new CoordinatorClient(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers), memory)),
         admin.admin(callers), clock, connected);
   }
 }

@@ -2,13 +2,14 @@ package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
+import io.ottla.broker.coordinator.CoordinatorClient;
+import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.heap.HeapShare;
-import io.ottla.broker.http.internal.QueueEndpoint;
-import io.ottla.broker.http.outbound.PeerQueueCalls;
 import io.ottla.broker.queue.ClusterQueueGateway;
+import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.broker.queue.QueueCalls;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueGatewayFactory;
@@ -48,18 +49,20 @@ class QueueWiring {
         webhooks, new QueueRules(), new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
         Scheduler.THREADS, new LongAdder(), new AtomicInteger()), topic, Scheduler.THREADS,
         () -> node.now().monotonicMs());
-    node.addRoutes(
-        new QueueEndpoint(coordinators, view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)::addTo);
+    node.addRoutes(QueueCallCodec.routes(coordinators,
+        new CoordinatorEndpoint.Context(view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)));
     topic.drive(coordinators.runtime());
     return coordinators;
   }
 
   @Bean
   QueueGatewayFactory queueGateways(BrokerNode node, BrokerView view, QueueCoordinators local, StreamLoop peers,
-      ClusterRecordGateway records, MonotonicClock clock, RandomSource random) {
+      ClusterRecordGateway records, MemoryBudget budget, MonotonicClock clock, RandomSource random) {
     return callers -> new ClusterQueueGateway(view,
         new CoordinatorRouter<QueueCalls>(InternalTopic.QUEUES, view, local,
-            at -> new PeerQueueCalls(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers)), clock),
+            at -> QueueCallCodec.remote(
+                new CoordinatorClient(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers), budget)),
+            clock),
         records::pollsEnded, clock, random);
   }
 

@@ -2,22 +2,25 @@ package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
+import io.ottla.broker.coordinator.CoordinatorClient;
+import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapShare;
-import io.ottla.broker.http.internal.TransactionEndpoints;
-import io.ottla.broker.http.outbound.PeerTransactionCalls;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.produce.ProducerIdManager;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.ClusterTransactionGateway;
 import io.ottla.broker.transaction.LocalMarkers;
+import io.ottla.broker.transaction.MarkerCallCodec;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.MarkerWriter;
 import io.ottla.broker.transaction.PendingOffsetResolver;
 import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.TransactionCallCodec;
 import io.ottla.broker.transaction.TransactionCoordinators;
 import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.broker.transaction.TransactionMetrics;
@@ -51,13 +54,15 @@ class TransactionWiring {
     MarkerCalls local = new LocalMarkers(node::partition, id -> CompletableFuture
         .supplyAsync(() -> gateway.getObject().call(new TransactionCall.Describe(id, true)), THREADS));
     MarkerWriter markers =
-        new MarkerWriter(view, local, at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget),
+        new MarkerWriter(view, local,
+            at -> MarkerCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)),
             groups.forBroker(), clock);
     TransactionCoordinators coordinators = new TransactionCoordinators(
         new TransactionServices(view, markers, producerIds, memory(node.heap(), config.idempotency()),
             config.transactionMaxTimeoutMs(), node::now, THREADS),
         node::leadership);
-    node.addRoutes(new TransactionEndpoints(coordinators, local, view)::addTo);
+    node.addRoutes(TransactionCallCodec.routes(coordinators, local,
+        new CoordinatorEndpoint.Context(view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)));
     return coordinators;
   }
 
@@ -71,7 +76,8 @@ class TransactionWiring {
       StreamLoop peers,
       AdminGatewayFactory admin, MemoryBudget budget, MonotonicClock clock) {
     TransactionGateway gateway = new ClusterTransactionGateway(view, local,
-        at -> new PeerTransactionCalls(peers.to(at), view.clusterId(), budget), admin.admin(List.of()), clock,
+        at -> TransactionCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)),
+        admin.admin(List.of()), clock,
         THREADS);
     node.verifyTransactionsWith(gateway);
     return gateway;

@@ -12,6 +12,7 @@ import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessCheck;
+import io.ottla.broker.security.Action;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
@@ -84,8 +85,6 @@ public final class AuthorizedGroups implements GroupGateway {
       topics.forEach(topic -> access.require(context, READ, ResourceType.TOPIC, topic));
     };
   }
-
-  public record Action(AclOperation operation, ResourceType type, String name) {}
 
   /** Returns the actions that the ACLs must allow for a request, regardless of who owns the consumer. */
   public static List<Action> actions(GroupCall<?> call) {

@@ -1,24 +1,44 @@
 package io.ottla.broker.queue;
 
+import io.ottla.broker.coordinator.CoordinatorClient;
+import io.ottla.broker.coordinator.CoordinatorCodec;
+import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.RecordWriter;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.security.Action;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
+import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.stream.StreamServer;
 import io.ottla.common.wire.WireJson;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of queue requests and responses between brokers. They are JSON, except for received records, which are
- * encoded by {@link RecordWriter} so that their bytes are copied verbatim.
+ * The protocol for queue requests between brokers. Requests and responses are JSON, except for received records, which
+ * are encoded by {@link RecordWriter} so that their bytes are copied verbatim.
  */
-public final class QueueCallCodec {
+public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Request, QueueCall<?>> {
+  public static final QueueCallCodec INSTANCE = new QueueCallCodec();
   private static final int VERSION = 1;
+  private static final int MAX_REQUEST_BYTES = 1024 * 1024;
+  /** The memory that a waiting request is charged in addition to its body. */
+  private static final int WAITING_BYTES = 8 * 1024;
 
   private QueueCallCodec() {
   }
@@ -26,7 +46,74 @@ public final class QueueCallCodec {
   /** @param clients the clients for the coordinator to authorize, or null if there are none */
   public record Request(String clusterId, @Nullable List<Caller> clients, QueueCall<?> call) {}
 
-  public static byte[] writeResponse(Object response) {
+  /** Returns a remote proxy for the queue coordinators on another broker. */
+  public static QueueCalls remote(CoordinatorClient client) {
+    return new QueueCalls() {
+      @Override
+      public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory memory) {
+        return client.send(INSTANCE, call, timeoutMs, memory);
+      }
+    };
+  }
+
+  /** Returns the route to this broker's queue coordinators. */
+  public static Consumer<StreamServer> routes(QueueCalls local, CoordinatorEndpoint.Context context) {
+    return server -> new CoordinatorEndpoint<>(INSTANCE, (call, held) -> local.call(call, 0, held), context)
+        .addTo(server, MemoryUse.FORWARDED_READ, MAX_REQUEST_BYTES);
+  }
+
+  @Override
+  public int route() {
+    return ReplicaCalls.QUEUE;
+  }
+
+  @Override
+  public Class<Request> envelopeType() {
+    return Request.class;
+  }
+
+  @Override
+  public Request wrap(Forwarded<QueueCall<?>> forwarded) {
+    return new Request(forwarded.clusterId(), forwarded.clients(), forwarded.request());
+  }
+
+  @Override
+  public Forwarded<QueueCall<?>> unwrap(Request request) {
+    return new Forwarded<>(request.clusterId(), request.clients(), request.call());
+  }
+
+  @Override
+  public List<Action> actions(QueueCall<?> call, MetadataImage image) {
+    String name = call.queue().name();
+    return switch (call) {
+      case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
+      case QueueCall.Describe _ -> List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
+      default -> {
+        QueueDefinition queue = image.queues().get(name);
+        yield Stream.concat(Stream.of(new Action(AclOperation.READ, ResourceType.GROUP, name)),
+            queue == null ? Stream.empty() : Action.onTopic(AclOperation.READ, queue.topicId(), image).stream())
+            .toList();
+      }
+    };
+  }
+
+  @Override
+  public HeldMemory holdWhileWaiting(QueueCall<?> call, int bodyBytes, HeldMemory held, MemoryBudget budget) {
+    // A waiting worker counts as a client's read, so that it leaves the coordinator the memory to serve it.
+    boolean waits = call instanceof QueueCall.Receive receive && receive.waitMs() > 0;
+    HeldMemory waiting = budget.open(waits ? MemoryUse.READ : MemoryUse.FORWARDED_READ);
+    held.hold(0);
+    waiting.hold(WAITING_BYTES + (long) bodyBytes); // if this throws, the reservation is empty
+    return waiting;
+  }
+
+  @Override
+  public boolean isRejectedWithoutMemory(QueueCall<?> call) {
+    return call instanceof QueueCall.Receive; // the sender cancels the leases
+  }
+
+  @Override
+  public byte[] writeResponse(QueueCall<?> call, Object response, HeldMemory memory) {
     if (!(response instanceof QueueCall.Received(List<Message> messages))) {
       return WireJson.write(response);
     }
@@ -52,9 +139,9 @@ public final class QueueCallCodec {
     }
   }
 
-  @SuppressWarnings("unchecked") // each case returns the type that its request declares
-  public static <A> A readResponse(QueueCall<A> call, byte[] body) throws IOException {
-    return (A) switch (call) {
+  @Override
+  public Object readResponse(QueueCall<?> call, byte[] body, HeldMemory memory) throws IOException {
+    return switch (call) {
       case QueueCall.Receive _ -> received(body);
       case QueueCall.Cancel _ -> WireJson.read(body, Boolean.class);
       case QueueCall.Settle _ -> WireJson.read(body, QueueCall.Settled.class);

@@ -1,23 +1,17 @@
 package io.ottla.broker.security;
 
-import io.ottla.broker.group.AuthorizedGroups;
-import io.ottla.broker.group.AuthorizedGroups.Action;
-import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
-import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.access.AclEnforcer;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,35 +38,24 @@ public final class ForwardedAuthorizer {
    */
   public void require(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
     require(clients, operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER,
-        () -> onTopic(operation, topicId));
+        image -> Action.onTopic(operation, topicId, image));
   }
 
-  /** @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date */
-  public void require(@Nullable List<Caller> clients, GroupCall<?> call) {
-    require(clients, ErrorCode.NOT_COORDINATOR, () -> AuthorizedGroups.actions(call));
-  }
-
-  /** @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date */
-  public void require(@Nullable List<Caller> clients, QueueCall<?> call) {
-    require(clients, ErrorCode.NOT_COORDINATOR, () -> {
-      String name = call.queue().name();
-      return switch (call) {
-        case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
-        case QueueCall.Describe _ -> List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
-        default -> {
-          QueueDefinition queue = view.image().queues().get(name);
-          yield Stream.concat(Stream.of(new Action(AclOperation.READ, ResourceType.GROUP, name)),
-              queue == null ? Stream.empty() : onTopic(AclOperation.READ, queue.topicId()).stream()).toList();
-        }
-      };
-    });
+  /**
+   * Checks that all of these clients may perform the actions of a request to a coordinator.
+   *
+   * @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date
+   */
+  public void require(@Nullable List<Caller> clients, Function<MetadataImage, List<Action>> actions) {
+    require(clients, ErrorCode.NOT_COORDINATOR, actions);
   }
 
   /**
    * @param actions supplies the actions to authorize; called again after a metadata catch-up
    */
-  private void require(@Nullable List<Caller> clients, ErrorCode uncertain, Supplier<List<Action>> actions) {
-    if (clients == null || allow(clients, actions.get())) {
+  private void require(@Nullable List<Caller> clients, ErrorCode uncertain,
+      Function<MetadataImage, List<Action>> actions) {
+    if (clients == null || allow(clients, actions.apply(view.image()))) {
       return;
     }
     if (!catchUp()) {
@@ -82,18 +65,13 @@ public final class ForwardedAuthorizer {
     }
     SecurityImage acls = view.image().security();
     clients.forEach(
-        client -> actions.get()
+        client -> actions.apply(view.image())
             .forEach(one -> enforcer.require(acls, client, one.operation(), one.type(), one.name())));
   }
 
   /** Returns whether this broker's current ACLs allow the operation for all of these clients. Never blocks. */
   public boolean allowNow(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
-    return clients == null || allow(clients, onTopic(operation, topicId));
-  }
-
-  private List<Action> onTopic(AclOperation operation, UUID topicId) {
-    return view.image().topic(topicId).map(topic -> List.of(new Action(operation, ResourceType.TOPIC, topic.name())))
-        .orElse(List.of());
+    return clients == null || allow(clients, Action.onTopic(operation, topicId, view.image()));
   }
 
   private boolean allow(List<Caller> clients, List<Action> actions) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.GroupCallCodec;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.Test;
 class OutdatedRightsTest {
   private static final Caller ALICE = Caller.user("alice", "10.0.0.1");
   private static final Caller ADMIN = Caller.user("admin", "10.0.0.1");
-  private static final GroupCall<?> DESCRIBES = new GroupCall.DescribeGroup("ga");
 
   private final List<AclOperation> denied = new ArrayList<>();
   private final AclEnforcer rights = new AclEnforcer(
@@ -66,6 +66,10 @@ class OutdatedRightsTest {
         refusal -> assertThat(refusal.code()).isEqualTo(code));
   }
 
+  private static List<Action> describes(MetadataImage image) {
+    return GroupCallCodec.INSTANCE.actions(new GroupCall.DescribeGroup("ga"), image);
+  }
+
   private void write() {
     forwarded.require(List.of(ALICE), AclOperation.WRITE, topic);
   }
@@ -78,17 +82,17 @@ class OutdatedRightsTest {
     cutOff = true;
     refuses(ErrorCode.BUSY, this::write);
     refuses(ErrorCode.NOT_LEADER, () -> forwarded.require(List.of(ALICE), AclOperation.DELETE, topic));
-    refuses(ErrorCode.NOT_COORDINATOR, () -> forwarded.require(List.of(ALICE), DESCRIBES));
+    refuses(ErrorCode.NOT_COORDINATOR, () -> forwarded.require(List.of(ALICE), OutdatedRightsTest::describes));
     cutOff = false;
     write();
-    forwarded.require(List.of(ALICE), DESCRIBES);
+    forwarded.require(List.of(ALICE), OutdatedRightsTest::describes);
     assertThat(denied).as("nothing that was uncertain").isEmpty();
   }
 
   @Test
   void whatIsDeniedForCertainIsNotedOnce() {
     refuses(ErrorCode.NOT_AUTHORIZED, this::write);
-    refuses(ErrorCode.NOT_AUTHORIZED, () -> forwarded.require(List.of(ALICE), DESCRIBES));
+    refuses(ErrorCode.NOT_AUTHORIZED, () -> forwarded.require(List.of(ALICE), OutdatedRightsTest::describes));
     assertThat(denied).containsExactly(AclOperation.WRITE, AclOperation.DESCRIBE);
   }
 

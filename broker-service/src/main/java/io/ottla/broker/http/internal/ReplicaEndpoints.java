@@ -1,9 +1,6 @@
 package io.ottla.broker.http.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.group.GroupCallJson;
-import io.ottla.broker.group.GroupCalls;
+import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
@@ -22,7 +19,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.security.AclOperation;
-import io.ottla.common.security.Caller;
 import io.ottla.common.stream.ServedCall;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
@@ -32,7 +28,6 @@ import io.ottla.common.wire.replica.BinaryHeaders;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsResponse;
-import io.ottla.common.wire.replica.ForwardedMessages.ForwardGroupResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadManyResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
@@ -46,7 +41,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The internal server's endpoints for this broker's replicas. Fetch and append requests are handled on the event loop.
@@ -57,7 +51,7 @@ public final class ReplicaEndpoints {
   private static final int MAX_JSON_BYTES = 16 * 1024 * 1024;
 
   private final ReplicaManager replicas;
-  private final GroupCalls groups;
+  private final CoordinatorEndpoint<ForwardReadRequest, ?> embedded;
   private final BrokerSession session;
   private final int maxBodyBytes;
   private final MemoryBudget memory;
@@ -65,16 +59,18 @@ public final class ReplicaEndpoints {
   private final StreamLoop streams;
 
   /**
+   * @param embedded serves the coordinator requests that use a partition read as their envelope
    * @param maxBodyBytes the maximum size of a forwarded append request
    * @param authorizer authorizes the clients on whose behalf other brokers forward requests
    * @param streams the event loop that reads requests from other brokers
    */
-  public ReplicaEndpoints(ReplicaManager replicas, GroupCalls groups, BrokerSession session, int maxBodyBytes,
-      MemoryBudget memory, ForwardedAuthorizer authorizer, StreamLoop streams) {
+  public ReplicaEndpoints(ReplicaManager replicas, CoordinatorEndpoint<ForwardReadRequest, ?> embedded,
+      BrokerSession session, int maxBodyBytes, MemoryBudget memory, ForwardedAuthorizer authorizer,
+      StreamLoop streams) {
     this.authorizer = authorizer;
     this.streams = streams;
     this.replicas = replicas;
-    this.groups = groups;
+    this.embedded = embedded;
     this.session = session;
     this.maxBodyBytes = maxBodyBytes;
     this.memory = memory;
@@ -151,10 +147,8 @@ public final class ReplicaEndpoints {
     if (read.partition() < 0) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "partition " + read.partition() + " is negative");
     }
-    JsonNode group = read.group();
-    if (group != null) {
-      held.hold(body.length); // a group request may wait for a long time, and needs little memory
-      call(call, read.clients(), group, held);
+    if (read.group() != null) {
+      embedded.serve(call, read, body.length, held);
       return;
     }
     ForwardReadRequest.Many many = read.many();
@@ -175,30 +169,6 @@ public final class ReplicaEndpoints {
               new ForwardReadResponse(start, hw, logStart, epoch, batches.remaining(), stable == hw ? null : stable),
               List.of(batches));
     }
-  }
-
-  /** Passes a forwarded request to one of this broker's group coordinators, and responds when the request completes. */
-  private void call(ServedCall call, @Nullable List<Caller> clients, JsonNode json, HeldMemory held) {
-    GroupCall<?> groupCall;
-    try {
-      groupCall = GroupCallJson.readCall(json);
-    } catch (IOException e) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "not a call for a group's coordinator: " + e.getMessage());
-    }
-    authorizer.require(clients, groupCall);
-    groups.call(groupCall, 0).whenComplete((result, failure) -> {
-      if (failure instanceof OttlaException rejection) {
-        call.reject(rejection.code(), rejection.getMessage());
-        return;
-      }
-      try {
-        respond(call, new ForwardGroupResponse(
-            groupCall.hasLargeResponse() ? GroupCallJson.writeLarge(result, held) : GroupCallJson.write(result)),
-            List.of());
-      } catch (OttlaException busy) {
-        call.reject(busy.code(), busy.getMessage());
-      }
-    });
   }
 
   private void readMany(ServedCall call, UUID topicId, ForwardReadRequest.Many many, Isolation isolation,

@@ -4,24 +4,24 @@ import static io.ottla.broker.golden.SampleValues.CLIENTS;
 import static io.ottla.broker.golden.SampleValues.CLUSTER;
 import static java.util.Objects.requireNonNull;
 
+import io.ottla.broker.coordinator.CoordinatorClient;
 import io.ottla.broker.golden.GoldenFile;
 import io.ottla.broker.golden.GoldenFile.Conversion;
 import io.ottla.broker.group.GroupCall;
-import io.ottla.broker.group.GroupCallJson;
+import io.ottla.broker.group.GroupCallCodec;
 import io.ottla.broker.group.GroupCalls;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.QueueCallCodec;
+import io.ottla.broker.transaction.MarkerCallCodec;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
+import io.ottla.broker.transaction.TransactionCallCodec;
 import io.ottla.broker.transaction.TransactionCalls;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.record.TransactionMarker;
-import io.ottla.common.stream.StreamClient;
 import io.ottla.common.wire.WireJson;
-import io.ottla.common.wire.replica.BinaryFrame;
-import io.ottla.common.wire.replica.ForwardedMessages.ForwardGroupResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.nio.ByteBuffer;
@@ -40,15 +40,13 @@ final class CoordinatorExchanges {
   private static final long TIMEOUT_MS = 30_000;
 
   private final GoldenFile golden;
-  private final StreamClient client;
-  private final PeerTransactionCalls transactions;
+  private final CoordinatorClient client;
   private final Map<Integer, byte[]> received = new ConcurrentHashMap<>();
   private volatile ByteBuffer nextResponse = ByteBuffer.allocate(0);
 
   CoordinatorExchanges(GoldenFile golden, StreamPeer peer) {
     this.golden = golden;
-    this.client = peer.streams.to(peer.endpoint());
-    this.transactions = new PeerTransactionCalls(client, CLUSTER, MemoryBudget.unlimited());
+    this.client = new CoordinatorClient(peer.streams.to(peer.endpoint()), CLUSTER, CLIENTS, MemoryBudget.unlimited());
     peer.serve(List.of(ReplicaCalls.READ, ReplicaCalls.QUEUE, ReplicaCalls.TRANSACTION, ReplicaCalls.MARKERS),
         kind -> (call, body, _) -> {
           received.put(kind, body);
@@ -57,24 +55,24 @@ final class CoordinatorExchanges {
   }
 
   <A> void group(String name, GroupCall<A> call, A result) {
-    GroupCalls groups = new PeerGroupCalls(client, CLUSTER, CLIENTS, MemoryBudget.unlimited());
-    byte[] encoded = BinaryFrame.head(new ForwardGroupResponse(call.hasLargeResponse()
-        ? GroupCallJson.writeLarge(result, HeldMemory.unlimited())
-        : GroupCallJson.write(result)));
+    GroupCalls groups = GroupCallCodec.remote(client);
+    byte[] encoded = GroupCallCodec.INSTANCE.writeResponse(call, result, HeldMemory.unlimited());
     response("group " + name, result, encoded, () -> groups.call(call, TIMEOUT_MS));
     request("group " + name, ReplicaCalls.READ, call,
-        bytes -> GroupCallJson.readCall(requireNonNull(WireJson.read(bytes, ForwardReadRequest.class).group())));
+        bytes -> GroupCallCodec.INSTANCE.unwrap(WireJson.read(bytes, ForwardReadRequest.class)).request());
   }
 
   <A> void queue(String name, QueueCall<A> call, A result) {
-    response("queue " + name, result, QueueCallCodec.writeResponse(result),
-        () -> new PeerQueueCalls(client, CLUSTER, CLIENTS).call(call, TIMEOUT_MS, HeldMemory.unlimited()));
+    response("queue " + name, result, QueueCallCodec.INSTANCE.writeResponse(call, result, HeldMemory.unlimited()),
+        () -> QueueCallCodec.remote(client).call(call, TIMEOUT_MS, HeldMemory.unlimited()));
     request("queue " + name, ReplicaCalls.QUEUE, new QueueCallCodec.Request(CLUSTER, CLIENTS, call),
         bytes -> WireJson.read(bytes, QueueCallCodec.Request.class));
   }
 
   <A> void transaction(String name, TransactionCall<A> call, A result) {
-    response("transaction " + name, result, WireJson.write(result), () -> transactions.call(call, TIMEOUT_MS));
+    response("transaction " + name, result,
+        TransactionCallCodec.INSTANCE.writeResponse(call, result, HeldMemory.unlimited()),
+        () -> TransactionCallCodec.remote(client).call(call, TIMEOUT_MS));
     request("transaction " + name, ReplicaCalls.TRANSACTION, new TransactionCalls.Request(CLUSTER, call),
         bytes -> WireJson.read(bytes, TransactionCalls.Request.class));
   }
@@ -82,7 +80,7 @@ final class CoordinatorExchanges {
   void markers(String name, @Nullable String id, TransactionMarker marker, List<TopicIdPartition> partitions,
       MarkerCalls.Written result) {
     response("markers " + name, result, WireJson.write(result),
-        () -> transactions.write(id, marker, partitions, TIMEOUT_MS));
+        () -> MarkerCallCodec.remote(client).write(id, marker, partitions, TIMEOUT_MS));
     request("markers " + name, ReplicaCalls.MARKERS,
         new MarkerCalls.Request(CLUSTER, marker, partitions, TIMEOUT_MS, id),
         bytes -> WireJson.read(bytes, MarkerCalls.Request.class));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.http.internal.AppliedEndpoint;
-import io.ottla.broker.http.internal.QueueEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
 import io.ottla.broker.http.internal.TrafficEndpoint;
 import io.ottla.broker.http.internal.UsageEndpoint;
+import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
@@ -33,7 +33,7 @@ class InternalPathsTest {
     try (InternalServer server = InternalServer.start("127.0.0.1", 0)) {
       FaultEndpoints.install(true, server);
       new ReplicaEndpoints(null, null, null, 1,
-          MemoryBudget.unlimited(), null, null).addTo(server, new QueueEndpoint(null, null, null, null)::addTo);
+          MemoryBudget.unlimited(), null, null).addTo(server, QueueCallCodec.routes(null, null));
       UsageEndpoint.addTo(server, null, null);
       new AppliedEndpoint(new MetadataCatalog()).addTo(server);
       new TrafficEndpoint(null).addTo(server);
