@@ -171,6 +171,9 @@ public final class ClusterTransactionGateway implements TransactionGateway {
               .call(new TransactionCall.ListAll(partitions, onlyOpen, confirmed), ATTEMPT_MS))
           .stream().flatMap(listing -> listing.transactions().stream())
           .sorted(Comparator.comparing(TransactionDescription::id)).toList();
+    } catch (OttlaException e) {
+      throw e.code() != ErrorCode.LEADER_NOT_AVAILABLE ? e
+          : e.code().exception("Cannot list all transactions, because a coordinator is unavailable.");
     } finally {
       listings.release();
     }

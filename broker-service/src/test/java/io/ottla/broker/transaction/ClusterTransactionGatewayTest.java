@@ -32,11 +32,17 @@ class ClusterTransactionGatewayTest {
   /** The failures of the next attempts. Any later attempt succeeds. */
   private final Deque<ErrorCode> failures = new ArrayDeque<>();
   private int attempts;
+  /** Whether the coordinator never responds, while each reading of the clock takes two seconds. */
+  private boolean silent;
+  private long nowMs;
   private final TransactionCalls coordinator = new TransactionCalls() {
     @Override
     @SuppressWarnings("unchecked")
     public <A> CompletableFuture<A> call(TransactionCall<A> call, long timeoutMs) {
       attempts++;
+      if (silent) {
+        return new CompletableFuture<>();
+      }
       return failures.isEmpty() ? CompletableFuture.completedFuture((A) Boolean.TRUE)
           : CompletableFuture.failedFuture(failures.remove().exception("injected"));
     }
@@ -48,7 +54,7 @@ class ClusterTransactionGatewayTest {
             public <R extends AdminResponse> R administer(AdminRequest<R> request) {
               throw new AssertionError("the topic exists");
             }
-          }, () -> 0, Runnable::run);
+          }, () -> nowMs += silent ? 2_000 : 0, Runnable::run);
 
   private static MetadataImage image() {
     UUID id = new UUID(0, 1);
@@ -89,6 +95,21 @@ class ClusterTransactionGatewayTest {
   void anOperatorsAbortIsNotRepeatedAfterAnUnknownOutcome() {
     assertFails(ErrorCode.INDETERMINATE, new TransactionCall.Abort("id"), ErrorCode.NOT_COORDINATOR,
         ErrorCode.INDETERMINATE);
+  }
+
+  @Test
+  void anOperatorsAbortIsNotRepeatedAfterATimeout() {
+    silent = true;
+    assertThatThrownBy(() -> gateway.call(new TransactionCall.Abort("id"))).hasMessageContaining("did not respond");
+    assertThat(attempts).isEqualTo(1);
+  }
+
+  @Test
+  void aListingOutlastsAFailoverButNotAnOverload() {
+    failures.addAll(List.of(ErrorCode.INDETERMINATE, ErrorCode.NOT_COORDINATOR, ErrorCode.BUSY));
+    assertThatThrownBy(() -> gateway.list(true)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
+    assertThat(attempts).isEqualTo(3);
   }
 
   @Test
