@@ -4,6 +4,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorClient;
 import io.ottla.broker.coordinator.CoordinatorEndpoint;
+import io.ottla.broker.coordinator.HostedStateTopic;
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.group.GroupCoordinators;
 import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.heap.HeapLedger;
@@ -30,6 +32,7 @@ import io.ottla.broker.transaction.core.TransactionMemory;
 import io.ottla.common.config.IdempotencySettings;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
@@ -46,7 +49,7 @@ import org.springframework.context.annotation.Configuration;
 class TransactionWiring {
   private static final Executor THREADS = task -> NodeThreads.startVirtual("ottla-transaction", task);
 
-  @Bean(initMethod = "start")
+  @Bean
   TransactionCoordinators transactionCoordinators(NodeConfig config, BrokerNode node, BrokerView view, StreamLoop peers,
       GroupGatewayFactory groups,
       ObjectProvider<TransactionGateway> gateway, ProducerIdManager producerIds, MemoryBudget budget,
@@ -56,11 +59,12 @@ class TransactionWiring {
     MarkerWriter markers =
         new MarkerWriter(view, local,
             at -> MarkerCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)),
-            groups.forBroker(), clock);
-    TransactionCoordinators coordinators = new TransactionCoordinators(
+            groups.forBroker()::begin, clock);
+    HostedStateTopic topic = new HostedStateTopic(InternalTopic.TRANSACTIONS, view, node::leadership);
+    TransactionCoordinators coordinators = new TransactionCoordinators(topic,
         new TransactionServices(view, markers, producerIds, memory(node.heap(), config.idempotency()),
-            config.transactionMaxTimeoutMs(), node::now, THREADS),
-        node::leadership);
+            config.transactionMaxTimeoutMs(), node::now, Scheduler.THREADS));
+    topic.drive(coordinators.runtime());
     node.addRoutes(TransactionCallCodec.routes(coordinators, local,
         new CoordinatorEndpoint.Context(view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)));
     return coordinators;

@@ -1,22 +1,22 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.CoordinatorRuntime;
+import io.ottla.broker.coordinator.Feature;
 import io.ottla.broker.coordinator.StatePartition;
-import io.ottla.broker.coordinator.StateTopicCoordinators;
-import io.ottla.broker.partition.Leadership;
+import io.ottla.broker.coordinator.StateTopic;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.InternalTopic;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** The transaction coordinators of this broker. Thread-safe; a request blocks until its result is committed. */
-public final class TransactionCoordinators implements TransactionCalls, AutoCloseable {
+/**
+ * The transaction coordinators of this broker. Thread-safe. A request does not wait for its response, but it takes a
+ * lock and appends to a log, so it must not be sent from an event loop.
+ */
+public final class TransactionCoordinators implements Feature<TransactionShard>, TransactionCalls, AutoCloseable {
   private final TransactionServices services;
   private final TransactionTotals totals = new TransactionTotals();
-  private final StateTopicCoordinators<TransactionShard> shards;
+  private final CoordinatorRuntime<TransactionShard> runtime;
 
   /**
    * @param ids the transactional ids that this broker coordinates, including idempotency keys
@@ -26,41 +26,59 @@ public final class TransactionCoordinators implements TransactionCalls, AutoClos
   public record Stats(int ids, int open, long committed, long aborted, long timedOut, long evicted, long rejectedKeys,
       long memoryBytes, long oldestKeyAgeMs) {}
 
-  /** @param leaderships returns this broker's leadership of a partition, or null if the broker is not the leader */
-  public TransactionCoordinators(TransactionServices services,
-      Function<TopicIdPartition, @Nullable Leadership> leaderships) {
+  public TransactionCoordinators(StateTopic topic, TransactionServices services) {
     this.services = services;
-    this.shards = new StateTopicCoordinators<>(InternalTopic.TRANSACTIONS, services.view(), leaderships,
-        () -> services.time().get().monotonicMs(), partition -> new TransactionShard(partition, services, totals));
+    this.runtime =
+        new CoordinatorRuntime<>(topic, this, services.scheduler(), () -> services.time().get().monotonicMs());
   }
 
-  public void start() {
-    shards.start();
+  /** Returns the runtime, whose rounds the caller must run. */
+  public CoordinatorRuntime<?> runtime() {
+    return runtime;
+  }
+
+  @Override
+  public TransactionShard create(StatePartition partition) {
+    return new TransactionShard(partition, services, totals);
+  }
+
+  @Override
+  public boolean canKeepLoaded(long moreBytes) {
+    return services.memory().canKeepLoaded(moreBytes, services.view().image().brokers().size());
   }
 
   @Override
   @SuppressWarnings("unchecked") // a listing is the type that its request declares
   public <A> CompletableFuture<A> call(TransactionCall<A> call, long timeoutMs) {
     try {
-      return CompletableFuture.completedFuture(
-          call instanceof TransactionCall.ListAll list ? (A) list(list) : shards.shardOf(call.id()).call(call));
+      return call instanceof TransactionCall.ListAll list ? (CompletableFuture<A>) list(list)
+          : runtime.coordinatorOf(call.id()).call(call);
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private TransactionCall.Listing list(TransactionCall.ListAll call) {
+  private CompletableFuture<TransactionCall.Listing> list(TransactionCall.ListAll call) {
     List<TransactionShard> listed =
-        shards.shards().stream().filter(shard -> call.partitions().contains(shard.number())).toList();
+        runtime.coordinators().stream().filter(shard -> call.partitions().contains(shard.number())).toList();
     if (listed.size() < call.partitions().size()) {
-      throw StatePartition.notCoordinator();
+      throw StatePartition.notCoordinator(); // version 0.2 does not retry a listing after COORDINATOR_LOAD_IN_PROGRESS
     }
-    return new TransactionCall.Listing(
-        listed.stream().flatMap(shard -> shard.call(call).transactions().stream()).toList());
+    List<CompletableFuture<TransactionCall.Listing>> parts = listed.stream().map(shard -> shard.call(call)).toList();
+    CompletableFuture<TransactionCall.Listing> all = new CompletableFuture<>();
+    var _ = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).whenComplete((_, failure) -> {
+      if (failure == null) {
+        all.complete(
+            new TransactionCall.Listing(parts.stream().flatMap(part -> part.join().transactions().stream()).toList()));
+      } else {
+        all.completeExceptionally(failure.getCause());
+      }
+    });
+    return all;
   }
 
   public Stats stats() {
-    List<TransactionCoordinator.Counts> counts = shards.shards().stream().map(TransactionShard::counts).toList();
+    List<TransactionCoordinator.Counts> counts = runtime.coordinators().stream().map(TransactionShard::counts).toList();
     long nowMs = services.time().get().epochMs();
     long oldestKeyMs = counts.stream().mapToLong(TransactionCoordinator.Counts::oldestKeyMs).reduce(nowMs, Math::min);
     return new Stats(counts.stream().mapToInt(TransactionCoordinator.Counts::ids).sum(),
@@ -71,6 +89,6 @@ public final class TransactionCoordinators implements TransactionCalls, AutoClos
 
   @Override
   public void close() {
-    shards.close();
+    runtime.close();
   }
 }

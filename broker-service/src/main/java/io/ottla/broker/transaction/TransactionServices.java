@@ -1,5 +1,6 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.records.produce.ProducerIdSource;
 import io.ottla.broker.records.produce.ProducerKind;
@@ -7,17 +8,15 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.core.TransactionMemory;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
  * What the transaction coordinators of a broker share.
  *
  * @param maxTimeoutMs the setting {@code transaction.max.timeout.ms}
- * @param executor runs tasks that block, each on its own thread
  */
 public record TransactionServices(BrokerView view, MarkerWriter markers, ProducerIdSource producerIds,
-    TransactionMemory memory, int maxTimeoutMs, Supplier<Now> time, Executor executor) {
+    TransactionMemory memory, int maxTimeoutMs, Supplier<Now> time, Scheduler scheduler) {
   long newProducerId(boolean forBroker) {
     return (forBroker ? ProducerKind.BROKER : ProducerKind.CLIENT).idsFrom(producerIds).next()
         .orElseThrow(

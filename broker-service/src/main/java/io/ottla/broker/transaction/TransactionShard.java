@@ -1,91 +1,151 @@
 package io.ottla.broker.transaction;
 
-import io.ottla.broker.coordinator.LeaderStateLog;
+import io.ottla.broker.coordinator.Coordinator;
+import io.ottla.broker.coordinator.LatestRecords;
 import io.ottla.broker.coordinator.StatePartition;
-import io.ottla.broker.coordinator.StateTopicCoordinators;
+import io.ottla.broker.coordinator.StateStore;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.coordinator.core.Step;
 import io.ottla.broker.partition.Leadership;
-import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.transaction.core.Decision;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
+import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import java.util.Map;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.wire.WireJson;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link TransactionCoordinator} of one partition of the transaction state topic, for one leader epoch of this
- * broker. Operations run one at a time under a lock, and each decision has a thread that writes its markers.
- * Thread-safe.
+ * broker, and passes its committed decisions to the {@link MarkerWriter}. Thread-safe.
  */
-final class TransactionShard implements StateTopicCoordinators.Shard {
+final class TransactionShard implements Coordinator, StateStore.Listener<TransactionCoordinator> {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionShard.class);
   /** How long a request waits for the markers of its id. Clients back off much longer than markers usually take. */
   private static final long MARKER_WAIT_MS = 1_000;
-  private static final long COMMIT_RETRY_MS = 50;
-  private static final CompletableFuture<Boolean> ENDED = CompletableFuture.completedFuture(true);
 
   private final StatePartition partition;
   private final TransactionServices services;
   private final TransactionTotals totals;
-  private final TransactionCoordinator core;
-  private final ReentrantLock lock = new ReentrantLock();
-  /** For each id whose markers are being written, a future that completes when they are done. */
-  private final Map<String, CompletableFuture<Boolean>> ending = new ConcurrentHashMap<>();
+  private final LatestRecords records;
+  private volatile @Nullable StateStore<TransactionCoordinator> opened;
   private volatile TransactionCoordinator.Counts counts = new TransactionCoordinator.Counts(0, 0, 0, 0, Long.MAX_VALUE);
-  private volatile boolean closed;
+  private volatile long bytes;
 
-  /** Replays the partition. The first tick or request resumes the markers of the prepared transactions. */
   TransactionShard(StatePartition partition, TransactionServices services, TransactionTotals totals) {
     this.partition = partition;
     this.services = services;
     this.totals = totals;
-    Leadership leadership = partition.leadership();
-    this.core = new TransactionCoordinator(
-        new TransactionCoordinator.Log(new LeaderStateLog(leadership, () -> services.time().get().epochMs()),
-            leadership.start(), leadership.epoch(), partition.partitions()),
-        partition.latestRecords(), services::newProducerId, services.memory(), services.maxTimeoutMs(),
-        services.time().get());
+    this.records = new LatestRecords(services.memory().forLoading());
   }
 
   int number() {
     return partition.id().partition();
   }
 
-  /** Executes a request, and blocks until its result is committed. */
-  <A> A call(TransactionCall<A> call) {
-    CoordinatorResult<A> result = locked(now -> execute(call, now));
-    if (result.result() instanceof CoordinatorResult.Rejected<A>(ErrorCode error, _)
-        && error == ErrorCode.CONCURRENT_TRANSACTIONS && awaitMarkers(call.id())) {
-      result = locked(now -> execute(call, now));
-    }
-    CompletableFuture<CoordinatorResult.Result<A>> committed =
-        partition.whenCommitted(result.result(), result.offset(), result.appended());
-    Futures.await(committed, Long.MAX_VALUE); // the leadership limits the wait
-    return switch (Futures.result(committed)) {
-      case CoordinatorResult.Rejected<A>(ErrorCode error, String message) -> throw error.exception(message);
-      case CoordinatorResult.Accepted<A>(A value) -> {
-        if (call instanceof TransactionCall.EndWrite || call instanceof TransactionCall.BeginWrite
-            || call instanceof TransactionCall.Abort) {
-          awaitMarkers(call.id());
-        }
-        yield value;
-      }
-    };
+  @Override
+  public void replay(StateRecord record) {
+    records.add(record);
   }
 
-  private boolean awaitMarkers(String id) {
-    return Futures.await(ending.getOrDefault(id, ENDED), MARKER_WAIT_MS);
+  /** Restores the state. The first tick or request resumes the markers of the prepared transactions. */
+  @Override
+  public void open() {
+    opened = new StateStore<>(partition, services.time(), this::restore, this);
+  }
+
+  private TransactionCoordinator restore(StateLog log) {
+    Leadership leadership = partition.leadership();
+    TransactionCoordinator core = new TransactionCoordinator(
+        new TransactionCoordinator.Log(log, leadership.start(), leadership.epoch(), partition.partitions()),
+        records.take(), services::newProducerId, services.memory(), services.maxTimeoutMs(), services.time().get());
+    // The id is escaped as a JSON string, so that it cannot forge a log line.
+    core.unreadableIds().forEach(id -> LOG.error(
+        "event=transaction_unreadable partition={} transactional_id={} remedy=\"upgrade this broker\"", number(),
+        new String(WireJson.write(id), StandardCharsets.UTF_8)));
+    return core;
+  }
+
+  private StateStore<TransactionCoordinator> store() {
+    return Objects.requireNonNull(opened, "the coordinator is not open");
+  }
+
+  /** Executes a request. The future fails only with an {@link OttlaException}, and its callbacks must be short. */
+  <A> CompletableFuture<A> call(TransactionCall<A> call) {
+    Request<A> request = new Request<>(call);
+    CompletableFuture<A> committed = store().submit(request);
+    if (!(call instanceof TransactionCall.EndWrite || call instanceof TransactionCall.BeginWrite
+        || call instanceof TransactionCall.Abort)) {
+      return committed;
+    }
+    // The request has taken effect once it is committed, so a failure of the wait must not reach the client.
+    CompletableFuture<A> response = new CompletableFuture<>();
+    var _ = committed.whenComplete((value, failure) -> {
+      if (failure != null) {
+        response.completeExceptionally(failure);
+      } else if (request.ending) {
+        services.scheduler().execute(() -> afterMarkers(call.id(), () -> response.complete(value)));
+      } else {
+        response.complete(value);
+      }
+    });
+    return response;
+  }
+
+  /** A request that is executed once more if it has found the previous transaction's markers in flight. */
+  private final class Request<A> implements StateStore.Request<TransactionCoordinator, A> {
+    private final TransactionCall<A> call;
+    private boolean waited;
+    /** Whether the id had markers in flight when the request was accepted. */
+    private volatile boolean ending;
+
+    Request(TransactionCall<A> call) {
+      this.call = call;
+    }
+
+    @Override
+    public Step<A> attempt(TransactionCoordinator core, Now now, boolean abandoned) {
+      if (abandoned) {
+        return waitForMarkers(call.id(), now); // the store drops the request
+      }
+      CoordinatorResult<A> result = execute(core, call, now);
+      if (!(result.result() instanceof CoordinatorResult.Rejected<A>(ErrorCode error, _))) {
+        ending = core.isEnding(call.id());
+      } else if (error == ErrorCode.CONCURRENT_TRANSACTIONS && !waited && core.isEnding(call.id())) {
+        waited = true;
+        return waitForMarkers(call.id(), now);
+      }
+      return new Step.Done<>(result);
+    }
+  }
+
+  private static <A> Step<A> waitForMarkers(String id, Now now) {
+    return new Step.Wait<>(Set.of(id), now.monotonicMs() + MARKER_WAIT_MS);
+  }
+
+  /** Runs an action when the id's markers are complete, the wait has timed out, or the coordinator has closed. */
+  private void afterMarkers(String id, Runnable action) {
+    AtomicBoolean waited = new AtomicBoolean();
+    var _ = store().<Boolean>submit((core, now, _) -> core.isEnding(id) && !waited.getAndSet(true)
+        ? waitForMarkers(id, now)
+        : new Step.Done<>(new CoordinatorResult<>(new CoordinatorResult.Accepted<>(true), 0, false)))
+        .whenComplete((_, _) -> action.run());
   }
 
   @SuppressWarnings("unchecked") // each case returns the type that its request declares
-  private <A> CoordinatorResult<A> execute(TransactionCall<A> call, Now now) {
+  private <A> CoordinatorResult<A> execute(TransactionCoordinator core, TransactionCall<A> call, Now now) {
     return (CoordinatorResult<A>) switch (call) {
       case TransactionCall.Init init ->
           core.clients().init(init.id(), init.user(), init.timeoutMs(), init.expected(), now);
@@ -102,82 +162,83 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
         yield core.writes().end(end.id(), end.producer(), end.result(), end.producerRejected(), now);
       }
       case TransactionCall.Abort abort -> core.abort(abort.id(), now);
-      case TransactionCall.Describe describe -> confirmIf(describe.confirmed(), core.describe(describe.id()));
-      case TransactionCall.ListAll list ->
-          confirmIf(list.confirmed(), core.list(list.onlyOpen())).map(TransactionCall.Listing::new);
+      case TransactionCall.Describe describe -> confirmIf(core, describe.confirmed(), core.describe(describe.id()));
+      case TransactionCall.ListAll list -> list(core, list).map(TransactionCall.Listing::new);
     };
   }
 
-  private <A> CoordinatorResult<A> confirmIf(boolean confirmed, CoordinatorResult<A> result) {
+  /**
+   * An unreadable id may have an open transaction of any producer, so a listing fails if its caller may end the
+   * transactions that are missing from it. Version 0.2 does that without requesting a confirmation.
+   */
+  private CoordinatorResult<List<TransactionDescription>> list(TransactionCoordinator core,
+      TransactionCall.ListAll call) {
+    if (!core.unreadableIds().isEmpty()
+        && (call.confirmed() || (call.onlyOpen() && services.view().image().level() < MetadataLevel.RELEASE_0_3))) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("Cannot list all open transactions, because a coordinator cannot "
+          + "read the stored state of a transactional id. If a newer version wrote it, upgrade the brokers.");
+    }
+    return confirmIf(core, call.confirmed(), core.list(call.onlyOpen()));
+  }
+
+  private static <A> CoordinatorResult<A> confirmIf(TransactionCoordinator core, boolean confirmed,
+      CoordinatorResult<A> result) {
     return confirmed ? core.confirm(result) : result;
   }
 
-  /** Runs an operation of the core, and starts the markers of its decisions. A bug closes the coordinator. */
-  private <A> A locked(Function<Now, A> operation) {
-    lock.lock();
-    try {
-      return operation.apply(services.time().get());
-    } catch (OttlaException e) {
-      throw e;
-    } catch (RuntimeException e) {
-      core.close();
-      LOG.error("event=transaction_coordinator_failed partition={}", number(), e);
-      throw ErrorCode.INTERNAL
-          .exception("The transaction coordinator failed to process the request. Its log has the cause.");
-    } finally {
-      closed = core.isClosed();
-      core.takeDecisions().forEach(this::startMarkers);
-      lock.unlock();
-    }
+  /** Starts the markers of the operation's decisions once these are committed. */
+  @Override
+  public void afterOperation(TransactionCoordinator core) {
+    StateStore<TransactionCoordinator> store = store();
+    bytes = core.bytes();
+    core.takeDecisions().forEach(decision -> store.afterUnlock(() -> store.onceCommitted(decision.offset(),
+        services.scheduler(), () -> writeMarkers(decision))));
   }
 
-  private void startMarkers(Decision decision) {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    ending.put(decision.id(), done);
-    services.executor().execute(() -> {
-      try {
-        if (awaitCommit(decision.offset()) && services.markers().write(decision, this::isClosed)) {
-          locked(now -> {
-            core.complete(decision, now);
-            return true;
-          });
+  @Override
+  public OttlaException onFailure(RuntimeException failure) {
+    LOG.error("event=transaction_coordinator_failed partition={}", number(), failure);
+    return ErrorCode.INTERNAL
+        .exception("The transaction coordinator failed to process the request. Its log has the cause.");
+  }
+
+  private void writeMarkers(Decision decision) {
+    var _ = services.markers().write(decision, services.scheduler(), this::isClosed).thenAccept(written -> {
+      if (written) {
+        store().change((core, now) -> {
+          core.complete(decision, now);
           (decision.marker().commit() ? totals.committed() : totals.aborted()).increment();
-        }
-      } catch (InterruptedException | RuntimeException e) {
-        LOG.warn("event=markers_failed partition={} producerId={}", number(), decision.marker().producerId(), e);
+          store().wake(decision.id());
+        });
+      }
+    }).exceptionally(failure -> {
+      if (!isClosed()) {
+        LOG.warn("event=markers_failed partition={} producerId={}", number(), decision.marker().producerId(), failure);
         close(); // the next coordinator sends the markers again
-      } finally {
-        ending.remove(decision.id(), done);
-        done.complete(true);
       }
+      return null;
     });
-  }
-
-  private boolean awaitCommit(long offset) throws InterruptedException {
-    while (!closed) {
-      if (partition.leadership().committed(offset).join()) {
-        return true;
-      }
-      Thread.sleep(COMMIT_RETRY_MS);
-    }
-    return false;
   }
 
   @Override
   public void tick() {
     try {
-      locked(now -> {
-        core.tick(now, services::isInService);
-        return true;
-      });
+      store().change(this::tick);
     } catch (OttlaException e) {
       LOG.debug("event=transaction_tick_failed partition={} reason=\"{}\"", number(), e.getMessage());
     }
-    TransactionCoordinator.Counts before = counts;
-    TransactionCoordinator.Counts after = locked(_ -> core.counts());
-    totals.timedOut().add(after.timedOut() - before.timedOut());
-    totals.evicted().add(after.evicted() - before.evicted());
-    counts = after;
+    store().resumeDue();
+  }
+
+  private void tick(TransactionCoordinator core, Now now) {
+    try {
+      core.tick(now, services::isInService);
+    } finally {
+      TransactionCoordinator.Counts after = core.counts();
+      totals.timedOut().add(after.timedOut() - counts.timedOut());
+      totals.evicted().add(after.evicted() - counts.evicted());
+      counts = after;
+    }
   }
 
   /** Returns the counts at the last tick. */
@@ -186,15 +247,30 @@ final class TransactionShard implements StateTopicCoordinators.Shard {
   }
 
   @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  /**
+   * Only aborts a load. An open coordinator must run its timeouts and write its markers, and it shrinks to the limits
+   * by evicting idle ids.
+   */
+  @Override
+  public boolean unload() {
+    records.take();
+    return opened == null;
+  }
+
+  @Override
   public boolean isClosed() {
-    return closed;
+    return opened != null && store().isClosed();
   }
 
   @Override
   public void close() {
-    locked(_ -> {
-      core.close();
-      return true;
-    });
+    records.take();
+    if (opened != null) {
+      store().close();
+    }
   }
 }

@@ -13,33 +13,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A leadership whose records are committed only when the test says so. */
-final class ManualLeadership implements Leadership {
+public final class ManualLeadership implements Leadership {
   private record Wait(long offset, CompletableFuture<Boolean> result) {}
 
-  final List<Record> log;
+  public final List<Record> log;
   boolean certain = true;
   @Nullable
   ErrorCode appendFailure;
-  Runnable beforeReplay = () -> {};
+  public Runnable beforeReplay = () -> {};
   private final int epoch;
   private final long start;
   private final List<Wait> waits = new ArrayList<>();
   private long highWatermark;
 
-  ManualLeadership(int epoch, List<Record> log) {
+  public ManualLeadership(int epoch, List<Record> log) {
     this.epoch = epoch;
     this.log = log;
     this.start = log.size();
     this.highWatermark = start;
   }
 
-  void commit(long offset) {
+  public void commit(long offset) {
     highWatermark = offset;
     List.copyOf(waits).stream().filter(wait -> wait.offset() <= offset).forEach(wait -> wait.result().complete(true));
   }
 
   /** Ends all waits with an unknown outcome. */
-  void failWaits() {
+  public void failWaits() {
     List.copyOf(waits).forEach(wait -> wait.result().complete(false));
   }
 

@@ -3,10 +3,12 @@ package io.ottla.broker.transaction.core;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.StateLog;
+import io.ottla.broker.coordinator.core.StateMachine;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
@@ -18,7 +20,7 @@ import java.util.function.LongPredicate;
  * A new coordinator returns every prepared transaction as a decision again. If an append has an unknown outcome, the
  * operation throws and the coordinator closes.
  */
-public final class TransactionCoordinator {
+public final class TransactionCoordinator implements StateMachine {
   private final TransactionStore store;
   private final TransactionContext context;
   private final ClientTransactions clients;
@@ -39,7 +41,7 @@ public final class TransactionCoordinator {
    *
    * @param records the latest record of each id below the end offset, including uncommitted records
    * @param maxTimeoutMs the highest timeout that a producer may request
-   * @throws io.ottla.broker.coordinator.core.RecordReader.MalformedStateException if a record cannot be parsed
+   * @throws io.ottla.broker.coordinator.core.RecordReader.MalformedStateException if a key cannot be parsed
    */
   public TransactionCoordinator(Log log, Collection<StateRecord> records, ProducerIds producerIds,
       TransactionMemory memory, int maxTimeoutMs, Now now) {
@@ -57,6 +59,22 @@ public final class TransactionCoordinator {
 
   public AtomicWrites writes() {
     return writes;
+  }
+
+  /** Returns the ids whose stored value cannot be parsed. Their requests are rejected, and listings omit them. */
+  public Set<String> unreadableIds() {
+    return store.unreadable();
+  }
+
+  /** Returns whether the id has a decision whose markers are not complete. */
+  public boolean isEnding(String id) {
+    Transaction value = store.get(id);
+    return value != null && value.state().isPrepared();
+  }
+
+  /** Returns the estimated heap size of the state. */
+  public long bytes() {
+    return store.bytes();
   }
 
   /** Returns and clears the decisions whose markers must be written. Must be called after every operation. */
@@ -151,10 +169,12 @@ public final class TransactionCoordinator {
   }
 
   /** Returns whether the coordinator is closed. If the broker is still the leader, it must load a new coordinator. */
+  @Override
   public boolean isClosed() {
     return store.isClosed();
   }
 
+  @Override
   public void close() {
     store.close();
   }

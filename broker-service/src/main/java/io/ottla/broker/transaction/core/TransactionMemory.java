@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionMemory {
   private static final int ID_BYTES = 475;
   private static final int PARTICIPANT_BYTES = 100;
-  /** Covers the thread that writes an open transaction's markers. */
+  /** Covers the requests that write an open transaction's markers. */
   private static final int OPEN_BYTES = 4_096;
 
   private final HeapAccount open;
@@ -37,6 +37,19 @@ public final class TransactionMemory {
 
   public long used() {
     return open.used() + idle.used();
+  }
+
+  /** Returns the account for the records of a partition that is loading. Most of them are idle ids. */
+  public HeapAccount forLoading() {
+    return idle;
+  }
+
+  /**
+   * Returns whether the state in memory, plus {@code moreBytes}, is at most what this many brokers with the same heap
+   * can have accepted. Keys within the minimum window let a broker exceed its limits, so each limit counts twice.
+   */
+  public boolean canKeepLoaded(long moreBytes, int brokers) {
+    return (used() + moreBytes) / (2L * Math.max(1, brokers)) <= open.maximum() + idle.maximum();
   }
 
   /** Returns the number of atomic writes that were rejected because their idempotency key did not fit. */
@@ -60,8 +73,11 @@ public final class TransactionMemory {
     return bytes + 2 * characters + (value.state().isOpen() ? OPEN_BYTES : 0);
   }
 
-  /** @param sign 1 to charge the id, or -1 to release it */
-  void add(Transaction value, int sign) {
+  /**
+   * @param sign 1 to charge the id, or -1 to release it
+   * @return the change in bytes
+   */
+  long add(Transaction value, int sign) {
     long bytes = sign * sizeOf(value);
     if (value.state().isOpen()) {
       open.add(bytes);
@@ -69,6 +85,7 @@ public final class TransactionMemory {
     } else {
       idle.add(bytes);
     }
+    return bytes;
   }
 
   /** Rejects a new or growing transaction that does not fit. An authenticated user may use half of the limit. */

@@ -49,14 +49,22 @@ final class TransactionRecordFormat {
     }
   }
 
+  /** @throws RecordReader.MalformedStateException if this version cannot parse the key */
+  static String readId(StateRecord record) {
+    RecordReader key = new RecordReader(record.key());
+    if (key.type() != KEY) {
+      throw new RecordReader.MalformedStateException("the key of a transaction record has an unknown type");
+    }
+    return key.text();
+  }
+
   /** @throws RecordReader.MalformedStateException if the record is a tombstone, or this version cannot parse it */
   static Transaction read(StateRecord record) {
-    RecordReader key = new RecordReader(record.key());
+    String id = readId(record);
     RecordReader in = new RecordReader(Objects.requireNonNullElse(record.value(), new byte[0]));
-    if (key.type() != KEY || in.type() != VALUE) {
+    if (in.type() != VALUE) {
       throw new RecordReader.MalformedStateException("a transaction record has an unknown type");
     }
-    String id = key.text();
     String user = in.text();
     Producer producer = producer(in);
     if (producer == null) {

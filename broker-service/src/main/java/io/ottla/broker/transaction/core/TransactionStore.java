@@ -1,12 +1,15 @@
 package io.ottla.broker.transaction.core;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +43,10 @@ final class TransactionStore {
   private final Map<String, Long> deadlines = new LinkedHashMap<>();
   private final IdleIds idle;
   private final Set<String> deferred = new LinkedHashSet<>();
+  /** The ids whose stored value this version cannot parse. Their records are never replaced or deleted. */
+  private final Set<String> unreadable = new TreeSet<>();
   private long endOffset;
+  private long bytes;
   private long evicted;
   /** The latest commit time of an idempotency key that this or an earlier coordinator may have evicted, or 0. */
   private long evictedKeyMs;
@@ -54,15 +61,36 @@ final class TransactionStore {
   }
 
   void restore(Collection<StateRecord> records, Now now) {
-    records.stream().map(TransactionRecordFormat::read)
+    records.stream().flatMap(this::read)
         .sorted(Comparator.comparingLong(Transaction::updatedMs).thenComparing(Transaction::id)).toList()
         .forEach(value -> apply(value, endOffset, now));
     // The log does not show which keys were evicted, only that none was within the minimum window.
     evictedKeyMs = endOffset == 0 ? 0 : now.epochMs() - memory.retention().minKeyMs();
   }
 
+  private Stream<Transaction> read(StateRecord record) {
+    try {
+      return Stream.of(TransactionRecordFormat.read(record));
+    } catch (RecordReader.MalformedStateException e) {
+      unreadable.add(TransactionRecordFormat.readId(record));
+      return Stream.empty();
+    }
+  }
+
+  Set<String> unreadable() {
+    return Collections.unmodifiableSet(unreadable);
+  }
+
+  /**
+   * @throws OttlaException if the id's value is unreadable. The error is retriable, because callers take any other
+   *     rejection as proof that the transaction is not open.
+   */
   @Nullable
   Transaction get(String id) {
+    if (unreadable.contains(id)) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The coordinator cannot read the stored state of the "
+          + "transactional id. If a newer version wrote it, upgrade the brokers.");
+    }
     Stored stored = ids.get(id);
     return stored == null ? null : stored.value();
   }
@@ -79,6 +107,11 @@ final class TransactionStore {
 
   int size() {
     return ids.size();
+  }
+
+  /** Returns the estimated heap size of all ids. */
+  long bytes() {
+    return bytes;
   }
 
   Stream<Transaction> all() {
@@ -194,7 +227,7 @@ final class TransactionStore {
     if (before != null) {
       release(before.value());
     }
-    memory.add(value, 1);
+    bytes += memory.add(value, 1);
     if (value.state().isOpen()) {
       // After a failover, the wall clock determines the remaining time, but it cannot extend the timeout.
       long leftMs = Math.clamp(value.startMs() + value.timeoutMs() - now.epochMs(), 0, value.timeoutMs());
@@ -206,7 +239,7 @@ final class TransactionStore {
   }
 
   private void release(Transaction value) {
-    memory.add(value, -1);
+    bytes += memory.add(value, -1);
     if (!value.state().isOpen()) {
       idle.remove(value);
     }
