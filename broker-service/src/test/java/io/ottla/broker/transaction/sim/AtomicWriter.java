@@ -3,6 +3,7 @@ package io.ottla.broker.transaction.sim;
 import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.TransactionalIds;
+import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.core.AtomicWrite;
 import io.ottla.broker.transaction.sim.Cluster.Step;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
@@ -93,7 +94,7 @@ final class AtomicWriter {
         request.input() == null ? List.of() : SimGroupCoordinators.PARTICIPANT.groups());
     cluster.network.call(() -> id + " begins attempt " + write.attempt(), cluster.attempts(),
         cluster.transactions
-            .endpoint(core -> core.writes().begin(id, "", write, world.plan.timeoutMs(), participants, world.now())),
+            .endpoint(new TransactionCall.BeginWrite(id, "", write, world.plan.timeoutMs(), participants)),
         reply -> {
           Producer producer = reply.isOk() ? reply.value().producer() : null;
           if (producer != null) {
@@ -122,8 +123,7 @@ final class AtomicWriter {
     List<Step> steps = Cluster.inOrder(transaction.batches,
         batch -> sent -> cluster.write(batch, cluster.leaders.appendAtomic(id, batch), sent));
     if (request.input() != null) {
-      Endpoint<Boolean> stage = cluster.groups.stage(transaction,
-          cluster.transactions.verification(id, transaction.producer, SimGroupCoordinators.PARTICIPANT, false));
+      Endpoint<?> stage = cluster.groups.stage(transaction, id, false);
       steps.add(staged -> cluster.network.call(() -> transaction + " stages " + request.input(), cluster.attempts(),
           stage, reply -> staged.accept(reply.isOk())));
     }
@@ -139,7 +139,7 @@ final class AtomicWriter {
   private void end(String id, SimTransaction transaction, boolean commit, Consumer<Boolean> done) {
     String result = commit ? Integer.toString(transaction.number) : null;
     Endpoint<Boolean> request =
-        cluster.transactions.endpoint(core -> core.writes().end(id, transaction.producer, result, false, world.now()));
+        cluster.transactions.endpoint(new TransactionCall.EndWrite(id, transaction.producer, result, false));
     cluster.network.call(() -> id + " " + transaction + (commit ? " commits" : " aborts"), cluster.attempts(),
         commit ? transaction.committing(request) : request, reply -> {
           // The broker reports PRODUCER_FENCED to its client as a rejection, even after an unknown outcome.

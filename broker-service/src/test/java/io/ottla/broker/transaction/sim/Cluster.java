@@ -25,7 +25,7 @@ final class Cluster {
     network = new Network(world);
     history = new History(world, DataLeaders.PARTITIONS);
     leaders = new DataLeaders(world, history, this::coordinators);
-    groups = new SimGroupCoordinators(world, history);
+    groups = new SimGroupCoordinators(world, network, history, this::coordinators);
     transactions = new SimTransactionCoordinators(world, network, leaders, groups);
   }
 

@@ -23,9 +23,11 @@ import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,7 +46,7 @@ final class DataLeaders {
   private final Supplier<SimTransactionCoordinators> coordinators;
   private final List<SimPartition> partitions = new ArrayList<>();
   private final Map<SimReplica, VerifiedAppends> verifiers = new HashMap<>();
-  private final List<SentMarker> sentMarkers = new ArrayList<>();
+  private final SequencedSet<SentMarker> sentMarkers = new LinkedHashSet<>();
   private final DecompressionLimit decompression = DecompressionLimit.waiting();
   /** Numbers the markers in the order of their arrival, for the bugs that disable the serial numbers. */
   private long arrivals;
@@ -95,15 +97,7 @@ final class DataLeaders {
 
   /** Sends a leader's request to a coordinator. The leader sometimes handles the response late. */
   private <A> CompletableFuture<A> future(Endpoint<A> request) {
-    CompletableFuture<A> response = new CompletableFuture<>();
-    request.serve(reply -> world.afterPause(() -> {
-      if (reply.error() == null) {
-        response.complete(reply.value());
-      } else {
-        response.completeExceptionally(reply.error().exception("The coordinator's response."));
-      }
-    }));
-    return response;
+    return Network.future(respond -> request.serve(reply -> world.afterPause(() -> respond.accept(reply))));
   }
 
   /** Returns the Produce request of a Kafka client, whose first batch in a transaction must be verified. */

@@ -1,11 +1,8 @@
 package io.ottla.broker.transaction.sim;
 
-import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.coordinator.core.Producer;
-import io.ottla.broker.transaction.core.TransactionCoordinator;
-import io.ottla.broker.transaction.core.TransactionDescription;
-import io.ottla.broker.transaction.core.TransactionState;
+import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.sim.Cluster.Step;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
@@ -52,7 +49,7 @@ final class KafkaClient {
     position = -1;
     cluster.network.call(() -> settings.id() + " init from " + expected, 30,
         cluster.transactions
-            .endpoint(core -> core.clients().init(settings.id(), "", timeoutMs(), expected, world.now())),
+            .endpoint(new TransactionCall.Init(settings.id(), "", timeoutMs(), expected)),
         reply -> {
           if (reply.isOk()) {
             adopt(reply.value());
@@ -145,7 +142,7 @@ final class KafkaClient {
   private Step commitOffset(SimTransaction transaction) {
     return add(transaction, SimGroupCoordinators.PARTICIPANT)
         .then(done -> cluster.network.call(() -> transaction + " stages " + transaction.input, cluster.attempts(),
-            cluster.groups.stage(transaction, verification(transaction, SimGroupCoordinators.PARTICIPANT)),
+            cluster.groups.stage(transaction, settings.id(), settings.bumpsEpoch()),
             reply -> done.accept(reply.isOk())));
   }
 
@@ -154,7 +151,7 @@ final class KafkaClient {
     return settings.bumpsEpoch() ? done -> done.accept(true)
         : done -> cluster.network.call(() -> transaction + " adds " + participants, cluster.attempts(),
             cluster.transactions
-                .endpoint(core -> core.clients().add(settings.id(), transaction.producer, participants, world.now())),
+                .endpoint(new TransactionCall.Join(settings.id(), transaction.producer, participants, true)),
             reply -> {
               if (reply.isOk()) {
                 transaction.serial = reply.value();
@@ -179,10 +176,8 @@ final class KafkaClient {
 
   private void end(SimTransaction transaction, boolean commit, boolean complete) {
     boolean newEpoch = settings.bumpsEpoch() && !world.has(Bug.NO_EPOCH_BUMP);
-    Endpoint<Producer> request = cluster.transactions.confirming(settings.id(), core -> transaction.superseded
-        && isOngoing(core)
-            ? new CoordinatorResult<>(new CoordinatorResult.Rejected<>(ErrorCode.NOT_COORDINATOR, "dropped"), 0, false)
-            : core.clients().end(settings.id(), transaction.producer, commit, newEpoch, world.now()));
+    Endpoint<Producer> request = cluster.transactions.endpoint(
+        new TransactionCall.End(settings.id(), transaction.producer, commit, newEpoch), () -> transaction.superseded);
     cluster.network.call(() -> transaction + (commit ? " commits" : " aborts"), cluster.attempts(),
         commit ? transaction.committing(request) : request, reply -> {
           transaction.commitInvalid = commit && reply.error() == ErrorCode.INVALID_TXN_STATE;
@@ -200,11 +195,6 @@ final class KafkaClient {
             recover();
           }
         });
-  }
-
-  private boolean isOngoing(TransactionCoordinator core) {
-    Reply<TransactionDescription> current = Coordinators.replyOf(core.describe(settings.id()));
-    return current.isOk() && current.value().state() == TransactionState.ONGOING;
   }
 
   private void recover() {

@@ -1,8 +1,9 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -10,7 +11,6 @@ import java.util.function.Supplier;
 final class Network {
   /** The longest time for which the network holds a request. */
   static final int MAX_DELAY_MS = 150;
-  static final int UNTIL_DONE = Integer.MAX_VALUE;
 
   private static final int TIMEOUT_MS = 40;
   private static final int BACKOFF_MS = 8;
@@ -28,22 +28,36 @@ final class Network {
 
   /** Sends a request until it succeeds, fails permanently, or has used all attempts. */
   <A> void call(Supplier<String> name, int attempts, Endpoint<A> endpoint, Consumer<Reply<A>> done) {
-    call(name, attempts, () -> true, endpoint, done);
-  }
-
-  /** @param alive whether the sender still retries; copies that it has already sent arrive regardless */
-  <A> void call(Supplier<String> name, int attempts, BooleanSupplier alive, Endpoint<A> endpoint,
-      Consumer<Reply<A>> done) {
-    if (!alive.getAsBoolean()) {
-      return;
-    }
     send(name, endpoint, reply -> {
       if (reply.isRetriable() && attempts > 1) {
-        world.after(world.about(BACKOFF_MS), () -> call(name, attempts - 1, alive, endpoint, done));
-      } else if (alive.getAsBoolean()) {
+        world.after(world.about(BACKOFF_MS), () -> call(name, attempts - 1, endpoint, done));
+      } else {
         done.accept(reply);
       }
     });
+  }
+
+  /** Serves a request, and returns its reply as the future that the production code expects. */
+  static <A> CompletableFuture<A> future(Endpoint<A> request) {
+    CompletableFuture<A> response = new CompletableFuture<>();
+    request.serve(reply -> {
+      if (reply.error() == null) {
+        response.complete(reply.value());
+      } else {
+        response.completeExceptionally(reply.error().exception("The simulated response."));
+      }
+    });
+    return response;
+  }
+
+  /** Passes on a coordinator's response in a separate event, because a future would swallow exceptions. */
+  <A> void respond(CompletableFuture<A> response, Consumer<Reply<A>> respond) {
+    var _ = response.whenComplete((value, failure) -> world.after(0, () -> {
+      if (failure != null && !(failure instanceof OttlaException e && e.code() != ErrorCode.INTERNAL)) {
+        throw new IllegalStateException(failure);
+      }
+      respond.accept(failure instanceof OttlaException e ? Reply.failed(e.code()) : Reply.of(value));
+    }));
   }
 
   private <A> void send(Supplier<String> name, Endpoint<A> endpoint, Consumer<Reply<A>> done) {

@@ -23,6 +23,8 @@ final class SimPartition {
   final String name;
   final TopicIdPartition id;
   final LogConfig config;
+  /** Called when a replica has applied new metadata. */
+  Consumer<SimReplica> onMetadata = _ -> {};
 
   private final World world;
   private final MetadataLog metadata = MetadataLog.withBrokers(BROKERS.size());
@@ -45,6 +47,13 @@ final class SimPartition {
 
   private SimReplica start(int broker, MemoryDisk disk) {
     return new SimReplica(world, id, broker, disk, config, this::wake);
+  }
+
+  private void apply(SimReplica replica) {
+    if (!replica.knows(state)) {
+      replica.apply(state);
+      onMetadata.accept(replica);
+    }
   }
 
   List<SimReplica> replicas() {
@@ -78,7 +87,7 @@ final class SimPartition {
   private void replicate() {
     for (SimReplica replica : replicas) {
       if (world.nowMs() >= replica.deafUntilMs) {
-        replica.apply(state);
+        apply(replica);
       }
       if (world.nowMs() >= replica.stalledUntilMs && !world.fault(8)) {
         step(replica);
@@ -118,7 +127,7 @@ final class SimPartition {
         && replica.isFlushed() && replica.local.highWatermark() == log.logEndOffset())) {
       change(BROKERS, null);
       replicas.forEach(replica -> {
-        replica.apply(state);
+        apply(replica);
         replica.setFenced(false);
       });
     }
@@ -139,7 +148,7 @@ final class SimPartition {
   private void elect(List<Integer> isr, int broker) {
     change(isr, broker);
     leader().deafUntilMs = 0;
-    leader().apply(state);
+    apply(leader());
     wake();
   }
 

@@ -1,6 +1,7 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.common.record.TransactionMarker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,7 +35,7 @@ final class TransactionSim {
 
   /** Runs the simulation, and returns the first anomaly of each kind. */
   Map<Anomaly, String> run() {
-    try {
+    try (var _ = new LoggedFailures(world)) {
       start();
       world.run(FAULTS_MS);
       world.endFaults();
@@ -100,7 +101,7 @@ final class TransactionSim {
   private void abortAsOperator() {
     String id = world.anyOf(kafkaClients).id();
     cluster.network.call(() -> "an operator aborts " + id, 1,
-        cluster.transactions.endpoint(core -> core.abort(id, world.now())), _ -> {});
+        cluster.transactions.endpoint(new TransactionCall.Abort(id)), _ -> {});
   }
 
   private void maintain() {
@@ -155,7 +156,7 @@ final class TransactionSim {
   }
 
   private void checkEnded() {
-    int open = cluster.transactions.current().counts().open();
+    int open = cluster.transactions.open();
     if (open > 0) {
       world.report(Anomaly.HANGING_TRANSACTION, "the coordinator has " + open + " open transactions");
     }

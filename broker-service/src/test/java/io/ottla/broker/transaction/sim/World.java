@@ -1,5 +1,6 @@
 package io.ottla.broker.transaction.sim;
 
+import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.log.Batches;
 import java.util.EnumMap;
@@ -63,12 +64,9 @@ final class World {
     after(fault(10) ? about(25) : 0, action);
   }
 
-  /** Runs an action repeatedly, at random intervals with the given mean. */
-  void every(int meanMs, Runnable action) {
-    after(about(meanMs), () -> {
-      action.run();
-      every(meanMs, action);
-    });
+  /** Returns the scheduler of the coordinators, which sometimes starts a task late. */
+  Scheduler scheduler() {
+    return (delayMs, task) -> after(delayMs + (fault(2) ? about(25) : 0), task);
   }
 
   void run(long durationMs) {
