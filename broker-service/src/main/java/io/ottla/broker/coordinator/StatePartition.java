@@ -1,7 +1,6 @@
 package io.ottla.broker.coordinator;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
-import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
@@ -10,9 +9,6 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.record.Murmur2;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -77,39 +73,5 @@ public record StatePartition(TopicIdPartition id, int partitions, int brokerId, 
             response.completeExceptionally(new OttlaException(error, message));
       }
     });
-  }
-
-  /** Deprecated: use {@link LatestRecords}. */
-  public Collection<StateRecord> latestRecords() {
-    Map<Opaque, StateRecord> latest = new HashMap<>();
-    leadership.replay(record -> {
-      byte[] key = Objects.requireNonNullElse(record.key(), new byte[0]);
-      if (record.value() == null) {
-        latest.remove(new Opaque(key));
-      } else {
-        latest.put(new Opaque(key), new StateRecord(key, record.value()));
-      }
-    });
-    return latest.values();
-  }
-
-  /**
-   * Deprecated: use the method that takes a {@link CoordinatorResult}.
-   *
-   * @param appended whether the operation itself has appended records
-   */
-  public <A> CompletableFuture<A> whenCommitted(A result, long endOffset, boolean appended) {
-    CompletableFuture<A> response = new CompletableFuture<>();
-    leadership.committed(endOffset).thenAccept(committed -> {
-      if (committed && (appended || leadership.isCertain())) {
-        response.complete(result);
-      } else {
-        response.completeExceptionally(appended
-            ? ErrorCode.INDETERMINATE
-                .exception("The coordinator changed before the request was committed, so the outcome is unknown.")
-            : notCoordinator());
-      }
-    });
-    return response;
   }
 }
