@@ -105,7 +105,7 @@ record GroupOperations(GroupCoordinator groups, StateStore<?> store, PollConfirm
     CoordinatorResult<?> decision =
         groups.polls().deliver(deliver.group(), deliver.member(), deliver.poll(), read, now);
     if (decision.result() instanceof Accepted<?>(Set<?> allowed) && !allowed.isEmpty()) {
-      confirmations.onDelivered(deliver.group(), deliver.member(), now);
+      confirmations.onDelivered(deliver.group(), deliver.member(), deliver.poll(), now);
     }
     // The poll has ended, so stop its wait for a new assignment.
     store.wake(new OpenPoll(deliver.group(), deliver.poll()));
@@ -116,7 +116,7 @@ record GroupOperations(GroupCoordinator groups, StateStore<?> store, PollConfirm
     if (confirm.received()) {
       groups.polls().confirm(confirm.group(), confirm.member(), confirm.poll());
     }
-    confirmations.onConfirmed(confirm.group(), confirm.member());
+    confirmations.onConfirmed(confirm.group(), confirm.member(), confirm.poll());
     return new CoordinatorResult<>(new Accepted<>(true), 0, false);
   }
 

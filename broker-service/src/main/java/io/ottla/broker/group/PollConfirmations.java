@@ -26,23 +26,30 @@ final class PollConfirmations {
   private static final long EXPIRY_MS = 60_000;
 
   private final StateStore<?> store;
-  /** The members whose last poll response has no confirmation yet, each with the time of the delivery. */
-  private final Map<MemberName, Long> unconfirmed = new LinkedHashMap<>();
+  /** The members whose last poll response has no confirmation yet. */
+  private final Map<MemberName, Delivered> unconfirmed = new LinkedHashMap<>();
   /** The members that have a waiting request, each with the time at which the wait ends. */
   private final Map<MemberName, Long> deadlines = new ConcurrentHashMap<>();
 
   private record MemberName(String group, String member) {}
 
+  private record Delivered(long poll, long atMs) {}
+
   PollConfirmations(StateStore<?> store) {
     this.store = store;
   }
 
-  void onDelivered(String group, String member, Now now) {
-    unconfirmed.put(new MemberName(group, member), now.monotonicMs());
+  void onDelivered(String group, String member, long poll, Now now) {
+    unconfirmed.put(new MemberName(group, member), new Delivered(poll, now.monotonicMs()));
   }
 
-  void onConfirmed(String group, String member) {
-    release(new MemberName(group, member));
+  /** Ends the member's wait, unless this is a late confirmation of an earlier poll. */
+  void onConfirmed(String group, String member, long poll) {
+    MemberName name = new MemberName(group, member);
+    Delivered last = unconfirmed.get(name);
+    if (last != null && last.poll() == poll) {
+      release(name);
+    }
   }
 
   /** Returns how a request must wait, or null if it can run now. */
@@ -64,7 +71,7 @@ final class PollConfirmations {
   void expire(Now now) {
     long nowMs = now.monotonicMs();
     unconfirmed.entrySet().stream()
-        .filter(one -> nowMs >= deadlines.getOrDefault(one.getKey(), one.getValue() + EXPIRY_MS))
+        .filter(one -> nowMs >= deadlines.getOrDefault(one.getKey(), one.getValue().atMs() + EXPIRY_MS))
         .map(Map.Entry::getKey).toList().forEach(this::release);
   }
 

@@ -281,6 +281,16 @@ class GroupShardTest {
   }
 
   @Test
+  void aLateConfirmationOfAnEarlierPollDoesNotEndTheWait() {
+    deliverUnconfirmed();
+    CompletableFuture<Poll> next = ask(new BeginPoll(GROUP, "a", 2, 0, 10_000, null));
+    call(new Confirm(GROUP, "a", 99, true));
+    assertThat(next).isNotDone();
+    call(new Confirm(GROUP, "a", 1, true));
+    assertThat(next.resultNow().assignment().parts().getFirst().position()).isEqualTo(new Position(5, -1));
+  }
+
+  @Test
   void aRequestThatIsCancelledWhileItWaitsForAConfirmationIsDropped() {
     deliverUnconfirmed();
     commitAsMember(3).cancel(false);
