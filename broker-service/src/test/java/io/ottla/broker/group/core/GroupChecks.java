@@ -50,7 +50,7 @@ final class GroupChecks {
   }
 
   /** I45, I46: a member receives its assigned partitions and its positions in them. */
-  void onAssignment(String member, Assignment assignment, long calledAtMs, GroupSim.Leadership at) {
+  void onAssignment(String member, Assignment assignment, long calledAtMs, SimLeader at) {
     for (Assignment.Part part : assignment.parts()) {
       if (isClaimedByOther(part.id(), member)) {
         throw sim.violation("I45: " + part.id() + " is given to " + member + " while another works on it");

@@ -3,27 +3,33 @@ package io.ottla.broker.group.core;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.StateLog;
-import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.group.GroupCall;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group on production coordinators that follow each other. Each change of the coordinator loses a part of what was
- * not committed; the old one goes on until its replica fetches from the new leader, and the new one knows older topics
- * at first. Consumers pause, die, lose answers, and send commits that arrive late; topics grow, are deleted and made
- * again. Everything is drawn from one seed. The checks rest on what consumers are told and on nothing inside the
- * coordinator.
+ * A deterministic simulation of one group on the production runtime, shard and state machine. Each change of the
+ * coordinator loses some uncommitted records. The old coordinator continues until its replica fetches from the new
+ * leader, and the new one starts with older topics and receives requests while it loads. Consumers pause, crash, lose
+ * responses, and send commits and confirmations that arrive late; topics grow, and are deleted and re-created. The
+ * checks use only the responses that consumers receive, and nothing inside the coordinator.
  */
 final class GroupSim {
   /** An invariant does not hold. */
@@ -53,12 +59,9 @@ final class GroupSim {
   static final long HEALED_MS = 8_000;
   private static final long LAST_RECORD_MS = 9_000;
   private static final long END_MS = 13_000;
-  private static final GroupSettings SETTINGS = new GroupSettings(SESSION_MS, 2_000, 1 << 30, 50, 1 << 24);
+  static final GroupSettings SETTINGS = new GroupSettings(SESSION_MS, 2_000, 1 << 30, 50, 1 << 24);
 
   private record Event(long atMs, long order, Runnable action) {}
-
-  /** An answer that waits for the high watermark. */
-  private record Held(long offset, Runnable release, Runnable lose) {}
 
   private final long seed;
   private final Random random;
@@ -66,20 +69,23 @@ final class GroupSim {
   private final Contexts contexts;
   private final PriorityQueue<Event> events = new PriorityQueue<>(
       Comparator.comparingLong(Event::atMs).thenComparingLong(Event::order));
-  private final List<StateRecord> log = new ArrayList<>();
   private final List<FakeTopics> topics = new ArrayList<>();
   private final Map<TopicIdPartition, Integer> ends = new TreeMap<>();
+  /** The responses to the commits of HTTP consumers, by topic id. */
+  private final Map<UUID, List<CompletableFuture<?>>> commits = new TreeMap<>();
   private final boolean beginsAtEnd;
   private final Members members;
   private final boolean cooperative;
   private final long conversionMs;
   private final List<String> trace = new ArrayList<>();
   private final GroupChecks checks = new GroupChecks(this);
-  private Leadership leader;
-  private @Nullable Leadership deposed;
+  private SimLeader leader;
+  private @Nullable SimLeader deposed;
   /** The highest of all high watermarks: what no leader lacks. */
   private long committed;
-  private int leaderEpoch;
+  private boolean respondsBeforeCommit;
+  /** The first failure of an action. The runtime and the futures would otherwise swallow it. */
+  private @Nullable Throwable failure;
   private long nowMs;
   private long order;
   private long nextTopicId = 1;
@@ -99,8 +105,17 @@ final class GroupSim {
     this.cooperative = seed % 2 == 0;
     this.conversionMs = members == Members.MIXED ? 300 + random.nextInt(4_000) : 0;
     topics.add(FakeTopics.NONE.with("a", nextTopicId++, 1 + random.nextInt(5)).with("b", nextTopicId++, 2));
-    this.leader = new Leadership(0);
-    leader.begin();
+    this.leader = elect(1, List.of(), 0);
+  }
+
+  /** Injects a bug at the runtime's port: the leadership reports every offset as committed immediately. */
+  GroupSim respondingBeforeCommit() {
+    respondsBeforeCommit = true;
+    return this;
+  }
+
+  boolean respondsBeforeCommit() {
+    return respondsBeforeCommit;
   }
 
   /** Runs to the end; returns how many records were processed. */
@@ -116,21 +131,40 @@ final class GroupSim {
     if (members == Members.MIXED) {
       at(conversionMs, () -> startModernConsumer(0));
     }
-    while (!events.isEmpty()) {
-      Event next = events.poll();
-      if (next.atMs() > END_MS) {
-        break;
-      }
-      nowMs = next.atMs();
-      next.action().run();
+    runFor(END_MS);
+    if (failure instanceof Error error) {
+      throw error;
     }
-    CoordinatorResult.Result<GroupDescription> last = leader.coordinator.describe(GROUP, now()).result();
+    if (failure != null) {
+      throw new IllegalStateException("seed " + seed + " has failed", failure);
+    }
+    CoordinatorResult.Result<GroupDescription> last = peek(leader, (groups, now) -> groups.describe(GROUP, now));
     if (members != Members.HTTP
         && !(last instanceof CoordinatorResult.Accepted<GroupDescription>(GroupDescription group)
             && group.state() == GroupDescription.State.STABLE)) {
       throw violation("I48: the group has not converged: " + last);
     }
     return checks.delivered(topics.getLast(), END_MS - 500);
+  }
+
+  /** Runs the events of a period. An action that blocks calls this method too, so calls can be nested. */
+  void runFor(long periodMs) {
+    long untilMs = nowMs + periodMs;
+    while (failure == null && !events.isEmpty() && events.element().atMs() <= untilMs) {
+      Event next = events.remove();
+      nowMs = next.atMs();
+      guarded(next.action());
+    }
+    nowMs = Math.max(nowMs, untilMs);
+  }
+
+  /** Runs an action, and ends the simulation if it fails. */
+  void guarded(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | AssertionError e) {
+      failure = failure == null ? e : failure;
+    }
   }
 
   GroupChecks checks() {
@@ -164,8 +198,8 @@ final class GroupSim {
   }
 
   /** The coordinator, or the one before it, as whoever passes on a call believes. */
-  Leadership route() {
-    Leadership old = deposed;
+  SimLeader route() {
+    SimLeader old = deposed;
     return old != null && random.nextBoolean() ? old : leader;
   }
 
@@ -231,7 +265,7 @@ final class GroupSim {
     return topics.getLast();
   }
 
-  boolean isCurrent(Leadership at) {
+  boolean isCurrent(SimLeader at) {
     return at == leader;
   }
 
@@ -240,15 +274,49 @@ final class GroupSim {
     after(delayMs, consumer::create);
   }
 
+  /** Sends a request to a leader's runtime. The result is null if the outcome is unknown. */
+  <A> void call(SimLeader at, GroupCall<A> call, Consumer<CoordinatorResult.@Nullable Result<A>> then) {
+    var _ = send(at, call, then);
+  }
+
   /**
-   * Carries out a call; the answer comes when all that it rests on is committed, or null when that cannot be known any
-   * more.
+   * Like {@link #call}, for a commit. A commit specifies its topic by name, so it would count for a re-created topic.
+   * The client therefore cancels a commit that is still waiting when the topic is deleted.
    */
-  <A> void call(Leadership at, Function<GroupCoordinator, CoordinatorResult<A>> call,
+  void commit(SimLeader at, GroupCall.Commit commit, TopicIdPartition partition,
+      Consumer<CoordinatorResult.@Nullable Result<Boolean>> then) {
+    commits.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>()).add(send(at, commit, then));
+  }
+
+  private <A> CompletableFuture<A> send(SimLeader at, GroupCall<A> call,
       Consumer<CoordinatorResult.@Nullable Result<A>> then) {
-    CoordinatorResult<A> answer = call.apply(at.coordinator);
-    at.held.add(new Held(answer.offset(), () -> then.accept(answer.result()), () -> then.accept(null)));
-    at.release();
+    // Both the runtime and the state machine reject requests during a load, and each must do so without the other.
+    CompletableFuture<A> response = random.nextBoolean() ? at.runtime().call(call) : at.runtime().callShard(call);
+    var _ = response.whenComplete((_, _) -> guarded(() -> then.accept(resultOf(response))));
+    return response;
+  }
+
+  /** Runs an operation in a leader's shard, and returns its result without waiting for the commit. */
+  <A> CoordinatorResult.Result<A> peek(SimLeader at,
+      BiFunction<GroupCoordinator, Now, CoordinatorResult<A>> operation) {
+    return Objects.requireNonNull(resultOf(at.runtime().callShard(GroupCall.Local.immediate(GROUP,
+        (groups, now) -> new CoordinatorResult<>(operation.apply(groups, now).result(), 0, false)))));
+  }
+
+  private <A> CoordinatorResult.@Nullable Result<A> resultOf(CompletableFuture<A> response) {
+    if (!response.isCompletedExceptionally()) {
+      return new CoordinatorResult.Accepted<>(response.resultNow());
+    }
+    if (response.isCancelled()) {
+      return null;
+    }
+    OttlaException error = (OttlaException) response.exceptionNow();
+    if (error.code() == ErrorCode.INTERNAL) {
+      throw new IllegalStateException("the coordinator has failed; its log has the cause", error);
+    }
+    return error.code().outcome() == Outcome.REFUSED
+        ? new CoordinatorResult.Rejected<>(error.code(), String.valueOf(error.getMessage()))
+        : null;
   }
 
   /** The name of a topic that lives. */
@@ -276,91 +344,26 @@ final class GroupSim {
 
   // ---- coordinators
 
-  /** A leader of the offsets partition with its log and its coordinator. */
-  final class Leadership implements StateLog {
-    private final int epoch = ++leaderEpoch;
-    private final List<Held> held = new ArrayList<>();
-    private final GroupCoordinator coordinator = new GroupCoordinator(contexts.make(log.size(), this, SETTINGS));
-    private List<StateRecord> records = log;
-    private long highWatermark;
-
-    Leadership(long highWatermark) {
-      this.highWatermark = highWatermark;
-    }
-
-    void begin() {
-      int known = Math.max(0, topics.size() - 1 - random.nextInt(2));
-      coordinator.updateLevel(MetadataLevel.RELEASE_0_3);
-      coordinator.updateTopics(topics.get(known), known);
-      int end = log.size();
-      after(random.nextInt(100), () -> load(0, end));
-    }
-
-    GroupCoordinator coordinator() {
-      return coordinator;
-    }
-
-    int epoch() {
-      return epoch;
-    }
-
-    boolean isOver() {
-      return coordinator.isClosed();
-    }
-
-    @Override
-    public long append(List<StateRecord> more) {
-      records.addAll(more);
-      return records.size();
-    }
-
-    @Override
-    public long highWatermark() {
-      return highWatermark;
-    }
-
-    private void load(int from, int end) {
-      if (this != leader) {
-        return;
-      }
-      int to = Math.min(end, from + 1 + random.nextInt(200));
-      records.subList(from, to).forEach(coordinator::replay);
-      if (to < end) {
-        after(random.nextInt(10), () -> load(to, end));
-      } else {
-        coordinator.open();
-      }
-    }
-
-    /** In the order of the calls, as what one answer says is checked against those before it. */
-    private void release() {
-      while (!held.isEmpty() && held.getFirst().offset() <= highWatermark) {
-        held.removeFirst().release().run();
-      }
-    }
-
-    private void end() {
-      coordinator.close();
-      List<Held> lost = List.copyOf(held);
-      held.clear();
-      lost.forEach(answer -> answer.lose().run());
-    }
+  private SimLeader elect(int epoch, List<Record> log, long highWatermark) {
+    SimLeader elected = new SimLeader(this, epoch, log, highWatermark, contexts);
+    int known = Math.max(0, topics.size() - 1 - random.nextInt(2));
+    elected.runtime().onTopics(topics.get(known), known);
+    return elected;
   }
 
   private void changeCoordinator() {
     endDeposed();
+    List<Record> log = leader.log();
     int kept = (int) committed + random.nextInt(log.size() - (int) committed + 1);
     log("coordinator changes, " + (log.size() - kept) + " records are lost");
-    leader.records = new ArrayList<>(log);
-    log.subList(kept, log.size()).clear();
     deposed = leader;
     // A new leader may not know how far the old one had committed, until its followers have fetched.
-    leader = new Leadership(committed - random.nextInt(Math.min(10, (int) committed + 1)));
-    leader.begin();
+    leader = elect(leader.epoch() + 1, log.subList(0, kept),
+        committed - random.nextInt(Math.min(10, (int) committed + 1)));
   }
 
   private void endDeposed() {
-    Leadership old = deposed;
+    SimLeader old = deposed;
     deposed = null;
     if (old != null) {
       old.end();
@@ -371,24 +374,34 @@ final class GroupSim {
   private void replicate() {
     if (deposed == null || random.nextInt(healed() ? 2 : 20) == 0) {
       endDeposed();
-      leader.highWatermark += random.nextInt(log.size() - (int) leader.highWatermark + 1);
+      int end = leader.log().size();
+      long highWatermark = leader.highWatermark() + random.nextInt(end - (int) leader.highWatermark() + 1);
       if (random.nextBoolean()) {
-        leader.highWatermark = log.size();
+        highWatermark = end;
       }
-      committed = Math.max(committed, leader.highWatermark);
-      leader.release();
+      committed = Math.max(committed, highWatermark);
+      leader.advance(highWatermark);
     }
     boolean stalls = !healed() && random.nextInt(20) == 0;
     after(1 + random.nextInt(stalls ? 300 : healed() ? 3 : 15), this::replicate);
   }
 
   private void followMetadata() {
-    leader.coordinator.updateTopics(topics.getLast(), topics.size() - 1L);
+    leader.runtime().onTopics(topics.getLast(), topics.size() - 1);
+    if (deposed != null) {
+      deposed.runtime().round();
+    }
     after(5 + random.nextInt(50), this::followMetadata);
   }
 
+  /** Runs the timer more often than the shard does, because the simulated sessions are much shorter than real ones. */
   private void tick() {
-    leader.coordinator.tick(now());
+    peek(leader, (groups, now) -> {
+      groups.tick(now).values().forEach(cause -> guarded(() -> {
+        throw cause;
+      }));
+      return new CoordinatorResult<>(new CoordinatorResult.Accepted<>(true), 0, false);
+    });
     after(50 + random.nextInt(300), this::tick);
   }
 
@@ -415,6 +428,7 @@ final class GroupSim {
         // Kafka clients commit by topic name, so they cannot tell a re-created topic from its predecessor.
         if (members == Members.HTTP) {
           topics.add(known.with("b", nextTopicId++, 1 + random.nextInt(3)));
+          commits.getOrDefault(known.topic("b").orElseThrow().id(), List.of()).forEach(one -> one.cancel(false));
         }
       }
       case 2 -> startConsumer(0);

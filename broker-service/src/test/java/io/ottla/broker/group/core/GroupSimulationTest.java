@@ -2,6 +2,9 @@ package io.ottla.broker.group.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.ottla.broker.coordinator.CoordinatorRuntime;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.group.core.GroupSim.Members;
 import io.ottla.broker.group.core.GroupSim.Violation;
@@ -11,17 +14,33 @@ import io.ottla.seeds.SeedRange;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** Simulates a group while its coordinator, its members and its topics change, with and without injected bugs. */
 class GroupSimulationTest {
   private static final SeedRange SEEDS = SeedRange.configured();
   private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("group", 500);
+  private static final Logger RUNTIME_LOG = (Logger) LoggerFactory.getLogger(CoordinatorRuntime.class.getPackageName());
+
+  /** The runtime logs every load, and each seed has several. */
+  @BeforeAll
+  static void logOnlyErrors() {
+    RUNTIME_LOG.setLevel(Level.ERROR);
+  }
+
+  @AfterAll
+  static void restoreLogLevel() {
+    RUNTIME_LOG.setLevel(null);
+  }
 
   /** I45–I48. */
   @Tag("simulation")
@@ -138,6 +157,14 @@ class GroupSimulationTest {
         });
   }
 
+  /** G2: the runtime responds before the commit, although the state machine has named the right offset. */
+  @ParameterizedTest
+  @EnumSource
+  void findsARuntimeThatRespondsBeforeTheCommit(Members members) {
+    assertFoundIn("RUNTIME_RESPONDS_BEFORE_COMMIT", "I4", members,
+        seed -> new GroupSim(seed, CoordinatorContext::new, members).respondingBeforeCommit());
+  }
+
   /** G10: the next generation starts while a member still consumes. */
   @Test
   void findsARebalanceThatDoesNotWaitForAllMembers() {
@@ -204,9 +231,13 @@ class GroupSimulationTest {
   }
 
   private static void assertFound(String bug, String invariant, Members members, GroupSim.Contexts injected) {
+    assertFoundIn(bug, invariant, members, seed -> new GroupSim(seed, injected, members));
+  }
+
+  private static void assertFoundIn(String bug, String invariant, Members members, LongFunction<GroupSim> injected) {
     long detecting = DETECTING_SEEDS.find(bug + "." + members, seed -> {
       try {
-        new GroupSim(seed, injected, members).run();
+        injected.apply(seed).run();
         return false;
       } catch (Violation expected) {
         return String.valueOf(expected.getMessage()).contains(invariant);

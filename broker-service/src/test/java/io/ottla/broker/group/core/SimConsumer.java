@@ -1,17 +1,15 @@
 package io.ottla.broker.group.core;
 
-import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.CoordinatorResult.Accepted;
 import io.ottla.broker.coordinator.core.CoordinatorResult.Rejected;
 import io.ottla.broker.coordinator.core.CoordinatorResult.Result;
-import io.ottla.broker.group.core.GroupSim.Leadership;
+import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.core.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +27,7 @@ final class SimConsumer {
   private final String name;
   private final boolean autoCommit;
   private final Map<TopicIdPartition, Position> confirmed = new TreeMap<>();
-  private @Nullable Leadership confirmedTo;
+  private @Nullable SimLeader confirmedTo;
 
   SimConsumer(GroupSim sim, String name, boolean autoCommit) {
     this.sim = sim;
@@ -39,8 +37,8 @@ final class SimConsumer {
   }
 
   void create() {
-    sim.call(sim.route(), coordinator -> coordinator.members().create(GroupSim.GROUP, name,
-        new MemberSettings(autoCommit, new TreeMap<>()), sim.now()), result -> {
+    sim.call(sim.route(), new GroupCall.CreateMember(GroupSim.GROUP, name,
+        new MemberSettings(autoCommit, new TreeMap<>())), result -> {
           if (result instanceof Accepted<Assignment> || is(result, ErrorCode.MEMBER_EXISTS)) {
             sim.after(random.nextInt(5), this::subscribe);
           } else {
@@ -53,7 +51,7 @@ final class SimConsumer {
     Subscription subscription = random.nextBoolean()
         ? new Subscription.Names(new TreeSet<>(List.of("a", "b")))
         : new Subscription.Pattern("[ab]");
-    sim.call(sim.route(), coordinator -> coordinator.members().subscribe(GroupSim.GROUP, name, subscription, sim.now()),
+    sim.call(sim.route(), new GroupCall.Subscribe(GroupSim.GROUP, name, subscription),
         result -> {
           if (result instanceof Accepted<Assignment>) {
             sim.after(random.nextInt(5), this::poll);
@@ -64,38 +62,45 @@ final class SimConsumer {
   }
 
   private void poll() {
-    Leadership at = sim.route();
-    MemberPolls polls = at.coordinator().polls();
+    SimLeader at = sim.route();
+    sim.call(at, new GroupCall.BeginPoll(GroupSim.GROUP, name, sim.nextPoll(), GroupCall.NO_BROKER, POLL_MS, null),
+        result -> onPollStarted(at, result));
+  }
+
+  private void onPollStarted(SimLeader at, @Nullable Result<Poll> result) {
     Map<TopicIdPartition, Position> worked = new TreeMap<>(confirmed);
     worked.keySet().removeIf(
         partition -> !autoCommit || at != confirmedTo || !sim.checks().isClaimedBy(partition, name));
     confirmed.clear();
     sim.checks().onProcessed(name);
-    CoordinatorResult<Poll> response = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
-    switch (response.result()) {
-      case Accepted<Poll>(Poll poll) -> {
-        sim.call(at, _ -> response,
-            result -> worked.forEach((partition, position) -> sim.checks().onCommit(name, partition,
-                position.offset(), result == null ? null : true)));
-        read(at, poll, sim.nowMs() + POLL_MS);
-      }
-      case Rejected<Poll>(ErrorCode error, String _) -> sim.after(20,
-          error == ErrorCode.UNKNOWN_MEMBER_ID ? this::create
-              : error == ErrorCode.ILLEGAL_GROUP_STATE ? this::subscribe : this::poll);
+    if (result instanceof Accepted<Poll>(Poll poll)) {
+      // The poll has not waited for its auto commit. The response to any later read shows that it is committed.
+      sim.call(at, new GroupCall.ListGroups(List.of(0)), read -> onAutoCommit(worked, read));
+      read(at, poll, sim.nowMs() + POLL_MS);
+    } else {
+      sim.after(20, is(result, ErrorCode.UNKNOWN_MEMBER_ID) ? this::create
+          : is(result, ErrorCode.ILLEGAL_GROUP_STATE) ? this::subscribe : this::poll);
     }
   }
 
-  /** Checks for records until some are available or the poll times out. */
-  private void read(Leadership at, Poll begun, long untilMs) {
+  private void onAutoCommit(Map<TopicIdPartition, Position> offsets, @Nullable Result<?> laterRead) {
+    Boolean accepted = laterRead instanceof Accepted<?> ? true : null;
+    offsets.forEach((partition, position) -> sim.checks().onCommit(name, partition, position.offset(), accepted));
+  }
+
+  /**
+   * Checks for records until some are available or the poll times out. The steps within a poll do not wait for the
+   * commit, so that the checks know the member's exact assignment at the time of the delivery.
+   */
+  private void read(SimLeader at, Poll begun, long untilMs) {
     if (at.isOver()) {
       sim.after(20, this::poll);
       return;
     }
-    MemberPolls polls = at.coordinator().polls();
     Poll poll = begun;
     if (random.nextBoolean()) {
-      if (!(polls.resumePoll(GroupSim.GROUP, name, begun.id(), sim.now())
-          .result() instanceof Accepted<Poll>(Poll resumed))) {
+      if (!(sim.peek(at, (groups, now) -> groups.polls().resumePoll(GroupSim.GROUP, name, begun.id(),
+          now)) instanceof Accepted<Poll>(Poll resumed))) {
         sim.after(20, this::poll);
         return;
       }
@@ -104,8 +109,8 @@ final class SimConsumer {
     Map<Assignment.Part, Position> starts = new HashMap<>();
     poll.assignment().parts().stream().filter(part -> part.position() == null)
         .forEach(part -> starts.put(part, sim.start(part.id())));
-    if (!(polls.startAt(GroupSim.GROUP, name, starts, sim.now())
-        .result() instanceof Accepted<Assignment>(Assignment assignment))) {
+    if (!(sim.peek(at, (groups, now) -> groups.polls().startAt(GroupSim.GROUP, name, starts,
+        now)) instanceof Accepted<Assignment>(Assignment assignment))) {
       throw sim.violation("a member with an open poll is there");
     }
     Map<TopicIdPartition, Delivery> found = new TreeMap<>();
@@ -121,7 +126,9 @@ final class SimConsumer {
       sim.after(10, () -> read(at, current, untilMs));
     } else {
       long calledAtMs = sim.nowMs();
-      sim.call(at, _ -> polls.deliver(GroupSim.GROUP, name, current.id(), found, sim.now()), result -> {
+      List<GroupCall.Read> read = found.entrySet().stream()
+          .map(one -> new GroupCall.Read(one.getKey(), one.getValue().from(), one.getValue().next())).toList();
+      sim.call(at, new GroupCall.Deliver(GroupSim.GROUP, name, current.id(), read), result -> {
         if (result instanceof Accepted<?>) {
           sim.checks().onAssignment(name, assignment, calledAtMs, at);
           respond(at, current.id(), found);
@@ -133,18 +140,29 @@ final class SimConsumer {
   }
 
   /** Delivers the response to the client, unless the simulation drops it. */
-  private void respond(Leadership at, long poll, Map<TopicIdPartition, Delivery> found) {
+  private void respond(SimLeader at, long poll, Map<TopicIdPartition, Delivery> found) {
     if (!sim.healed() && random.nextInt(15) == 0) {
       sim.log(name + " does not get its response");
+      if (random.nextBoolean()) {
+        confirm(at, poll, false);
+      }
       sim.after(50, this::poll);
       return;
     }
     if (!at.isOver() && (sim.healed() || random.nextInt(15) != 0)) {
-      at.coordinator().polls().confirm(GroupSim.GROUP, name, poll);
+      if (random.nextInt(4) == 0) {
+        sim.after(random.nextInt(60), () -> confirm(at, poll, true)); // the next request may overtake it
+      } else {
+        confirm(at, poll, true);
+      }
       confirmedTo = at;
       found.forEach((partition, delivery) -> confirmed.put(partition, delivery.next()));
     }
     sim.after(random.nextInt(20), () -> work(found));
+  }
+
+  private void confirm(SimLeader at, long poll, boolean received) {
+    sim.call(at, new GroupCall.Confirm(GroupSim.GROUP, name, poll, received), _ -> {});
   }
 
   private void work(Map<TopicIdPartition, Delivery> found) {
@@ -167,7 +185,7 @@ final class SimConsumer {
       sim.after(random.nextInt((int) (4 * GroupSim.SESSION_MS)), this::poll);
     } else if (chance < 6) {
       sim.checks().onProcessed(name);
-      sim.call(sim.route(), coordinator -> coordinator.members().delete(GroupSim.GROUP, name, sim.now()),
+      sim.call(sim.route(), new GroupCall.DeleteMember(GroupSim.GROUP, name),
           _ -> sim.startConsumer(random.nextInt(300)));
     } else {
       sim.after(1 + random.nextInt(10), this::poll);
@@ -176,9 +194,10 @@ final class SimConsumer {
 
   private void commit(TopicIdPartition partition, Position position) {
     sim.topicName(partition)
-        .ifPresent(topic -> sim.call(sim.route(),
-            coordinator -> coordinator.offsets().commit(GroupSim.GROUP, name, OptionalLong.empty(),
-                List.of(new OffsetCommit(new TopicPartition(topic, partition.partition()), position, "")), sim.now()),
+        .ifPresent(topic -> sim.commit(sim.route(),
+            new GroupCall.Commit(GroupSim.GROUP, name,
+                List.of(new OffsetCommit(new TopicPartition(topic, partition.partition()), position, ""))),
+            partition,
             result -> sim.checks().onCommit(name, partition, position.offset(),
                 result == null ? null : result instanceof Accepted<Boolean>)));
   }

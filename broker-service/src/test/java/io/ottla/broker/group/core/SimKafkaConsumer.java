@@ -4,8 +4,8 @@ import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.CoordinatorResult.Accepted;
 import io.ottla.broker.coordinator.core.CoordinatorResult.Rejected;
 import io.ottla.broker.coordinator.core.CoordinatorResult.Result;
+import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.core.ClassicMessages.Sender;
-import io.ottla.broker.group.core.GroupSim.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Collection;
@@ -65,21 +65,13 @@ abstract class SimKafkaConsumer {
 
   /** Sends a request. The result is null if the request or its response is lost. */
   <A> void send(Function<GroupCoordinator, CoordinatorResult<Progress<A>>> call, Consumer<@Nullable Result<A>> then) {
-    Leadership at = sim.route();
+    SimLeader at = sim.route();
     // A deposed coordinator responds only while its broker's lease lasts, which the simulation does not model.
     offeredLeaseMs = sim.isCurrent(at) ? sim.nowMs() + GroupSim.SESSION_MS : 0;
     if (isUnlucky(30)) {
       sim.after(20, () -> then.accept(null));
     } else {
-      await(at, call.apply(at.coordinator()), then);
-    }
-  }
-
-  private <A> void await(Leadership at, CoordinatorResult<Progress<A>> result, Consumer<@Nullable Result<A>> then) {
-    if (result.result() instanceof Accepted<Progress<A>>(Progress.Waiting<A> waiting)) {
-      sim.after(1 + random.nextInt(20), () -> await(at, waiting.resume().apply(sim.now()), then));
-    } else {
-      sim.call(at, _ -> result.map(done -> ((Progress.Done<A>) done).value()), response -> {
+      sim.call(at, new GroupCall.Local<>(GroupSim.GROUP, (coordinator, _) -> call.apply(coordinator)), response -> {
         boolean lost = isUnlucky(15);
         sim.after(1 + random.nextInt(20), () -> then.accept(lost ? null : response));
       });
@@ -145,7 +137,7 @@ abstract class SimKafkaConsumer {
     sim.log(name + (leaves ? " leaves" : " crashes"));
     release(owned);
     if (leaves) {
-      leave(sim.route().coordinator());
+      sim.call(sim.route(), GroupCall.Local.immediate(GroupSim.GROUP, (coordinator, _) -> leave(coordinator)), _ -> {});
     }
     if (client.instanceId() == null) {
       sim.startConsumer(random.nextInt(300));
@@ -159,9 +151,10 @@ abstract class SimKafkaConsumer {
   }
 
   private void fetchOffsets() {
-    Leadership at = sim.route();
+    SimLeader at = sim.route();
     sim.call(at,
-        coordinator -> coordinator.kafkaOffsets().fetch(GroupSim.GROUP, null, sim.now()),
+        GroupCall.Local.immediate(GroupSim.GROUP,
+            (groups, now) -> groups.kafkaOffsets().fetch(GroupSim.GROUP, null, now)),
         result -> {
           if (result instanceof Accepted<SortedMap<TopicPartition, CommittedOffset>>(var offsets)) {
             owned.stream().filter(partition -> !positions.containsKey(partition)).toList().forEach(partition -> {
@@ -177,7 +170,9 @@ abstract class SimKafkaConsumer {
 
   private void commit(Sender sender, TopicIdPartition partition, long offset) {
     List<OffsetCommit> commits = List.of(new OffsetCommit(named(partition), new Position(offset, -1), ""));
-    sim.call(sim.route(), coordinator -> coordinator.kafkaOffsets().commit(sender, commits, null, sim.now()),
+    sim.call(sim.route(),
+        GroupCall.Local.immediate(GroupSim.GROUP,
+            (groups, now) -> groups.kafkaOffsets().commit(sender, commits, null, now)),
         result -> sim.checks().onKafkaCommit(name, partition, offset, result == null
             ? null
             : result instanceof Accepted<Map<TopicPartition, ErrorCode>>(var errors) && errors.isEmpty()));
