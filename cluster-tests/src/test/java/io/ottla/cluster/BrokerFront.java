@@ -27,11 +27,12 @@ import java.util.concurrent.CompletableFuture;
 record BrokerFront(AdminGatewayFactory adminGateways, RecordGatewayFactory recordGateways,
     GroupGatewayFactory groupGateways, List<Caller> callers) {
   /** Returns gateways whose metadata changes do not wait for the other brokers. */
-  static BrokerFront of(BrokerNode node, StreamLoop peers) {
-    return of(node, peers, (_, _, _) -> CompletableFuture.completedFuture(true));
+  static BrokerFront of(InProcessCluster cluster, int broker, StreamLoop peers) {
+    return of(cluster, broker, peers, (_, _, _) -> CompletableFuture.completedFuture(true));
   }
 
-  static BrokerFront of(BrokerNode node, StreamLoop peers, AppliedEverywhere.Peers applied) {
+  static BrokerFront of(InProcessCluster cluster, int broker, StreamLoop peers, AppliedEverywhere.Peers applied) {
+    BrokerNode node = cluster.broker(broker);
     BrokerView view = node.view();
     MonotonicClock clock = MonotonicClock.system();
     ProducerIdManager ids = new ProducerIdManager(node.controllers(), view, clock);
@@ -42,7 +43,8 @@ record BrokerFront(AdminGatewayFactory adminGateways, RecordGatewayFactory recor
         peers.eventLoop());
     AdminGatewayFactory admin = new AdminWiring().adminGateways(node, applied, clock, new SecureRandomSource());
     return new BrokerFront(admin, records::forCallers,
-        new GroupWiring().groupGateways(node, peers, admin, MemoryBudget.unlimited(), clock), List.of());
+        new GroupWiring().groupGateways(node, cluster.groups(broker), peers, admin, MemoryBudget.unlimited(), clock),
+        List.of());
   }
 
   BrokerFront as(Caller caller) {

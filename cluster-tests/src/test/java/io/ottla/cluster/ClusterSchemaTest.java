@@ -50,7 +50,7 @@ class ClusterSchemaTest {
     try (InProcessCluster cluster = new InProcessCluster(root);
         StreamLoop peers = new StreamLoop(NodeFaults.OFF, cluster.credentials());
         HttpAppliedCalls applied = new HttpAppliedCalls(NodeFaults.OFF, cluster.credentials())) {
-      cluster.brokerIds().forEach(id -> fronts.put(id, BrokerFront.of(cluster.broker(id), peers, applied)));
+      cluster.brokerIds().forEach(id -> fronts.put(id, BrokerFront.of(cluster, id, peers, applied)));
       front(ADMIN).admin().administer(
           new CreateTopicRequest(TOPIC, null, null, Map.of(0, List.of(LEADER, ADMIN)), Map.of(), false));
       assertWritten(FORWARDER, "0");
@@ -66,7 +66,7 @@ class ClusterSchemaTest {
         cluster.stopBroker(id);
         cluster.startBroker(id);
         cluster.awaitRunning(id);
-        fronts.put(id, BrokerFront.of(cluster.broker(id), peers, applied));
+        fronts.put(id, BrokerFront.of(cluster, id, peers, applied));
         assertAcceptsOnly(id, VERSIONS);
       }
 

@@ -79,15 +79,15 @@ class ConsumerFailoverTest {
         Integer.MAX_VALUE, 1_000, 0, true, "", Isolation.READ_COMMITTED);
     try (InProcessCluster cluster = new InProcessCluster(root);
         StreamLoop peers = new StreamLoop(NodeFaults.OFF, cluster.credentials())) {
-      BrokerFront first = BrokerFront.of(cluster.broker(101), peers);
+      BrokerFront first = BrokerFront.of(cluster, 101, peers);
       first.admin().administer(new CreateTopicRequest("orders", 4, 3, null, Map.of(), false));
       write(first, 0, 100);
       first.groups().call(new GroupCall.CreateMember(GROUP, MEMBER, settings.toStored()));
-      BrokerFront second = BrokerFront.of(cluster.broker(102), peers);
+      BrokerFront second = BrokerFront.of(cluster, 102, peers);
       second.groups().call(new GroupCall.Subscribe(GROUP, MEMBER,
           new Subscription.Names(new TreeSet<>(List.of("orders")))));
       SortedSet<Integer> seen = new TreeSet<>();
-      List<BrokerFront> all = List.of(first, second, BrokerFront.of(cluster.broker(103), peers));
+      List<BrokerFront> all = List.of(first, second, BrokerFront.of(cluster, 103, peers));
       assertThat(all).allSatisfy(front -> assertThat(front.groups().groups())
           .containsExactly(new GroupDescription.Summary(GROUP, GroupDescription.State.STABLE, false)));
       pollUntil(seen, 100, settings, all);
@@ -101,7 +101,7 @@ class ConsumerFailoverTest {
       int coordinator = coordinator(cluster.broker(101).view());
       cluster.stopBroker(coordinator);
       List<BrokerFront> left = cluster.brokerIds().stream().filter(id -> id != coordinator)
-          .map(id -> BrokerFront.of(cluster.broker(id), peers)).toList();
+          .map(id -> BrokerFront.of(cluster, id, peers)).toList();
       write(left.getFirst(), 100, 200);
       pollUntil(seen, 200, settings, left);
       assertThat(cluster.failures()).isEmpty();

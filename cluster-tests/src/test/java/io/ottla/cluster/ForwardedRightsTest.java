@@ -112,7 +112,7 @@ class ForwardedRightsTest {
     try (InProcessCluster cluster = new InProcessCluster(root,
         Map.of("authentication.mechanisms", "basic", "authorizer", "acl", "super.users", "User:admin"));
         StreamLoop peers = new StreamLoop(NodeFaults.OFF, cluster.credentials())) {
-      BrokerFront front = BrokerFront.of(cluster.broker(101), peers);
+      BrokerFront front = BrokerFront.of(cluster, 101, peers);
       administer(cluster, front, new CreateTopicRequest("orders", null, null,
           Map.of(0, List.of(102, 103)), Map.of(), false));
       administer(cluster, front,
@@ -140,7 +140,7 @@ class ForwardedRightsTest {
       GroupCall.CreateMember joins = new GroupCall.CreateMember("ga", "one", new MemberSettings(true, new TreeMap<>()));
       front.as(ALICE).groups().call(joins);
       int coordinator = coordinator(cluster.broker(101).view().image());
-      BrokerFront other = BrokerFront.of(cluster.broker(coordinator == 101 ? 102 : 101), peers);
+      BrokerFront other = BrokerFront.of(cluster, coordinator == 101 ? 102 : 101, peers);
       refuses(() -> other.as(BOB).groups().call(joins));
       noted("User:bob", "READ", "GROUP:ga");
       assertThat(cluster.failures()).isEmpty();

@@ -1,8 +1,15 @@
 package io.ottla.cluster;
 
 import io.ottla.broker.boot.BrokerNode;
+import io.ottla.broker.boot.GroupWiring;
+import io.ottla.broker.boot.NodeResources;
+import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.group.GroupCallCodec;
+import io.ottla.broker.group.GroupCoordinators;
+import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapPlan;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.outbound.DefaultResilience;
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.partition.PartitionObserver;
@@ -11,6 +18,7 @@ import io.ottla.cluster.kit.UnansweredException;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
@@ -37,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -55,6 +64,7 @@ final class InProcessCluster implements AutoCloseable {
   private final Map<Integer, Integer> brokerPorts = new TreeMap<>();
   private final Map<Integer, ControllerNode> controllers = new TreeMap<>();
   private final Map<Integer, BrokerNode> brokers = new TreeMap<>();
+  private final Map<Integer, GroupCoordinators> groups = new TreeMap<>();
   private final Map<Integer, InternalServer> servers = new TreeMap<>();
   private final NodeCredentials credentials;
   private final StreamLoop streams;
@@ -135,12 +145,17 @@ final class InProcessCluster implements AutoCloseable {
     NodeConfig config = config(id, "broker", port);
     InternalServer server = InternalServer.start("127.0.0.1", port, NodeCredentials.of(config));
     servers.put(id, server);
-    BrokerNode node = new BrokerNode(config, server, MonotonicClock.system(),
-        System::currentTimeMillis, new SecureRandomSource(), cause -> failures.add("broker " + id + ": " + cause),
-        NodeFaults.OFF, new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory())), MemoryBudget.unlimited(),
-        streams, PartitionObserver.NONE, DefaultResilience.create(MonotonicClock.system()));
+    NodeResources resources = new NodeResources(config, server, MonotonicClock.system(), System::currentTimeMillis,
+        new SecureRandomSource(), NodeFaults.OFF, new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory())),
+        MemoryBudget.unlimited(), streams, PartitionObserver.NONE);
+    BrokerNode node = new BrokerNode(resources, cause -> failures.add("broker " + id + ": " + cause),
+        DefaultResilience.create(MonotonicClock.system()));
     brokers.put(id, node);
-    node.start();
+    TransactionVerifier transactions = _ -> CompletableFuture
+        .failedFuture(ErrorCode.NOT_COORDINATOR.exception("This cluster has no transaction coordinators."));
+    groups.put(id, GroupWiring.addCoordinators(node, new GroupMemory(node.heap().account(HeapShare.GROUP_OFFSETS),
+        node.heap().account(HeapShare.GROUP_CONSUMERS)), transactions));
+    node.start(new BrokerNode.Ports(transactions, GroupCallCodec.endpoint(groups(id), node.endpointContext())));
   }
 
   /** Stops in order, as on SIGTERM. */
@@ -151,11 +166,15 @@ final class InProcessCluster implements AutoCloseable {
 
   void awaitRunning(int id) {
     Waiting.until("broker " + id + " is running; failures " + failures, PATIENCE,
-        () -> broker(id).status().state() == BrokerState.RUNNING);
+        () -> broker(id).health().status().state() == BrokerState.RUNNING);
   }
 
   BrokerNode broker(int id) {
     return Objects.requireNonNull(brokers.get(id));
+  }
+
+  GroupCoordinators groups(int id) {
+    return Objects.requireNonNull(groups.get(id));
   }
 
   Set<Integer> brokerIds() {

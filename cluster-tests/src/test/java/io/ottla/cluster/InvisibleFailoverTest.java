@@ -83,7 +83,7 @@ class InvisibleFailoverTest {
         }
         assertThat(read(gateway)).as("each once, where it was acknowledged").isEqualTo(acknowledged);
         assertThat(node.view().image().nextProducerId()).isEqualTo(1_000);
-        assertThat(node.producers().remembered()).isPositive();
+        assertThat(node.health().producers().remembered()).isPositive();
       }
       assertThat(cluster.failures()).isEmpty();
     }

@@ -12,6 +12,7 @@ import io.ottla.broker.boot.TestCertificate;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.StateTopic;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.group.GroupCalls;
 import io.ottla.broker.group.GroupMemoryMetrics;
 import io.ottla.broker.group.GroupMetrics;
 import io.ottla.broker.group.core.GroupMemory;
@@ -112,7 +113,8 @@ final class OwnMetrics {
     new SchemaMetrics(registry, _ -> true);
     new TailMetrics(registry, new TailLimits(1));
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
-    new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
+    new GroupMetrics(registry, unasked(BrokerView.class), unasked(GroupCalls.class), () -> 0,
+        unasked(RecordGateway.class)).close();
     bindQueues(registry);
     new CleanerMetrics(registry, () -> CleanerStats.NONE);
     new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);

@@ -1,13 +1,13 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.group.GroupCoordinators;
-import io.ottla.broker.group.GroupMemoryMetrics;
-import io.ottla.broker.group.GroupMetrics;
+import io.ottla.broker.coordinator.CoordinatorEndpoint;
+import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
+import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.metrics.CleanerMetrics;
 import io.ottla.broker.metrics.HeapMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
@@ -28,7 +28,7 @@ import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
-import java.util.Optional;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -88,8 +88,14 @@ public class BrokerWiring {
   BrokerNode brokerNode(NodeConfig config, InternalServer server, MonotonicClock clock, RandomSource random,
       FatalExit fatalExit, NodeFaults faults, HeapLedger heap, MemoryBudget memory, StreamLoop peers,
       PartitionMetrics metrics, ControllerResilience resilience) {
-    return new BrokerNode(config, server, clock, faults::wallMs, random, fatalExit, faults,
-        heap, memory, peers, metrics, resilience);
+    return new BrokerNode(
+        new NodeResources(config, server, clock, faults::wallMs, random, faults, heap, memory, peers, metrics),
+        fatalExit, resilience);
+  }
+
+  @Bean
+  HealthSource healthSource(BrokerNode node) {
+    return node.health();
   }
 
   @Bean
@@ -117,29 +123,16 @@ public class BrokerWiring {
     return new StreamLoop(faults, server.credentials());
   }
 
-  @Bean(initMethod = "start")
-  GroupMetrics groupMetrics(MeterRegistry registry, BrokerView view, BrokerNode node, ClusterRecordGateway records) {
-    return new GroupMetrics(registry, view,
-        () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::forMonitoring).orElse(null), records);
-  }
-
   @Bean
   CleanerMetrics cleanerMetrics(MeterRegistry registry, BrokerNode node) {
     return new CleanerMetrics(registry, node::cleanerStats);
   }
 
   @Bean
-  GroupMemoryMetrics groupMemoryMetrics(MeterRegistry registry, BrokerNode node) {
-    GroupMemoryMetrics metrics = new GroupMemoryMetrics(node.groupMemory(),
-        () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::unloadedPartitions).orElse(0));
-    metrics.bindTo(registry);
-    return metrics;
-  }
-
-  @Bean
   BrokerLifecycle brokerLifecycle(BrokerNode node, FilterRegistrationBean<ApiFilter> clients,
-      ClusterRecordGateway records) {
-    return new BrokerLifecycle(node, clients.getFilter(), records);
+      ClusterRecordGateway records, TransactionVerifier transactions,
+      CoordinatorEndpoint<ForwardReadRequest, ?> embedded) {
+    return new BrokerLifecycle(node, new BrokerNode.Ports(transactions, embedded), clients.getFilter(), records);
   }
 
   /**
@@ -148,20 +141,22 @@ public class BrokerWiring {
    */
   static final class BrokerLifecycle implements SmartLifecycle {
     private final BrokerNode node;
+    private final BrokerNode.Ports ports;
     private final ApiFilter clients;
     private final ClusterRecordGateway records;
     private volatile boolean running;
 
-    BrokerLifecycle(BrokerNode node, ApiFilter clients, ClusterRecordGateway records) {
+    BrokerLifecycle(BrokerNode node, BrokerNode.Ports ports, ApiFilter clients, ClusterRecordGateway records) {
       this.records = records;
       this.node = node;
+      this.ports = ports;
       this.clients = clients;
     }
 
     @Override
     public void start() {
       running = true;
-      node.start();
+      node.start(ports);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorClient;
-import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
@@ -21,7 +20,6 @@ import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.queue.webhook.WebhookClient;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.random.RandomSource;
@@ -44,14 +42,13 @@ class QueueWiring {
   @Bean
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
       AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
-    HostedStateTopic topic = new HostedStateTopic(InternalTopic.QUEUES, view, node::leadership);
+    HostedStateTopic topic = node.stateTopic(InternalTopic.QUEUES);
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
         webhooks, new QueueRules(), new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
         Scheduler.THREADS, new LongAdder(), new AtomicInteger()), topic, Scheduler.THREADS,
         () -> node.now().monotonicMs());
-    node.addRoutes(QueueCallCodec.routes(coordinators,
-        new CoordinatorEndpoint.Context(view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)));
-    topic.drive(coordinators.runtime());
+    node.addCoordinators(topic, coordinators.runtime(), _ -> {});
+    node.addRoutes(QueueCallCodec.routes(coordinators, node.endpointContext()));
     return coordinators;
   }
 

@@ -3,7 +3,6 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorClient;
-import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.group.GroupCoordinators;
@@ -13,7 +12,6 @@ import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.produce.ProducerIdManager;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.ClusterTransactionGateway;
 import io.ottla.broker.transaction.LocalMarkers;
@@ -37,7 +35,6 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.springframework.beans.factory.ObjectProvider;
@@ -51,22 +48,20 @@ class TransactionWiring {
 
   @Bean
   TransactionCoordinators transactionCoordinators(NodeConfig config, BrokerNode node, BrokerView view, StreamLoop peers,
-      GroupGatewayFactory groups,
-      ObjectProvider<TransactionGateway> gateway, ProducerIdManager producerIds, MemoryBudget budget,
-      MonotonicClock clock) {
+      GroupGatewayFactory groups, ObjectProvider<TransactionGateway> gateway, ProducerIdManager producerIds,
+      MemoryBudget budget, MonotonicClock clock) {
     MarkerCalls local = new LocalMarkers(node::partition, id -> CompletableFuture
         .supplyAsync(() -> gateway.getObject().call(new TransactionCall.Describe(id, true)), THREADS));
     MarkerWriter markers =
         new MarkerWriter(view, local,
             at -> MarkerCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)),
             groups.forBroker()::begin, clock);
-    HostedStateTopic topic = new HostedStateTopic(InternalTopic.TRANSACTIONS, view, node::leadership);
+    HostedStateTopic topic = node.stateTopic(InternalTopic.TRANSACTIONS);
     TransactionCoordinators coordinators = new TransactionCoordinators(topic,
         new TransactionServices(view, markers, producerIds, memory(node.heap(), config.idempotency()),
             config.transactionMaxTimeoutMs(), node::now, Scheduler.THREADS));
-    topic.drive(coordinators.runtime());
-    node.addRoutes(TransactionCallCodec.routes(coordinators, local,
-        new CoordinatorEndpoint.Context(view, new ForwardedAuthorizer(node.aclEnforcer(), view), budget)));
+    node.addCoordinators(topic, coordinators.runtime(), _ -> {});
+    node.addRoutes(TransactionCallCodec.routes(coordinators, local, node.endpointContext()));
     return coordinators;
   }
 
@@ -76,23 +71,17 @@ class TransactionWiring {
   }
 
   @Bean
-  TransactionGateway transactionGateway(BrokerNode node, BrokerView view, TransactionCoordinators local,
-      StreamLoop peers,
+  TransactionGateway transactionGateway(BrokerView view, TransactionCoordinators local, StreamLoop peers,
       AdminGatewayFactory admin, MemoryBudget budget, MonotonicClock clock) {
-    TransactionGateway gateway = new ClusterTransactionGateway(view, local,
+    return new ClusterTransactionGateway(view, local,
         at -> TransactionCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)),
-        admin.admin(List.of()), clock,
-        THREADS);
-    node.verifyTransactionsWith(gateway);
-    return gateway;
+        admin.admin(List.of()), clock, THREADS);
   }
 
   @Bean(initMethod = "start")
-  PendingOffsetResolver pendingOffsetResolver(BrokerNode node, BrokerView view, TransactionGateway transactions,
-      GroupGatewayFactory groups) {
-    return new PendingOffsetResolver(
-        () -> Optional.ofNullable(node.groups()).map(GroupCoordinators::overdueTransactions).orElse(List.of()),
-        view, transactions, groups.forBroker());
+  PendingOffsetResolver pendingOffsetResolver(GroupCoordinators coordinators, BrokerView view,
+      TransactionGateway transactions, GroupGatewayFactory groups) {
+    return new PendingOffsetResolver(coordinators::overdueTransactions, view, transactions, groups.forBroker());
   }
 
   @Bean

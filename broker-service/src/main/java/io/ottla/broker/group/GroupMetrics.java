@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
@@ -20,9 +21,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,24 +40,27 @@ public final class GroupMetrics implements AutoCloseable {
   private static final long CALL_MS = 5_000;
 
   private final BrokerView view;
-  private final Supplier<@Nullable GroupCalls> groups;
+  private final GroupCalls groups;
+  private final LongSupplier rebalances;
   private final RecordGateway records;
   private final MultiGauge lags;
   private final MultiGauge members;
   private final Thread thread = Thread.ofVirtual().name("ottla-group-metrics").unstarted(this::run);
 
-  /**
-   * @param groups supplies this broker's group coordinators, or null while the broker is starting
-   */
-  public GroupMetrics(MeterRegistry registry, BrokerView view, Supplier<@Nullable GroupCalls> groups,
-      RecordGateway records) {
+  /** @param rebalances is read on each scrape */
+  public GroupMetrics(MeterRegistry registry, BrokerView view, GroupCalls groups,
+      LongSupplier rebalances, RecordGateway records) {
     this.view = view;
     this.groups = groups;
+    this.rebalances = rebalances;
     this.records = records;
     this.lags = MultiGauge.builder("ottla.group.lag.records")
         .description("Consumer lag of a group in records, reported by its coordinator").register(registry);
     this.members = MultiGauge.builder("ottla.group.members")
         .description("Active members of a group, reported by its coordinator").register(registry);
+    FunctionCounter.builder("ottla.group.rebalances", this, metrics -> metrics.rebalances.getAsLong())
+        .description("Member joins, leaves and assignment changes in the groups that this broker coordinates")
+        .register(registry);
     publish(List.of(), List.of());
   }
 
@@ -87,17 +90,16 @@ public final class GroupMetrics implements AutoCloseable {
 
   /** Refreshes the values once. A value that cannot be determined is omitted until the next refresh. */
   void refresh() {
-    GroupCalls coordinators = groups.get();
     List<Measurement> present = new ArrayList<>();
     List<Measurement> behind = new ArrayList<>();
     Map<String, Map<Integer, PartitionOffsets>> ranges = new HashMap<>();
-    for (String group : coordinators == null ? List.<String>of() : coordinated(coordinators)) {
+    for (String group : coordinated()) {
       try {
         present.add(
-            new Measurement(Tags.of("group", group), query(coordinators, new GroupCall.DescribeGroup(group)).members()
+            new Measurement(Tags.of("group", group), query(new GroupCall.DescribeGroup(group)).members()
                 .stream().filter(member -> !member.fenced()).count()));
         SortedMap<String, Long> lags = new TreeMap<>();
-        for (OffsetCommit one : query(coordinators, new GroupCall.Committed(group, true))) {
+        for (OffsetCommit one : query(new GroupCall.Committed(group, true))) {
           String topic = one.partition().topic();
           PartitionOffsets range = ranges.computeIfAbsent(topic, this::ranges).get(one.partition().partition());
           if (range != null) {
@@ -128,23 +130,23 @@ public final class GroupMetrics implements AutoCloseable {
   }
 
   /** Returns the sorted names of the groups that this broker coordinates. */
-  private List<String> coordinated(GroupCalls coordinators) {
+  private List<String> coordinated() {
     List<PartitionState> partitions = view.image().offsetsTopic().map(TopicImage::partitions).orElse(List.of());
     List<Integer> led = IntStream.range(0, partitions.size())
         .filter(one -> partitions.get(one).leader() == view.brokerId()).boxed().toList();
     try {
       return led.isEmpty()
           ? List.of()
-          : query(coordinators, new GroupCall.ListGroups(led)).stream().map(Summary::group).sorted().toList();
+          : query(new GroupCall.ListGroups(led)).stream().map(Summary::group).sorted().toList();
     } catch (OttlaException e) {
       LOG.debug("event=groups_unknown reason=\"{}\"", e.getMessage());
       return List.of();
     }
   }
 
-  private static <A> A query(GroupCalls coordinators, GroupCall<A> call) {
+  private <A> A query(GroupCall<A> call) {
     try {
-      return coordinators.call(call, CALL_MS).join();
+      return groups.call(call, CALL_MS).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof OttlaException rejection ? rejection : e;
     }

@@ -5,10 +5,9 @@ package io.ottla.broker.lifecycle;
  *
  * @param waitingReads the number of reads and polls that wait for new records in partitions that this broker leads
  * @param waitingWrites the number of batches that wait for acknowledgement in those partitions
- * @param rebalances the number of joins, leaves and assignment changes in the groups that this broker coordinates
  * @param clockAheadMs how far the wall clock is ahead of the majority of brokers; 0 if no difference is measurable
  */
-public record BrokerActivity(int waitingReads, int waitingWrites, long rebalances, long clockAheadMs) {
+public record BrokerActivity(int waitingReads, int waitingWrites, long clockAheadMs) {
   /** The value before the broker has started its replicas. */
-  public static final BrokerActivity NONE = new BrokerActivity(0, 0, 0, 0);
+  public static final BrokerActivity NONE = new BrokerActivity(0, 0, 0);
 }

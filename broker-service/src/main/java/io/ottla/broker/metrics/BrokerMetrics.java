@@ -57,9 +57,6 @@ public final class BrokerMetrics {
     status("ottla.broker.fenced", "1 if this broker is fenced", now -> now.fenced() ? 1 : 0);
     delayed("fetch", BrokerActivity::waitingReads);
     delayed("produce", BrokerActivity::waitingWrites);
-    FunctionCounter.builder("ottla.group.rebalances", source, from -> from.activity().rebalances())
-        .description("Member joins, leaves and assignment changes in the groups that this broker coordinates")
-        .register(registry);
     gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no "
         + "difference is measurable",
         from -> from.activity().clockAheadMs() / 1_000.0);

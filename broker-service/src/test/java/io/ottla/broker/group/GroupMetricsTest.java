@@ -44,12 +44,12 @@ class GroupMetricsTest {
   private final FakeGroups groups = new FakeGroups(image);
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final GroupMetrics metrics = new GroupMetrics(registry,
-      fake(BrokerView.class, (_, method, _) -> method.getName().equals("image") ? image : 1), () -> new GroupCalls() {
+      fake(BrokerView.class, (_, method, _) -> method.getName().equals("image") ? image : 1), new GroupCalls() {
         @Override
         public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
           return groups.begin(call);
         }
-      }, fake(RecordGateway.class, (_, _, _) -> Map.of(0, new PartitionOffsets(20, 100))));
+      }, () -> 7, fake(RecordGateway.class, (_, _, _) -> Map.of(0, new PartitionOffsets(20, 100))));
 
   private static <T> T fake(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
@@ -75,6 +75,11 @@ class GroupMetricsTest {
     groups.call(new GroupCall.DeleteGroup("billing"));
     metrics.refresh();
     assertThat(registry.scrape()).doesNotContain("billing");
+  }
+
+  @Test
+  void theRebalanceCounterIsCurrentWithoutARefresh() {
+    assertThat(registry.scrape()).contains("ottla_group_rebalances_total 7.0");
   }
 
   @Test
