@@ -3,6 +3,7 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.boot.BrokerNode;
+import io.ottla.broker.coordinator.ProducerIdManager;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.ClusterRecordGateway;
@@ -10,7 +11,6 @@ import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.ProduceCommand;
-import io.ottla.broker.records.produce.ProducerIdManager;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.routing.GatewayLimits;

@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.coordinator.ProducerIdManager;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.outbound.PeerPartitionService;
@@ -9,7 +10,6 @@ import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
-import io.ottla.broker.records.produce.ProducerIdManager;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaMetrics;

@@ -1,5 +1,7 @@
 package io.ottla.broker.records;
 
+import io.ottla.broker.coordinator.ProducerIdSource;
+import io.ottla.broker.coordinator.ProducerKind;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.OffsetSpec;
@@ -24,8 +26,6 @@ import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducePath;
 import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.ProduceRules;
-import io.ottla.broker.records.produce.ProducerIdSource;
-import io.ottla.broker.records.produce.ProducerKind;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.SchemaCheck;
 import io.ottla.broker.records.routing.GatewayLimits;

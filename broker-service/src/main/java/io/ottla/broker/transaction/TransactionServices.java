@@ -1,9 +1,9 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.coordinator.ProducerIdSource;
+import io.ottla.broker.coordinator.ProducerKind;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.records.produce.ProducerIdSource;
-import io.ottla.broker.records.produce.ProducerKind;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.core.TransactionMemory;
 import io.ottla.common.error.ErrorCode;

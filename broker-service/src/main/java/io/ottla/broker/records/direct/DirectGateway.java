@@ -1,5 +1,7 @@
 package io.ottla.broker.records.direct;
 
+import io.ottla.broker.coordinator.ProducerIdSource;
+import io.ottla.broker.coordinator.ProducerKind;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
@@ -9,8 +11,6 @@ import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.FetchWait;
 import io.ottla.broker.partition.OffsetQuery;
-import io.ottla.broker.records.produce.ProducerIdSource;
-import io.ottla.broker.records.produce.ProducerKind;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.schema.SchemaValidator;

@@ -1,5 +1,6 @@
 package io.ottla.broker.records.produce;
 
+import io.ottla.broker.coordinator.ProducerIdSource;
 import io.ottla.common.record.Sequence;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

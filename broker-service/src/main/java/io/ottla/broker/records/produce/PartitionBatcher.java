@@ -1,5 +1,6 @@
 package io.ottla.broker.records.produce;
 
+import io.ottla.broker.coordinator.ProducerIdSource;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.records.routing.LeaderRouter;

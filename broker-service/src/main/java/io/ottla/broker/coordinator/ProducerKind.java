@@ -1,4 +1,4 @@
-package io.ottla.broker.records.produce;
+package io.ottla.broker.coordinator;
 
 import java.util.OptionalLong;
 

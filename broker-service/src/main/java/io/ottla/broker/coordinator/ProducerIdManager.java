@@ -1,4 +1,4 @@
-package io.ottla.broker.records.produce;
+package io.ottla.broker.coordinator;
 
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.runtime.BrokerView;
