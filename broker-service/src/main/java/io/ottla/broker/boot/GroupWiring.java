@@ -65,7 +65,7 @@ public class GroupWiring {
       AdminGatewayFactory admin,
       MemoryBudget memory, MonotonicClock clock) {
     BrokerView view = node.view();
-    return (callers, connected) -> new ClusterGroupGateway(view, () -> local,
+    return (callers, connected) -> new ClusterGroupGateway(view, local,
         at -> GroupCallCodec.remote(
             new CoordinatorClient(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers), memory)),
         admin.admin(callers), clock, connected);

@@ -24,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Routes requests to the coordinators on an internal topic, and retries them during a failover. Thread-safe; methods
@@ -46,7 +45,7 @@ public final class CoordinatorRouter<C> {
 
   private final InternalTopic topic;
   private final BrokerView view;
-  private final Supplier<@Nullable C> local;
+  private final C local;
   private final Function<Endpoint, C> peers;
   private final Runnable topicCreation;
   private final MonotonicClock clock;
@@ -66,11 +65,11 @@ public final class CoordinatorRouter<C> {
   }
 
   /**
-   * @param local supplies the coordinators on this broker, or null while the broker starts
+   * @param local the coordinators on this broker
    * @param peers returns the coordinators of the broker at an INTERNAL endpoint
    * @param topicCreation requests the internal topic from the controller
    */
-  public CoordinatorRouter(InternalTopic topic, BrokerView view, Supplier<@Nullable C> local,
+  public CoordinatorRouter(InternalTopic topic, BrokerView view, C local,
       Function<Endpoint, C> peers, Runnable topicCreation, MonotonicClock clock) {
     this.topic = topic;
     this.view = view;
@@ -83,7 +82,7 @@ public final class CoordinatorRouter<C> {
   /** Creates a router for an internal topic that exists before its first request. */
   public CoordinatorRouter(InternalTopic topic, BrokerView view, C local, Function<Endpoint, C> peers,
       MonotonicClock clock) {
-    this(topic, view, () -> local, peers, () -> {}, clock);
+    this(topic, view, local, peers, () -> {}, clock);
   }
 
   public boolean hasTopic() {
@@ -161,7 +160,7 @@ public final class CoordinatorRouter<C> {
   }
 
   private <A> CompletableFuture<A> sendTo(int broker, MetadataImage image, Function<C, CompletableFuture<A>> request) {
-    C coordinator = broker == view.brokerId() ? local.get()
+    C coordinator = broker == view.brokerId() ? local
         : image.broker(broker).flatMap(found -> found.endpoint(Endpoint.INTERNAL)).map(peers).orElse(null);
     return coordinator != null ? request.apply(coordinator) : CompletableFuture.failedFuture(
         ErrorCode.LEADER_NOT_AVAILABLE.exception("No broker is available as the coordinator. Retry the request."));

@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Routes group requests to their coordinators, which are the leaders of the offsets topic. The first request creates
@@ -33,13 +31,12 @@ public final class ClusterGroupGateway implements GroupGateway {
   private final BooleanSupplier clientConnected;
 
   /**
-   * @param local supplies the coordinators on this broker, or null while the broker starts
+   * @param local the coordinators on this broker
    * @param peers returns the coordinators of the broker at an INTERNAL endpoint
    * @param clientConnected returns whether the client is still connected. A client that has disconnected may have sent
    *     a newer request, which an older request must not overwrite
    */
-  public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,
-      Function<Endpoint, GroupCalls> peers,
+  public ClusterGroupGateway(BrokerView view, GroupCalls local, Function<Endpoint, GroupCalls> peers,
       AdminGateway admin, MonotonicClock clock, BooleanSupplier clientConnected) {
     this.view = view;
     this.router = new CoordinatorRouter<>(InternalTopic.OFFSETS, view, local, peers,

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
  * One request's access to the group coordinators on this broker. Kafka clients look up a group's coordinator and
  * connect to it, so nothing is forwarded. The methods block, and only the request's own thread may call them.
  */
-public final class LocalCoordinators {
+final class LocalCoordinators {
   private final BrokerView view;
   private final CoordinatorRouter<GroupGateway> router;
   private final BooleanSupplier clientGone;
@@ -31,16 +31,16 @@ public final class LocalCoordinators {
   private OptionalLong loadDeadlineMs = OptionalLong.empty();
   private boolean creationRequested;
 
-  public LocalCoordinators(BrokerView view, GroupGateway groups, AdminGateway admin, BooleanSupplier clientGone) {
+  LocalCoordinators(BrokerView view, GroupGateway groups, AdminGateway admin, BooleanSupplier clientGone) {
     this.view = view;
-    this.router = new CoordinatorRouter<>(InternalTopic.OFFSETS, view, () -> groups, _ -> {
+    this.router = new CoordinatorRouter<>(InternalTopic.OFFSETS, view, groups, _ -> {
       throw new IllegalStateException("the request of a Kafka client must not be forwarded");
     }, () -> admin.administer(new CreateOffsetsTopicRequest()), clock);
     this.clientGone = clientGone;
   }
 
   /** Returns the broker that coordinates a group, if there is one. The first lookup creates the offsets topic. */
-  public Optional<BrokerRegistration> find(String group) {
+  Optional<BrokerRegistration> find(String group) {
     if (!creationRequested) {
       creationRequested = true;
       router.createTopic();
@@ -49,12 +49,12 @@ public final class LocalCoordinators {
   }
 
   /** Returns whether this broker's metadata contains the partition. */
-  public boolean exists(TopicPartition partition) {
+  boolean exists(TopicPartition partition) {
     return view.image().topic(partition.topic()).flatMap(topic -> topic.partition(partition.partition())).isPresent();
   }
 
   /** Checks that every broker can read the records that are stored for Kafka members. */
-  public void requireMetadataLevel() {
+  void requireMetadataLevel() {
     int level = view.image().level();
     if (level < MetadataLevel.KAFKA_PROTOCOL) {
       throw ErrorCode.UNSUPPORTED_LEVEL.exception("Kafka clients can join groups only at " + MetadataLevel.FEATURE + " "
@@ -68,17 +68,17 @@ public final class LocalCoordinators {
    *
    * @throws OttlaException NOT_COORDINATOR if this broker does not coordinate the group
    */
-  public <A> A call(GroupCall.Local<A> call) {
+  <A> A call(GroupCall.Local<A> call) {
     return call(call, () -> router.isLocal(call.group()));
   }
 
   /** Verifies a transaction and stages its offsets. It waits and fails like {@link #call(GroupCall.Local)}. */
-  public Map<TopicPartition, ErrorCode> stage(GroupCall.StageKafkaOffsets call) {
+  Map<TopicPartition, ErrorCode> stage(GroupCall.StageKafkaOffsets call) {
     return call(call, () -> router.isLocal(call.group()));
   }
 
   /** Returns the groups that this broker coordinates. */
-  public List<GroupDescription.Summary> list() {
+  List<GroupDescription.Summary> list() {
     List<Integer> led = router.localPartitions();
     return led.isEmpty() ? List.of() : call(new GroupCall.ListGroups(led), () -> true);
   }
@@ -92,7 +92,7 @@ public final class LocalCoordinators {
   }
 
   /** Fails if the client has disconnected. It may have sent a newer request, which this one must not overwrite. */
-  public void requireClient() {
+  void requireClient() {
     if (clientGone.getAsBoolean()) {
       throw ErrorCode.INDETERMINATE.exception("The client closed the connection before the response was sent.");
     }

@@ -59,7 +59,7 @@ public final class ClusterTransactionGateway implements TransactionGateway {
     this.admin = admin;
     this.executor = executor;
     this.router =
-        new CoordinatorRouter<>(InternalTopic.TRANSACTIONS, view, () -> local, peers, this::createTopic, clock);
+        new CoordinatorRouter<>(InternalTopic.TRANSACTIONS, view, local, peers, this::createTopic, clock);
   }
 
   @Override

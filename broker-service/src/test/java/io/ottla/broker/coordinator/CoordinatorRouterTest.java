@@ -22,7 +22,7 @@ class CoordinatorRouterTest {
   private Runnable topicCreation = () -> {
     throw new AssertionError("the topic exists");
   };
-  private final CoordinatorRouter<Integer> router = new CoordinatorRouter<>(TOPIC, cluster.view, () -> 1,
+  private final CoordinatorRouter<Integer> router = new CoordinatorRouter<>(TOPIC, cluster.view, 1,
       at -> at.port() - 9_000, () -> topicCreation.run(), () -> cluster.nowMs);
 
   private String call(RetryPolicy policy) {

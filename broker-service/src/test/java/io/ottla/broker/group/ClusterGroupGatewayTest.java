@@ -38,7 +38,7 @@ class ClusterGroupGatewayTest {
     }
   };
   private final GroupGateway gateway =
-      new ClusterGroupGateway(cluster.view, () -> coordinator, _ -> coordinator, new AdminGateway() {
+      new ClusterGroupGateway(cluster.view, coordinator, _ -> coordinator, new AdminGateway() {
         @Override
         public <R extends AdminResponse> R administer(AdminRequest<R> request) {
           throw new AssertionError("the topic exists");

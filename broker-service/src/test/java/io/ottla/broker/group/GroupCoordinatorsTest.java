@@ -52,7 +52,7 @@ class GroupCoordinatorsTest {
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
   private final AtomicLong nowMs = new AtomicLong(1);
   private final GroupCoordinators service = coordinators(_ -> leadership, (_, task) -> task.run());
-  private final GroupGateway gateway = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
+  private final GroupGateway gateway = new ClusterGroupGateway(new FixedView(1, 1, image), service, _ -> service,
       new NoAdministration(), MonotonicClock.system(), () -> true);
 
   private GroupCoordinators coordinators(IntFunction<Leadership> leaderships, Scheduler scheduler) {
@@ -107,7 +107,7 @@ class GroupCoordinatorsTest {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
     service.runtime().round();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
-    GroupGateway stalled = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
+    GroupGateway stalled = new ClusterGroupGateway(new FixedView(1, 1, image), service, _ -> service,
         new NoAdministration(), MonotonicClock.system(), () -> false);
     List<OffsetCommit> older = List.of(new OffsetCommit(COMMIT.partition(), new Position(0, -1), ""));
     for (GroupCall<?> late : List.<GroupCall<?>>of(new GroupCall.CommitForGroup("g", older),
@@ -129,7 +129,7 @@ class GroupCoordinatorsTest {
         return CompletableFuture.failedFuture(new OttlaException(answers.remove(), "no"));
       }
     };
-    GroupGateway unlucky = new ClusterGroupGateway(new FixedView(1, 1, image), () -> coordinators, _ -> coordinators,
+    GroupGateway unlucky = new ClusterGroupGateway(new FixedView(1, 1, image), coordinators, _ -> coordinators,
         new NoAdministration(), MonotonicClock.system(), () -> true);
     assertThatExceptionOfType(OttlaException.class)
         .isThrownBy(() -> unlucky.call(new GroupCall.CommitForGroup("g", List.of(COMMIT))))
@@ -202,7 +202,7 @@ class GroupCoordinatorsTest {
   @Test
   void allGroupsAreListedOrNone() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    GroupGateway impatient = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
+    GroupGateway impatient = new ClusterGroupGateway(new FixedView(1, 1, image), service, _ -> service,
         new NoAdministration(), clock(1_000), () -> true);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(impatient::groups)
         .matches(refusal -> refusal.code() == ErrorCode.LEADER_NOT_AVAILABLE);
@@ -214,7 +214,7 @@ class GroupCoordinatorsTest {
 
   @Test
   void lookingForGroupsMakesNoRoomForThem() {
-    GroupGateway empty = new ClusterGroupGateway(new FixedView(1, 1, MetadataImage.EMPTY), () -> service, _ -> service,
+    GroupGateway empty = new ClusterGroupGateway(new FixedView(1, 1, MetadataImage.EMPTY), service, _ -> service,
         new NoAdministration(), MonotonicClock.system(), () -> true);
     assertThat(empty.groups()).isEmpty();
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> empty.call(new GroupCall.DescribeGroup("g")))

@@ -59,7 +59,7 @@ class PendingOffsetResolverTest {
   private final GroupCoordinators service = new GroupCoordinators(new FakeOffsetsTopic(1, _ -> offsetsLog),
       (_, task) -> task.run(), this::now, (_, _, _) -> true, GroupMemory.unlimited(),
       _ -> CompletableFuture.completedFuture(serial.get()));
-  private final GroupGateway groups = new ClusterGroupGateway(view, () -> service, _ -> service, new NoAdministration(),
+  private final GroupGateway groups = new ClusterGroupGateway(view, service, _ -> service, new NoAdministration(),
       MonotonicClock.system(), () -> true);
   private final TransactionGateway transactions = new ClusterTransactionGateway(view, new Coordinator(),
       _ -> new Coordinator(), new NoAdministration(), () -> nowMs += unavailable || replaced ? 60_000 : 0,

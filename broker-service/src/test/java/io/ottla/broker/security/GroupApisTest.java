@@ -591,7 +591,7 @@ class GroupApisTest {
         new GroupCoordinators(new FakeOffsetsTopic(1, _ -> false, _ -> new FakeLeadership(1, List.of())),
             Scheduler.THREADS, () -> new Now(1, 1), (_, _, _) -> true, GroupMemory.unlimited(),
             _ -> CompletableFuture.completedFuture(1L));
-    groups = new ClusterGroupGateway(new FixedView(brokerId, 1, image), () -> idle, _ -> {
+    groups = new ClusterGroupGateway(new FixedView(brokerId, 1, image), idle, _ -> {
       throw new AssertionError("the request was forwarded");
     },
         returning(AdminGateway.class, ""), () -> 0, () -> true);
