@@ -76,7 +76,7 @@ public final class AuthorizedQueues {
     access.require(context, operation, ResourceType.GROUP, name);
   }
 
-  public List<Message> receive(Found found, ClusterQueueGateway.ReceiveCommand command, HeldMemory memory) {
+  public List<Message> receive(Found found, ReceiveCommand command, HeldMemory memory) {
     context.usage().admit(Quotas.CONSUME);
     if (command.timeoutMs() > 0) {
       context.usage().markLongLived();

@@ -42,9 +42,6 @@ public final class ClusterQueueGateway {
     this.random = random;
   }
 
-  /** @param leaseMs the length of the leases, or 0 for the queue's setting */
-  public record ReceiveCommand(int maxRecords, int maxBytes, int leaseMs, int timeoutMs) {}
-
   /** Returns a positive random number, for the holder of leases or the id of a request. */
   public static long newId(RandomSource random) {
     return (random.nextLong() >>> 2) + 1;

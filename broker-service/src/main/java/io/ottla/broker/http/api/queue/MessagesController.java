@@ -11,7 +11,7 @@ import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.queue.AuthorizedQueues;
-import io.ottla.broker.queue.ClusterQueueGateway;
+import io.ottla.broker.queue.ReceiveCommand;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueuePartition;
@@ -131,7 +131,7 @@ public final class MessagesController {
       HttpServletResponse response) throws IOException {
     AuthorizedQueues.Found found = queues.readable(QueueKind.QUEUE, queue);
     EmbeddedFormat format = Objects.requireNonNullElse(QueryParameters.format(request), EmbeddedFormat.AUTO);
-    ClusterQueueGateway.ReceiveCommand command = new ClusterQueueGateway.ReceiveCommand(
+    ReceiveCommand command = new ReceiveCommand(
         QueryParameters.number(request, "max_records", 1, 1, MAX_RECORDS),
         QueryParameters.number(request, "max_bytes", 1024 * 1024, 1, limits.maxBodyBytes()),
         QueryParameters.number(request, "lease_ms", 0, QueueSettings.MIN_LEASE_MS, QueueSettings.MAX_LEASE_MS),
