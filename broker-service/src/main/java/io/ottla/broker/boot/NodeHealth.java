@@ -42,8 +42,7 @@ final class NodeHealth implements HealthSource {
     ReplicaManager.Counts counts = manager == null ? ReplicaManager.Counts.NONE : manager.counts();
     SortedMap<String, Boolean> directories = manager == null ? new TreeMap<>() : manager.directories();
     int found = logs.found();
-    return new BrokerStatus(state.get(), session.brokerEpoch(), session.fenced(), session.leaseValid(),
-        found, found,
+    return new BrokerStatus(state.get(), session.brokerEpoch(), session.fenced(), session.leaseValid(), found, found,
         catalog.image().index(), catalog.commitIndex(), counts.replicas(), counts.neverInSync(),
         counts.catchingUp(), counts.leaders(), counts.offline(), directories);
   }

@@ -27,8 +27,7 @@ public final class AuthorizedTail {
 
   /** Admits the tail, or throws without holding anything. */
   AuthorizedTail(RecordGatewayFactory gateways, Access access, RequestContext context, TailLimits limits,
-      List<String> topics,
-      @Nullable String group) {
+      List<String> topics, @Nullable String group) {
     this.access = access;
     this.context = context;
     this.limits = limits;
