@@ -1,6 +1,9 @@
 package io.ottla.standalone;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -18,13 +21,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the package tables of ARCHITECTURE.md by reading them, so that the page and the code cannot diverge. */
 class PackageRulesTest {
-  private static final Pattern ROW = Pattern.compile("(?m)^\\| `((?:formats|common|controller|broker)[a-z.]*)`( "
-      + "\\(pure\\))? \\|");
+  private static final String BROKER = "io.ottla.broker.";
+  /** The first two cells of a row. Only the broker's tables have a third, and their second lists what may be used. */
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^\\| ((?:`[a-z.]+`(?:, )?)+)( \\(pure\\))? \\|([^|\\n]*)\\|(.*\\|)?$");
+  private static final Pattern NAME = Pattern.compile("[a-z.]+");
+  private static final List<String> FEATURES = List.of("records", "group", "transaction", "queue", "schema", "admin");
   private static final Pattern IMPURE_TYPE = Pattern.compile("java\\.lang\\.(Thread|ThreadLocal|Process\\w*|Runtime)"
       + "|java\\.util\\.(Timer|Random|SplittableRandom)|java\\.util\\.concurrent\\.(\\w*Executor\\w*|ThreadLocalRandom)"
       + "|java\\.io\\.(File|File(In|Out)putStream|RandomAccessFile)|java\\.nio\\.file\\.Files|java\\.time\\.Clock"
@@ -36,18 +46,39 @@ class PackageRulesTest {
       "Collections.shuffle");
   private static final JavaClasses CLASSES = new ClassFileImporter()
       .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.ottla");
-  /** Whether each documented package is pure, in the order of the page. */
-  private static final Map<String, Boolean> PACKAGES = documentedPackages();
+  /** The documented packages, in the order of the page. */
+  private static final Map<String, Row> PACKAGES = documentedPackages();
 
-  private static Map<String, Boolean> documentedPackages() {
-    Map<String, Boolean> packages = new LinkedHashMap<>();
+  /** @param mayUse the prefixes of the names of the broker's classes that the package may use */
+  private record Row(boolean pure, List<String> mayUse) {}
+
+  private static Map<String, Row> documentedPackages() {
+    Map<String, Row> packages = new LinkedHashMap<>();
     try {
       ROW.matcher(Files.readString(Path.of(System.getProperty("ottla.root"), "ARCHITECTURE.md"))).results()
-          .forEach(row -> packages.put("io.ottla." + row.group(1), row.group(2) != null));
+          .filter(row -> !row.group(1).startsWith("`cli.")).forEach(row -> {
+            boolean ofBroker = row.group(4) != null;
+            List<String> mayUse =
+                ofBroker ? names(row.group(3)).flatMap(PackageRulesTest::prefixes).toList() : List.of();
+            names(row.group(1)).forEach(
+                name -> packages.put((ofBroker ? BROKER : "io.ottla.") + name, new Row(row.group(2) != null, mayUse)));
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return packages;
+  }
+
+  private static Stream<String> names(String cell) {
+    return NAME.matcher(cell).results().map(MatchResult::group);
+  }
+
+  private static Stream<String> prefixes(String name) {
+    return switch (name) {
+      case "all" -> Stream.of(BROKER);
+      case "features" -> FEATURES.stream().flatMap(PackageRulesTest::prefixes);
+      default -> Stream.of(BROKER + name + ".");
+    };
   }
 
   /** Returns the most specific documented package that contains the class, or an empty string. */
@@ -58,7 +89,19 @@ class PackageRulesTest {
   }
 
   private static DescribedPredicate<JavaClass> pure() {
-    return DescribedPredicate.describe("are in a pure package", type -> PACKAGES.getOrDefault(rowOf(type), false));
+    return DescribedPredicate.describe("are in a pure package", type -> rulesOf(type).pure());
+  }
+
+  private static Row rulesOf(JavaClass type) {
+    return PACKAGES.getOrDefault(rowOf(type), new Row(false, List.of()));
+  }
+
+  /** Returns the uses of documented packages that a rule forbids. The rule gets the user and the used class. */
+  private static Stream<String> violations(BiPredicate<JavaClass, JavaClass> forbids) {
+    return CLASSES.stream().filter(type -> !rowOf(type).isEmpty())
+        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+        .filter(use -> forbids.test(use.getOriginClass(), use.getTargetClass().getBaseComponentType()))
+        .map(use -> use.getOriginClass().getName() + " -> " + use.getTargetClass().getName()).distinct();
   }
 
   @Test
@@ -80,12 +123,33 @@ class PackageRulesTest {
   }
 
   @Test
-  void aPackageDependsOnlyOnThePackagesAboveIt() {
+  void theBrokersPurePackagesUseOnlyTheLanguageAndAFewLibraries() {
+    DescribedPredicate<JavaClass> allowed = resideInAnyPackage("java.lang..", "java.util", "java.util.concurrent..",
+        "java.util.function", "java.util.stream", "java.util.zip", "java.io", "java.nio", "java.nio.channels",
+        "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "com.google.re2j",
+        "com.fasterxml.jackson.annotation", "io.ottla..");
+    // Clients' patterns need RE2/J. The filter parser has only constant patterns.
+    classes().that(pure()).and().resideInAPackage(BROKER + ".").and().doNotHaveSimpleName("FilterParser").should()
+        .onlyDependOnClassesThat(allowed).check(CLASSES);
+  }
+
+  @Test
+  void aSharedOrControllerPackageUsesOnlyThePackagesAboveIt() {
     List<String> order = List.copyOf(PACKAGES.keySet());
-    assertThat(CLASSES.stream().filter(type -> !rowOf(type).isEmpty())
-        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-        .filter(use -> order.indexOf(rowOf(use.getTargetClass())) > order.indexOf(rowOf(use.getOriginClass())))
-        .map(use -> use.getOriginClass().getName() + " -> " + use.getTargetClass().getName()).distinct()).isEmpty();
+    assertThat(violations((user, used) -> !user.getName().startsWith(BROKER)
+        && (used.getName().startsWith(BROKER) || order.indexOf(rowOf(used)) > order.indexOf(rowOf(user))))).isEmpty();
+  }
+
+  @Test
+  void aBrokerPackageUsesOnlyWhatItsRowNames() {
+    assertThat(violations((user, used) -> user.getName().startsWith(BROKER) && used.getName().startsWith(BROKER)
+        && !used.getName().startsWith(rowOf(user) + ".")
+        && rulesOf(user).mayUse().stream().noneMatch(used.getName()::startsWith))).isEmpty();
+  }
+
+  @Test
+  void theBrokersPackagesHaveNoCycles() {
+    slices().matching(BROKER + "(**)").should().beFreeOfCycles().check(CLASSES);
   }
 
   @Test
