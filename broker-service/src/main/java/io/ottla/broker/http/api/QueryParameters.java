@@ -23,6 +23,13 @@ public final class QueryParameters {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }
 
+  /** Returns the id after which a stream's client resumes, or null. In server-sent events, an empty id means none. */
+  public static @Nullable String lastEventId(HttpServletRequest request) {
+    String header = request.getHeader("Last-Event-ID");
+    String id = header == null || header.isEmpty() ? text(request, "last_event_id") : header;
+    return id == null || id.isEmpty() ? null : id;
+  }
+
   public static boolean flag(HttpServletRequest request, String name, boolean absent) {
     String text = text(request, name);
     if (text == null) {

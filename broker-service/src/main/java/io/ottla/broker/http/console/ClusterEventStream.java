@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.admin.monitor.ClusterEvent;
 import io.ottla.broker.admin.monitor.EventFeed;
 import io.ottla.broker.admin.monitor.PartitionSummary;
+import io.ottla.broker.http.api.EventWriter;
+import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.security.Authentication;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.tomcat.DetachedResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,23 +22,22 @@ import org.slf4j.LoggerFactory;
  * Writes an {@link EventFeed} as server-sent events, on one virtual thread. The thread polls the feed, so the metadata
  * thread does no work for a stream, and a slow client has no queue: it falls behind until it receives a reset.
  */
-final class ClusterEventStream {
+final class ClusterEventStream extends EventWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterEventStream.class);
   private static final long POLL_MS = 100;
 
   private final EventFeed feed;
   private final Authentication authentication;
-  private final DetachedResponse body;
   private final ObjectMapper json;
   private final Function<OttlaException, String> errors;
   private final MonotonicClock clock;
 
   /** @param errors formats an error body */
-  ClusterEventStream(EventFeed feed, Authentication authentication, DetachedResponse body, ObjectMapper json,
+  ClusterEventStream(EventFeed feed, Authentication authentication, StreamedResponse response, ObjectMapper json,
       Function<OttlaException, String> errors, MonotonicClock clock) {
+    super(response);
     this.feed = feed;
     this.authentication = authentication;
-    this.body = body;
     this.json = json;
     this.errors = errors;
     this.clock = clock;
@@ -49,9 +49,9 @@ final class ClusterEventStream {
       try {
         stream(keepAliveMs, mustEnd);
       } catch (OttlaException e) {
-        write("event: failure\ndata: " + errors.apply(e) + "\n\n");
+        writeEvent("failure", null, errors.apply(e));
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       LOG.debug("event=event_stream_closed reason=\"{}\"", e.getMessage());
     } catch (RuntimeException e) {
       LOG.error("event=event_stream_failed", e);
@@ -62,15 +62,15 @@ final class ClusterEventStream {
     write("retry: 1000\nid: " + feed.index() + "\n\n");
     long flushedBytes = 0;
     long flushedMs = clock.millis();
-    while (!body.isClientGone() && !mustEnd.getAsBoolean()) {
+    while (!isClientGone() && !mustEnd.getAsBoolean()) {
       authentication.revalidate();
       feed.poll(this::send);
       if (clock.millis() - flushedMs >= keepAliveMs) {
-        write(":\n\n");
+        keepAlive();
       }
-      if (body.bytesWritten() > flushedBytes) {
-        body.flush();
-        flushedBytes = body.bytesWritten();
+      if (bytesWritten() > flushedBytes) {
+        flush();
+        flushedBytes = bytesWritten();
         flushedMs = clock.millis();
       }
       Futures.sleep(POLL_MS);
@@ -85,17 +85,14 @@ final class ClusterEventStream {
       case ClusterEvent.QuorumChanged _ -> "quorum";
       case ClusterEvent.Reset _ -> "reset";
     };
-    write("event: " + name + (id == null ? "" : "\nid: " + id) + "\ndata: " + json.writeValueAsString(event) + "\n\n");
-  }
-
-  private void write(String text) throws IOException {
-    body.write(text.getBytes(StandardCharsets.UTF_8));
+    writeEvent(name, id == null ? null : id.toString(), json.writeValueAsString(event));
   }
 
   /** Closes the connection. Never throws, because an uncaught exception would stop the node. */
-  void close() {
+  @Override
+  public void close() {
     try {
-      body.close();
+      super.close();
     } catch (RuntimeException e) {
       LOG.error("event=event_stream_failed", e);
     }

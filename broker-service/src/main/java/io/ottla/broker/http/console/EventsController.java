@@ -6,13 +6,12 @@ import io.ottla.broker.admin.monitor.ChangeLog;
 import io.ottla.broker.admin.monitor.EventFeed;
 import io.ottla.broker.admin.monitor.QuorumMonitor;
 import io.ottla.broker.admission.TailLimits;
-import io.ottla.broker.admission.UserLimits.Connection;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
-import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
@@ -21,7 +20,6 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.tomcat.DetachedResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,7 +30,6 @@ import org.springframework.web.bind.annotation.RestController;
 /** Opens streams of cluster events, which count against the limits of live tails. */
 @RestController
 public final class EventsController {
-  private static final int WRITE_TIMEOUT_MS = 60_000;
   /** The heap of a stream's thread and objects. The listener accounts for the socket. */
   private static final int STREAM_BYTES = 8 * 1024;
 
@@ -45,23 +42,6 @@ public final class EventsController {
   private final ObjectMapper json;
   private final MonotonicClock clock;
   private final long maxAgeMs;
-
-  private record Transport(Connection connection, DetachedResponse body) implements ClientTransport {
-    @Override
-    public boolean isClientGone() {
-      return body.isClientGone();
-    }
-
-    @Override
-    public long requestBytes() {
-      return 0;
-    }
-
-    @Override
-    public long responseBytes() {
-      return body.bytesWritten();
-    }
-  }
 
   EventsController(AdminFacade adminFacade, RecordFacade recordFacade, TailLimits limits, MemoryBudget budget,
       ChangeLog changes,
@@ -80,8 +60,8 @@ public final class EventsController {
   @GetMapping(TailType.CLUSTER_EVENTS)
   void events(RequestContext opening, HttpServletRequest request, HttpServletResponse response) throws IOException {
     int keepAliveMs = QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000);
-    DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
-    RequestContext context = opening.detached(new Transport(opening.transport().connection(), body));
+    StreamedResponse body = new StreamedResponse(opening, TailType.EVENT_STREAM, request);
+    RequestContext context = opening.detached(body);
     RecordGateway records = recordFacade.forClient(context);
     if (records.pollsEnded()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("This broker is stopping. Open the stream on another broker.");
@@ -99,10 +79,7 @@ public final class EventsController {
     boolean started = false;
     try {
       memory.hold(STREAM_BYTES);
-      response.setContentType(TailType.SSE);
-      response.setHeader("X-Accel-Buffering", "no");
-      if (request.getMethod().equals("HEAD")) {
-        response.flushBuffer();
+      if (!body.prepare(request, response)) {
         return;
       }
       NodeThreads.startVirtual("ottla-events", () -> {
@@ -111,7 +88,7 @@ public final class EventsController {
         stream.close();
       });
       started = true;
-      body.detach(request, response); // if this fails, the stream's thread finds the connection closed
+      body.detach(request, response);
     } finally {
       if (!started) {
         release.run();
@@ -120,9 +97,8 @@ public final class EventsController {
   }
 
   private static @Nullable Long lastEventId(HttpServletRequest request) {
-    String header = request.getHeader("Last-Event-ID");
-    String id = header == null || header.isEmpty() ? QueryParameters.text(request, "last_event_id") : header;
-    if (id == null || id.isEmpty()) {
+    String id = QueryParameters.lastEventId(request);
+    if (id == null) {
       return null;
     }
     if (!id.matches("\\d{1,18}")) {

@@ -1,11 +1,11 @@
 package io.ottla.broker.http.console;
 
 import io.ottla.broker.admission.ThrottledException;
-import io.ottla.broker.admission.UserLimits.Connection;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.search.SearchScan;
@@ -14,18 +14,15 @@ import io.ottla.broker.records.tail.AuthorizedTail;
 import io.ottla.broker.records.tail.TailFacade;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
-import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.tomcat.DetachedResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -37,7 +34,6 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public final class SearchController {
   private static final int MAX_SEARCHES = 4;
-  private static final int WRITE_TIMEOUT_MS = 60_000;
   private static final long RETRY_MS = 1_000;
   /** With the filter and the headers, a cursor must fit into the 16 KB of a request's head. */
   private static final int MAX_CURSOR_LENGTH = 12_000;
@@ -45,25 +41,6 @@ public final class SearchController {
   private final Semaphore permits = new Semaphore(MAX_SEARCHES);
   private final TailFacade tailFacade;
   private final Tails tails;
-
-  /** Reports the scanned bytes as part of the response, so that the quota also limits a search without hits. */
-  private record Transport(Connection connection, DetachedResponse body,
-      AtomicLong scannedBytes) implements ClientTransport {
-    @Override
-    public boolean isClientGone() {
-      return body.isClientGone();
-    }
-
-    @Override
-    public long requestBytes() {
-      return 0;
-    }
-
-    @Override
-    public long responseBytes() {
-      return body.bytesWritten() + scannedBytes.get();
-    }
-  }
 
   SearchController(TailFacade tailFacade, Tails tails) {
     this.tailFacade = tailFacade;
@@ -79,10 +56,8 @@ public final class SearchController {
     int maxHits = QueryParameters.number(request, "max_hits", 100, 1, 10_000);
     int timeoutMs = QueryParameters.number(request, "timeout", 30_000, 0, 60_000);
 
-    DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
-    AtomicLong scannedBytes = new AtomicLong();
-    AuthorizedTail access = tailFacade.forClient(context,
-        new Transport(context.transport().connection(), body, scannedBytes), List.of(topic), null);
+    StreamedResponse body = new StreamedResponse(context, type, request);
+    AuthorizedTail access = tailFacade.forClient(context, body, List.of(topic), null);
     Runnable release = access::close;
     try {
       TailSession session = tails.session(List.of(topic), TopicSearch.OPTIONS, access);
@@ -94,24 +69,22 @@ public final class SearchController {
         permits.release();
         session.release();
       };
-      TopicSearch search = new TopicSearch(session, scan, timeoutMs, scannedBytes::addAndGet);
+      // The scanned bytes count as part of the response, so that the quota also limits a search without hits.
+      TopicSearch search = new TopicSearch(session, scan, timeoutMs, body::addExtraBytes);
       search.locateStart();
       if (scan.cursor().text().length() > MAX_CURSOR_LENGTH) {
         throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
             "This topic has too many partitions for one search. Select some of them with the query parameter "
                 + "'partition'.");
       }
-      response.setContentType(type.mediaType());
       response.setHeader("Topic-Id", image.id().toString());
-      response.setHeader("X-Accel-Buffering", "no");
-      if (request.getMethod().equals("HEAD")) {
-        response.flushBuffer();
+      if (!body.prepare(request, response)) {
         return;
       }
-      search.start(new SearchWriter(body, type, topic, format, scan, ErrorResponseWriter.detached(request)),
+      search.start(new SearchWriter(body, topic, format, scan, ErrorResponseWriter.detached(request)),
           permits::release);
       release = () -> {};
-      body.detach(request, response); // if this fails, the search's thread finds the connection closed
+      body.detach(request, response);
     } finally {
       release.run();
     }

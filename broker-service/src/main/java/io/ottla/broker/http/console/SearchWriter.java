@@ -1,18 +1,15 @@
 package io.ottla.broker.http.console;
 
 import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.EventWriter;
 import io.ottla.broker.http.api.JsonBytes;
-import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.records.read.PartitionJson;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.search.SearchOutput;
 import io.ottla.broker.records.search.SearchScan;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.tomcat.DetachedResponse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,22 +17,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Writes a search's events as server-sent events or as NDJSON. Not thread-safe. */
-final class SearchWriter implements SearchOutput {
-  private static final int MAX_BUFFER_BYTES = 16 * 1024;
+final class SearchWriter extends EventWriter implements SearchOutput {
   private static final int FRAME_BYTES = 32;
 
-  private final DetachedResponse body;
-  private final boolean sse;
   private final String topic;
   private final EmbeddedFormat format;
   private final SearchScan scan;
   private final Function<OttlaException, String> errors;
 
   /** @param errors formats an error body */
-  SearchWriter(DetachedResponse body, TailType type, String topic, EmbeddedFormat format, SearchScan scan,
+  SearchWriter(StreamedResponse response, String topic, EmbeddedFormat format, SearchScan scan,
       Function<OttlaException, String> errors) {
-    this.body = body;
-    this.sse = type == TailType.EVENT_STREAM;
+    super(response);
     this.topic = topic;
     this.format = format;
     this.scan = scan;
@@ -58,25 +51,21 @@ final class SearchWriter implements SearchOutput {
               + " cannot represent it. Continue at the cursor with format=auto.",
           Map.of("topic", topic, "partition", hit.partition(), "offset", offset));
     }
-    JsonBytes out = new JsonBytes((int) Math.min(MAX_BUFFER_BYTES, json.length() + FRAME_BYTES), body);
+    JsonBytes out = buffer(json.length() + FRAME_BYTES);
     out.raw(JsonBytes.ascii(sse ? "event: hit\ndata: " : ""));
     json.writeOpenLine(out, 0);
     out.raw(JsonBytes.ascii(sse ? "}\n\n" : ",\"event\":\"hit\"}\n"));
-    try {
-      out.writeTo(body);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    write(out);
   }
 
   @Override
   public void progress() {
-    event("progress", "{" + counts() + ",\"cursor\":\"" + scan.cursor().text() + "\"}");
+    writeEvent("progress", null, "{" + counts() + ",\"cursor\":\"" + scan.cursor().text() + "\"}");
   }
 
   @Override
   public void done(List<Integer> unavailable) {
-    event("done", "{" + counts() + ",\"complete\":" + scan.isComplete() + ",\"unavailable\":"
+    writeEvent("done", null, "{" + counts() + ",\"complete\":" + scan.isComplete() + ",\"unavailable\":"
         + unavailable.stream().map(String::valueOf).collect(Collectors.joining(",", "[", "]")) + ",\"cursor\":\""
         + scan.cursor().text() + "\"}");
   }
@@ -89,7 +78,7 @@ final class SearchWriter implements SearchOutput {
   public void failure(OttlaException failure) {
     Map<String, Object> details = new TreeMap<>(failure.details());
     details.put("cursor", scan.cursor().text());
-    event("failure", errors.apply(new OttlaException(failure.code(), failure.getMessage(), details)));
+    writeEvent("failure", null, errors.apply(new OttlaException(failure.code(), failure.getMessage(), details)));
   }
 
   @Override
@@ -100,50 +89,7 @@ final class SearchWriter implements SearchOutput {
   }
 
   @Override
-  public void keepAlive() {
-    write(sse ? ":\n\n" : "\n");
-  }
-
-  /** @param data a JSON object on one line, with at least one member */
-  private void event(String name, String data) {
-    write(sse ? "event: " + name + "\ndata: " + data + "\n\n"
-        : "{\"event\":\"" + name + "\"," + data.substring(1) + "\n");
-  }
-
-  private void write(String text) {
-    try {
-      body.write(text.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public void flush() {
-    try {
-      body.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public long bytesWritten() {
-    return body.bytesWritten();
-  }
-
-  @Override
   public long recordsWritten() {
     return scan.hits();
-  }
-
-  @Override
-  public boolean isClientGone() {
-    return body.isClientGone();
-  }
-
-  @Override
-  public void close() {
-    body.close();
   }
 }

@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api.records.tail;
 
-import io.ottla.broker.admission.UserLimits.Connection;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.records.read.PaginationHeaders;
 import io.ottla.broker.http.api.records.read.RecordsController;
@@ -22,12 +22,10 @@ import io.ottla.broker.records.tail.TailOutput;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
 import io.ottla.broker.records.tail.TopicTail;
-import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.tomcat.DetachedResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -46,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  * then sends the headers and passes the connection to the tail's own thread.
  */
 public final class TailRequests implements TailOpener {
-  private static final int WRITE_TIMEOUT_MS = 60_000;
   private static final Pattern PARTITION_ID = Pattern.compile("(\\d{1,19})@([0-9a-fA-F-]{36})");
 
   private final RecordFacade recordFacade;
@@ -69,28 +66,11 @@ public final class TailRequests implements TailOpener {
    */
   record Prepared(@Nullable Function<List<ReadPosition>, String> ids, Consumer<TailOutput> start) {}
 
-  private record Transport(Connection connection, DetachedResponse body) implements ClientTransport {
-    @Override
-    public boolean isClientGone() {
-      return body.isClientGone();
-    }
-
-    @Override
-    public long requestBytes() {
-      return 0;
-    }
-
-    @Override
-    public long responseBytes() {
-      return body.bytesWritten();
-    }
-  }
-
   @Override
   public void partition(ReadCommand command, TailType type, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     TailParameters query = TailParameters.of(type, request);
-    String lastId = lastEventId(request);
+    String lastId = QueryParameters.lastEventId(request);
     TopicCursor resumed = lastId == null ? null : partitionId(lastId, command.partition());
     open(List.of(command.topic()), null, query, request, response, session -> {
       TopicImage topic = session.topics().getFirst();
@@ -116,7 +96,7 @@ public final class TailRequests implements TailOpener {
       throws IOException {
     long startMs = System.currentTimeMillis();
     TailParameters query = TailParameters.of(type, request);
-    String lastId = lastEventId(request);
+    String lastId = QueryParameters.lastEventId(request);
     TopicCursor resumed = lastId == null ? null : topicId(lastId);
     List<ReadPosition> given = resumed == null ? command.positions() : resumed.positions();
     int highest = given.stream().mapToInt(ReadPosition::partition).max().orElse(0);
@@ -166,23 +146,19 @@ public final class TailRequests implements TailOpener {
   void open(List<String> topics, @Nullable String group, TailParameters query, HttpServletRequest request,
       HttpServletResponse response, Function<TailSession, Prepared> prepare) throws IOException {
     RequestContext context = AuthenticationFilter.context(request);
-    DetachedResponse body = new DetachedResponse(request, WRITE_TIMEOUT_MS);
-    AuthorizedTail access = tailFacade.forClient(context, new Transport(context.transport().connection(), body), topics,
-        group);
+    StreamedResponse body = new StreamedResponse(context, query.type(), request);
+    AuthorizedTail access = tailFacade.forClient(context, body, topics, group);
     Runnable release = access::close;
     try {
       TailSession session = tails.session(topics, query.options(), access);
       release = session::release;
       Prepared tail = prepare.apply(session);
-      response.setContentType(query.type().mediaType());
-      response.setHeader("X-Accel-Buffering", "no");
-      if (request.getMethod().equals("HEAD")) {
-        response.flushBuffer();
+      if (!body.prepare(request, response)) {
         return;
       }
       tail.start().accept(new TailWriter(body, query, tail.ids(), ErrorResponseWriter.detached(request)));
       release = () -> {};
-      body.detach(request, response); // if this fails, the tail's thread finds the connection closed
+      body.detach(request, response);
     } finally {
       release.run();
     }
@@ -195,13 +171,6 @@ public final class TailRequests implements TailOpener {
           + ".");
     }
     return topic.id();
-  }
-
-  /** Returns the id after which the client resumes, or null. In server-sent events, an empty id means none. */
-  private static @Nullable String lastEventId(HttpServletRequest request) {
-    String header = request.getHeader("Last-Event-ID");
-    String id = header == null || header.isEmpty() ? QueryParameters.text(request, "last_event_id") : header;
-    return id == null || id.isEmpty() ? null : id;
   }
 
   private static TopicCursor partitionId(String text, int partition) {

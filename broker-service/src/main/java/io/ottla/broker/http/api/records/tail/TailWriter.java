@@ -1,18 +1,15 @@
 package io.ottla.broker.http.api.records.tail;
 
 import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.EventWriter;
 import io.ottla.broker.http.api.JsonBytes;
-import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.records.read.PartitionJson;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.tail.TailOutput;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.tomcat.DetachedResponse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a tail's events as server-sent events or as NDJSON. Not thread-safe. */
-final class TailWriter implements TailOutput {
-  private static final int MAX_BUFFER_BYTES = 16 * 1024;
+final class TailWriter extends EventWriter implements TailOutput {
   private static final int FRAME_BYTES = 128;
 
-  private final DetachedResponse body;
-  private final boolean sse;
   private final boolean hasEvents;
   private final EmbeddedFormat format;
   private final @Nullable Function<List<ReadPosition>, String> ids;
@@ -36,10 +30,9 @@ final class TailWriter implements TailOutput {
    * @param ids formats an event id; null for a group, whose events have no ids and whose gaps name their topic
    * @param errors formats an error body
    */
-  TailWriter(DetachedResponse body, TailParameters query, @Nullable Function<List<ReadPosition>, String> ids,
+  TailWriter(StreamedResponse response, TailParameters query, @Nullable Function<List<ReadPosition>, String> ids,
       Function<OttlaException, String> errors) {
-    this.body = body;
-    this.sse = query.type() == TailType.EVENT_STREAM;
+    super(response);
     this.hasEvents = sse || query.control();
     this.format = query.format();
     this.ids = ids;
@@ -85,7 +78,7 @@ final class TailWriter implements TailOutput {
   @Override
   public Records encode(String topic, PartitionRecords part) {
     PartitionJson json = new PartitionJson(topic, part, format);
-    int bufferBytes = (int) Math.min(MAX_BUFFER_BYTES, json.length() / Math.max(1, json.shown()) + FRAME_BYTES);
+    long eventBytes = json.length() / Math.max(1, json.shown()) + FRAME_BYTES;
     return new Records() {
       @Override
       public int encodable() {
@@ -103,7 +96,7 @@ final class TailWriter implements TailOutput {
 
       @Override
       public void send(int index, @Nullable List<ReadPosition> id) {
-        record(json, index, text(id), new JsonBytes(bufferBytes, body));
+        record(json, index, text(id), buffer(eventBytes));
       }
     };
   }
@@ -114,11 +107,7 @@ final class TailWriter implements TailOutput {
     }
     json.writeOpenLine(out, index);
     out.raw(JsonBytes.ascii(sse ? "}\n\n" : id == null ? "}\n" : ",\"id\":\"" + id + "\"}\n"));
-    try {
-      out.writeTo(body);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    write(out);
     recordsWritten++;
   }
 
@@ -144,19 +133,10 @@ final class TailWriter implements TailOutput {
     }
   }
 
-  @Override
-  public void keepAlive() {
-    write(sse ? ":\n\n" : "\n");
-  }
-
   /** @param data a JSON object on one line */
   private void event(String name, @Nullable List<ReadPosition> position, String data) {
-    String id = text(position);
-    if (sse) {
-      write("event: " + name + (id == null ? "" : "\nid: " + id) + "\ndata: " + data + "\n\n");
-    } else if (hasEvents) {
-      write("{\"event\":\"" + name + (id == null ? "\"" : "\",\"id\":\"" + id + "\"") + (data.equals("{}") ? "" : ",")
-          + data.substring(1) + "\n");
+    if (hasEvents) {
+      writeEvent(name, text(position), data);
     }
   }
 
@@ -168,40 +148,8 @@ final class TailWriter implements TailOutput {
     return new JsonBytes(0).string(text).toString();
   }
 
-  private void write(String text) {
-    try {
-      body.write(text.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public void flush() {
-    try {
-      body.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public long bytesWritten() {
-    return body.bytesWritten();
-  }
-
   @Override
   public long recordsWritten() {
     return recordsWritten;
-  }
-
-  @Override
-  public boolean isClientGone() {
-    return body.isClientGone();
-  }
-
-  @Override
-  public void close() {
-    body.close();
   }
 }
