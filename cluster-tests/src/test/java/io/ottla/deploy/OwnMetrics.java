@@ -114,7 +114,7 @@ final class OwnMetrics {
     new TailMetrics(registry, new TailLimits(1));
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), unasked(GroupCalls.class), () -> 0,
-        unasked(RecordGateway.class)).close();
+        unasked(RecordGateway.class));
     bindQueues(registry);
     new CleanerMetrics(registry, () -> CleanerStats.NONE);
     new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
@@ -138,8 +138,7 @@ final class OwnMetrics {
         unasked(AdminGateway.class), unasked(WebhookSender.class), new QueueRules(), new QueueMemory(1),
         MemoryBudget.unlimited(), () -> new Now(0, 0), unasked(RandomSource.class), Scheduler.THREADS, new LongAdder(),
         new AtomicInteger());
-    new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0))
-        .close();
+    new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0));
     var _ = QueueMetrics.attemptCounter(registry);
   }
 

@@ -17,6 +17,7 @@ import io.ottla.broker.group.MemberOwner;
 import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapShare;
+import io.ottla.broker.metrics.RefreshLoop;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.memory.MemoryBudget;
@@ -72,9 +73,10 @@ public class GroupWiring {
   }
 
   @Bean(initMethod = "start")
-  GroupMetrics groupMetrics(MeterRegistry registry, BrokerView view, GroupCoordinators coordinators,
+  RefreshLoop groupMetrics(MeterRegistry registry, BrokerView view, GroupCoordinators coordinators,
       ClusterRecordGateway records) {
-    return new GroupMetrics(registry, view, coordinators.forMonitoring(), coordinators::rebalances, records);
+    return new RefreshLoop("group",
+        new GroupMetrics(registry, view, coordinators.forMonitoring(), coordinators::rebalances, records)::refresh);
   }
 
   @Bean

@@ -7,6 +7,7 @@ import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.heap.HeapShare;
+import io.ottla.broker.metrics.RefreshLoop;
 import io.ottla.broker.queue.ClusterQueueGateway;
 import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.broker.queue.QueueCalls;
@@ -64,7 +65,7 @@ class QueueWiring {
   }
 
   @Bean(initMethod = "start")
-  QueueMetrics queueMetrics(MeterRegistry meters, QueueCoordinators coordinators) {
-    return new QueueMetrics(meters, coordinators);
+  RefreshLoop queueMetrics(MeterRegistry meters, QueueCoordinators coordinators) {
+    return new RefreshLoop("queue", new QueueMetrics(meters, coordinators)::refresh);
   }
 }

@@ -31,12 +31,11 @@ import org.slf4j.LoggerFactory;
  * requires end offsets from other brokers, so a background thread refreshes the values periodically and a scrape
  * returns the latest result.
  */
-public final class GroupMetrics implements AutoCloseable {
+public final class GroupMetrics {
   /** The maximum number of time series per metric. The rest, in name order, are summed into one extra series. */
   public static final int MAX_SERIES = 200;
   private static final String OTHER = "_other";
   private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
-  private static final long PERIOD_MS = 15_000;
   private static final long CALL_MS = 5_000;
 
   private final BrokerView view;
@@ -45,7 +44,6 @@ public final class GroupMetrics implements AutoCloseable {
   private final RecordGateway records;
   private final MultiGauge lags;
   private final MultiGauge members;
-  private final Thread thread = Thread.ofVirtual().name("ottla-group-metrics").unstarted(this::run);
 
   /** @param rebalances is read on each scrape */
   public GroupMetrics(MeterRegistry registry, BrokerView view, GroupCalls groups,
@@ -64,32 +62,8 @@ public final class GroupMetrics implements AutoCloseable {
     publish(List.of(), List.of());
   }
 
-  public void start() {
-    thread.start();
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(PERIOD_MS);
-        refreshQuietly();
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("event=group_metrics_ended");
-    }
-  }
-
-  /** Refreshes the values. A failure is only logged, because alerts depend on this thread staying alive. */
-  private void refreshQuietly() {
-    try {
-      refresh();
-    } catch (RuntimeException e) {
-      LOG.warn("event=group_metrics_failed", e);
-    }
-  }
-
   /** Refreshes the values once. A value that cannot be determined is omitted until the next refresh. */
-  void refresh() {
+  public void refresh() {
     List<Measurement> present = new ArrayList<>();
     List<Measurement> behind = new ArrayList<>();
     Map<String, Map<Integer, PartitionOffsets>> ranges = new HashMap<>();
@@ -157,10 +131,5 @@ public final class GroupMetrics implements AutoCloseable {
     return partitions == 0
         ? Map.of()
         : records.ranges(topic, IntStream.range(0, partitions).boxed().toList(), HeldMemory.unlimited());
-  }
-
-  @Override
-  public void close() {
-    thread.interrupt();
   }
 }

@@ -28,16 +28,14 @@ import org.slf4j.LoggerFactory;
  * Publishes the depth, the age and the dead letters of the queues and subscriptions that this broker coordinates. The
  * values require requests to other brokers, so a background thread refreshes them and a scrape returns the last result.
  */
-public final class QueueMetrics implements AutoCloseable {
+public final class QueueMetrics {
   private static final Logger LOG = LoggerFactory.getLogger(QueueMetrics.class);
-  private static final long PERIOD_MS = 15_000;
   /** The maximum number of time series per metric. The other queues, in name order, share one extra series. */
   private static final int MAX_SERIES = 200;
   private static final String OTHER = "_other";
 
   private final QueueCoordinators coordinators;
   private final List<Metric> metrics = new ArrayList<>();
-  private final Thread thread = Thread.ofVirtual().name("ottla-queue-metrics").unstarted(this::run);
 
   private record Sample(QueueDefinition queue, QueueCounts counts, long ageMs) {}
 
@@ -86,21 +84,6 @@ public final class QueueMetrics implements AutoCloseable {
         combine));
   }
 
-  public void start() {
-    thread.start();
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(PERIOD_MS);
-        refresh();
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("event=queue_metrics_ended");
-    }
-  }
-
   /** Refreshes the values once. A queue that cannot be measured is omitted until the next refresh. */
   public void refresh() {
     List<Sample> samples = new ArrayList<>();
@@ -126,10 +109,5 @@ public final class QueueMetrics implements AutoCloseable {
           samples.stream().skip(MAX_SERIES).mapToDouble(metric.value()).reduce(0, metric.combine())));
       metric.gauge().register(rows, true);
     }
-  }
-
-  @Override
-  public void close() {
-    thread.interrupt();
   }
 }
