@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The metrics of live tails. */
-public final class TailMetrics implements Tails.Observer {
+public final class TailMetrics {
   private final Map<Kind, AtomicInteger> open = new EnumMap<>(Kind.class);
   private final Map<Ending, Counter> ended = new EnumMap<>(Ending.class);
   private final Counter records;
@@ -42,19 +42,16 @@ public final class TailMetrics implements Tails.Observer {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
-  @Override
-  public void started(Kind kind) {
+  void started(Kind kind) {
     Objects.requireNonNull(open.get(kind)).incrementAndGet();
   }
 
-  @Override
-  public void sent(long recordCount, long byteCount) {
+  void sent(long recordCount, long byteCount) {
     records.increment((double) recordCount);
     bytes.increment((double) byteCount);
   }
 
-  @Override
-  public void ended(Kind kind, Ending ending) {
+  void ended(Kind kind, Ending ending) {
     Objects.requireNonNull(ended.get(ending)).increment();
     Objects.requireNonNull(open.get(kind)).decrementAndGet();
   }

@@ -118,7 +118,7 @@ public final class TailSession {
     output = client;
     lastWriteMs = nowMs();
     tails.add(this);
-    tails.observer().started(kind);
+    tails.metrics().started(kind);
     NodeThreads.startVirtual("ottla-tail", () -> {
       Ending ending = Ending.FAILURE;
       try {
@@ -132,7 +132,7 @@ public final class TailSession {
       guarded(cleanUp);
       guarded(this::report);
       guarded(this::release);
-      tails.observer().ended(kind, ending);
+      tails.metrics().ended(kind, ending);
       guarded(client::close);
     });
   }
@@ -257,7 +257,7 @@ public final class TailSession {
   }
 
   private void report() {
-    tails.observer().sent(output().recordsWritten() - reportedRecords, output().bytesWritten() - reportedBytes);
+    tails.metrics().sent(output().recordsWritten() - reportedRecords, output().bytesWritten() - reportedBytes);
     reportedRecords = output().recordsWritten();
     reportedBytes = output().bytesWritten();
   }

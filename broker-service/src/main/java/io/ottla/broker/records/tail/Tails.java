@@ -21,7 +21,7 @@ public final class Tails {
   private final MemoryBudget memory;
   private final MonotonicClock clock;
   private final long maxAgeMs;
-  private final Observer observer;
+  private final TailMetrics metrics;
   private final Set<TailSession> open = ConcurrentHashMap.newKeySet();
   private boolean sweeping;
 
@@ -44,21 +44,12 @@ public final class Tails {
     FAILURE
   }
 
-  /** Receives the counts for metrics. */
-  public interface Observer {
-    void started(Kind kind);
-
-    void sent(long records, long bytes);
-
-    void ended(Kind kind, Ending ending);
-  }
-
-  public Tails(BrokerView view, MemoryBudget memory, MonotonicClock clock, long maxAgeMs, Observer observer) {
+  public Tails(BrokerView view, MemoryBudget memory, MonotonicClock clock, long maxAgeMs, TailMetrics metrics) {
     this.view = view;
     this.memory = memory;
     this.clock = clock;
     this.maxAgeMs = maxAgeMs;
-    this.observer = observer;
+    this.metrics = metrics;
   }
 
   /**
@@ -78,8 +69,8 @@ public final class Tails {
     return clock;
   }
 
-  Observer observer() {
-    return observer;
+  TailMetrics metrics() {
+    return metrics;
   }
 
   synchronized void add(TailSession session) {
