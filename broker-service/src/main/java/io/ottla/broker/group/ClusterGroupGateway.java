@@ -4,6 +4,7 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.RetryPolicy;
 import io.ottla.broker.group.core.GroupDescription;
+import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -112,6 +113,9 @@ public final class ClusterGroupGateway implements GroupGateway {
       case GroupCall.BeginPoll _,GroupCall.StartAt _,GroupCall.Deliver _,GroupCall.Confirm _ ->
           error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.ILLEGAL_GROUP_STATE
               || error == ErrorCode.CONCURRENT_POLL;
+      // The subscription has ended with its consumer, which the client creates again. Unsubscribing can also commit.
+      case GroupCall.Subscribe(var _, var _, var subscription) ->
+          error == ErrorCode.UNKNOWN_MEMBER_ID && !(subscription instanceof Subscription.None);
       default -> isGone(call, error);
     };
   }

@@ -62,6 +62,8 @@ class ClusterGroupGatewayTest {
         arguments(SEEK, NO_MEMBER, UNKNOWN),
         arguments(new GroupCall.Rewind("g", "m"), NO_MEMBER, UNKNOWN),
         arguments(new GroupCall.Subscribe("g", "m", new Subscription.None()), "NOT_AUTHORIZED", UNKNOWN),
+        arguments(new GroupCall.Subscribe("g", "m", new Subscription.None()), NO_MEMBER, UNKNOWN),
+        arguments(new GroupCall.Subscribe("g", "m", new Subscription.Pattern("orders.*")), NO_MEMBER, NO_MEMBER),
         arguments(new GroupCall.Commit("g", "m", List.of()), NO_MEMBER, UNKNOWN),
         arguments(new GroupCall.CommitDelivered("g", "m"), NO_MEMBER, UNKNOWN),
         arguments(new GroupCall.CommitForGroup("g", List.of()), "ILLEGAL_GROUP_STATE", UNKNOWN),
