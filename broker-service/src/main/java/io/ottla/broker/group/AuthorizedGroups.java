@@ -17,14 +17,12 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.ResourceType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A decorator that applies ACLs and quotas to the group operations of one request. A consumer belongs to the principal
@@ -52,8 +50,8 @@ public final class AuthorizedGroups implements GroupGateway {
   private <A> A forward(GroupCall<A> call) {
     return switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
-      case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser(access, context)));
-      case GroupCall.StageOffsets stage -> groups.call((GroupCall<A>) stage.by(limitedUser(access, context)));
+      case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(access.limitedUser(context)));
+      case GroupCall.StageOffsets stage -> groups.call((GroupCall<A>) stage.by(access.limitedUser(context)));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
@@ -71,7 +69,7 @@ public final class AuthorizedGroups implements GroupGateway {
     if (call instanceof GroupCall.StageOffsets stage && stage.member() != null && access.isAuthenticationEnabled()) {
       call(new GroupCall.DescribeMember(stage.group(), stage.member()));
     }
-    actions(call).forEach(one -> access.require(context, one.operation(), one.type(), one.name()));
+    access.requireAll(context, actions(call));
     if (call instanceof GroupCall.BeginPoll) {
       context.usage().admit(Quotas.CONSUME);
       context.usage().markLongLived();
@@ -123,16 +121,6 @@ public final class AuthorizedGroups implements GroupGateway {
         access.isAuthenticationEnabled() ? MemberOwner.set(settings, context.caller()) : settings);
   }
 
-  /**
-   * Returns the user to charge for the memory of committed offsets, or null if no per-user limit applies.
-   * Administrators are exempt, because restoring a backup writes the groups of all users.
-   */
-  public static @Nullable String limitedUser(Access access, RequestContext context) {
-    boolean administrator = access.enforcesAcls()
-        && access.allows(context, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
-    return access.isAuthenticationEnabled() && !administrator ? context.caller().principal() : null;
-  }
-
   private MemberDescription own(MemberDescription member) {
     Caller owner = MemberOwner.of(member.settings());
     if (owner != null && !owner.principal().equals(context.caller().principal())) {
@@ -162,7 +150,7 @@ public final class AuthorizedGroups implements GroupGateway {
     try {
       require(call);
       return groups.begin(call instanceof GroupCall.StageOffsets stage
-          ? (GroupCall<A>) stage.by(limitedUser(access, context)) : call);
+          ? (GroupCall<A>) stage.by(access.limitedUser(context)) : call);
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }

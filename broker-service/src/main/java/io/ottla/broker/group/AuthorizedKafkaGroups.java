@@ -26,14 +26,12 @@ import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +43,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +81,7 @@ public final class AuthorizedKafkaGroups {
   public Joined join(Join join, KafkaGroupSettings settings) {
     require(READ, join.group());
     coordinators.requireMetadataLevel();
-    coordinators.requireClient();
+    context.requireConnected();
     MemberSettings owner = owner();
     Joined joined = coordinators
         .call(new Local<Joined>(join.group(), (groups, now) -> groups.classic().join(join, owner, settings, now)));
@@ -120,7 +119,7 @@ public final class AuthorizedKafkaGroups {
     }
     coordinators.requireMetadataLevel();
     if (beat.epoch() >= ConsumerHeartbeats.JOIN) {
-      coordinators.requireClient();
+      context.requireConnected();
     }
     MemberSettings owner = owner();
     return Optional.of(coordinators.call(
@@ -137,7 +136,7 @@ public final class AuthorizedKafkaGroups {
   /** Commits offsets and returns the errors by partition. A commit of a non-member is audited. */
   public Map<TopicPartition, ErrorCode> commit(Sender sender, List<OffsetCommit> offsets) {
     return withAllowed(sender.group(), offsets, allowed -> {
-      String user = AuthorizedGroups.limitedUser(access, context);
+      String user = access.limitedUser(context);
       Supplier<Map<TopicPartition, ErrorCode>> commit = () -> coordinators.call(
           Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
       return sender.generation() >= 0
@@ -164,7 +163,7 @@ public final class AuthorizedKafkaGroups {
         throw ErrorCode.INVALID_PRODUCER_ID_MAPPING.exception("The transactional id belongs to an atomic HTTP write.");
       }
       Supplier<Map<TopicPartition, ErrorCode>> stage = () -> coordinators.stage(new GroupCall.StageKafkaOffsets(sender,
-          transactionalId, producer, add, allowed, AuthorizedGroups.limitedUser(access, context)));
+          transactionalId, producer, add, allowed, access.limitedUser(context)));
       return sender.generation() >= 0
           ? stage.get()
           : AuditedGroupChanges.stage(context.caller(), sender.group(), allowed, stage);
@@ -180,7 +179,7 @@ public final class AuthorizedKafkaGroups {
     Map<TopicPartition, ErrorCode> errors = rejected(latest.keySet());
     List<OffsetCommit> allowed = latest.values().stream().filter(one -> !errors.containsKey(one.partition())).toList();
     if (!allowed.isEmpty()) {
-      coordinators.requireClient();
+      context.requireConnected();
       errors.putAll(operation.apply(allowed));
     }
     return errors;
@@ -262,17 +261,7 @@ public final class AuthorizedKafkaGroups {
 
   /** Returns the topics on which the operation is denied. Each denial is counted and audited. */
   private Set<String> denied(AclOperation operation, Stream<String> topics) {
-    Set<String> denied = new HashSet<>();
-    topics.distinct().forEach(topic -> {
-      try {
-        access.require(context, operation, ResourceType.TOPIC, topic);
-      } catch (OttlaException e) {
-        if (e.code() != ErrorCode.NOT_AUTHORIZED) {
-          throw e;
-        }
-        denied.add(topic);
-      }
-    });
-    return denied;
+    return topics.distinct().filter(topic -> !access.tryRequire(context, operation, ResourceType.TOPIC, topic))
+        .collect(Collectors.toSet());
   }
 }

@@ -30,7 +30,7 @@ public final class GroupFacade {
   public AuthorizedKafkaGroups forKafkaClient(RequestContext context) {
     List<Caller> callers = List.of(context.caller());
     return new AuthorizedKafkaGroups(new LocalCoordinators(view, gateways.groups(callers, () -> true),
-        adminGateways.admin(callers), context.transport()::isClientGone), access, context);
+        adminGateways.admin(callers), context::requireConnected), access, context);
   }
 
   /** Returns the operations of a group's live tail. */

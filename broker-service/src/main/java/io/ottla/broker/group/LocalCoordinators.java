@@ -25,18 +25,19 @@ import java.util.function.BooleanSupplier;
 final class LocalCoordinators {
   private final BrokerView view;
   private final CoordinatorRouter<GroupGateway> router;
-  private final BooleanSupplier clientGone;
+  private final Runnable check;
   private final MonotonicClock clock = MonotonicClock.system();
   /** The end of the request's wait for coordinators that are loading. All its operations share one wait. */
   private OptionalLong loadDeadlineMs = OptionalLong.empty();
   private boolean creationRequested;
 
-  LocalCoordinators(BrokerView view, GroupGateway groups, AdminGateway admin, BooleanSupplier clientGone) {
+  /** @param check runs while an operation waits, and aborts it by throwing */
+  LocalCoordinators(BrokerView view, GroupGateway groups, AdminGateway admin, Runnable check) {
     this.view = view;
     this.router = new CoordinatorRouter<>(InternalTopic.OFFSETS, view, groups, _ -> {
       throw new IllegalStateException("the request of a Kafka client must not be forwarded");
     }, () -> admin.administer(new CreateOffsetsTopicRequest()), clock);
-    this.clientGone = clientGone;
+    this.check = check;
   }
 
   /** Returns the broker that coordinates a group, if there is one. The first lookup creates the offsets topic. */
@@ -87,14 +88,6 @@ final class LocalCoordinators {
     if (loadDeadlineMs.isEmpty()) {
       loadDeadlineMs = OptionalLong.of(clock.millis() + CoordinatorRouter.LOAD_WAIT_MS);
     }
-    return router.callLocal(loadDeadlineMs.getAsLong() - clock.millis(), isLeader, this::requireClient,
-        groups -> groups.begin(call));
-  }
-
-  /** Fails if the client has disconnected. It may have sent a newer request, which this one must not overwrite. */
-  void requireClient() {
-    if (clientGone.getAsBoolean()) {
-      throw ErrorCode.INDETERMINATE.exception("The client closed the connection before the response was sent.");
-    }
+    return router.callLocal(loadDeadlineMs.getAsLong() - clock.millis(), isLeader, check, groups -> groups.begin(call));
   }
 }

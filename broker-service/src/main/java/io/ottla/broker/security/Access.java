@@ -3,6 +3,8 @@ package io.ottla.broker.security;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
@@ -11,8 +13,10 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.wire.admin.AdminRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Authorizes operations for a {@link RequestContext} against the current ACLs. Thread-safe. */
 public final class Access {
@@ -70,6 +74,38 @@ public final class Access {
     if (enforcesAcls()) {
       enforcer.require(image.get(), context.caller(), operation, type, name);
     }
+  }
+
+  /** Checks the credentials and the ACLs for each action. */
+  public void requireAll(RequestContext context, List<Action> actions) {
+    actions.forEach(one -> require(context, one.operation(), one.type(), one.name()));
+  }
+
+  /** Returns false instead of throwing NOT_AUTHORIZED. Unlike {@link #allows}, it counts and audits a denial. */
+  public boolean tryRequire(RequestContext context, AclOperation operation, ResourceType type, String name) {
+    try {
+      require(context, operation, type, name);
+      return true;
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.NOT_AUTHORIZED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Returns whether the caller may alter the cluster, which every caller may unless ACLs are enforced. */
+  public boolean isAdministrator(RequestContext context) {
+    return allows(context, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+  }
+
+  /**
+   * Returns the user to charge for the memory of committed offsets and transactional ids, or null if no per-user limit
+   * applies. Administrators are exempt, because restoring a backup writes the groups of all users.
+   */
+  public @Nullable String limitedUser(RequestContext context) {
+    boolean exempt = enforcesAcls() && isAdministrator(context);
+    return isAuthenticationEnabled && !exempt ? context.caller().principal() : null;
   }
 
   /** Checks the credentials and the ACLs for an operation on the cluster resource. */

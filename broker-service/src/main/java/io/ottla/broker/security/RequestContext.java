@@ -1,5 +1,6 @@
 package io.ottla.broker.security;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Caller;
 
 /**
@@ -14,6 +15,13 @@ public record RequestContext(Authentication authentication, String listener, Cli
   /** Returns the principal, its groups and the client's address. */
   public Caller caller() {
     return authentication.caller();
+  }
+
+  /** Fails if the client has disconnected. It may have sent a newer request, which this one must not overwrite. */
+  public void requireConnected() {
+    if (transport.isClientGone()) {
+      throw ErrorCode.INDETERMINATE.exception("The client closed the connection before the response was sent.");
+    }
   }
 
   /**

@@ -52,8 +52,8 @@ public final class AuthorizedAtomicWrites {
     topics.forEach(topic -> access.require(context, AclOperation.WRITE, ResourceType.TOPIC, topic));
     AtomicWriteCommand.Commit commit = command.commit();
     if (commit != null) {
-      AuthorizedGroups.actions(new GroupCall.CommitForGroup(commit.group(), commit.offsets()))
-          .forEach(one -> access.require(context, one.operation(), one.type(), one.name()));
+      access.requireAll(context,
+          AuthorizedGroups.actions(new GroupCall.CommitForGroup(commit.group(), commit.offsets())));
     }
     try {
       return writes.write(command, context.caller(), groups, memory);

@@ -6,7 +6,6 @@ import static io.ottla.common.security.AclOperation.WRITE;
 
 import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.coordinator.core.Producer;
-import io.ottla.broker.group.AuthorizedGroups;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.records.AuthorizedPartitions;
 import io.ottla.broker.records.direct.DirectGateway;
@@ -69,7 +68,7 @@ public final class AuthorizedKafkaTransactions {
   /** @param expected the caller's current producer, or null for a new instance */
   public Producer init(String id, int timeoutMs, @Nullable Producer expected) {
     requireWrite(id);
-    String user = Objects.requireNonNullElse(AuthorizedGroups.limitedUser(access, context), "");
+    String user = Objects.requireNonNullElse(access.limitedUser(context), "");
     return call(new TransactionCall.Init(id, user, timeoutMs, expected));
   }
 
@@ -82,7 +81,8 @@ public final class AuthorizedKafkaTransactions {
     List<TopicIdPartition> added = new ArrayList<>();
     partitions.forEach((name, numbers) -> {
       TopicImage topic = image.topic(name).orElse(null);
-      boolean denied = !isAllowed(WRITE, ResourceType.TOPIC, name) || (topic != null && image.isInternal(topic));
+      boolean denied =
+          !access.tryRequire(context, WRITE, ResourceType.TOPIC, name) || (topic != null && image.isInternal(topic));
       for (int number : numbers) {
         if (denied) {
           errors.put(new TopicPartition(name, number), ErrorCode.NOT_AUTHORIZED);
@@ -102,7 +102,7 @@ public final class AuthorizedKafkaTransactions {
   /** Adds a group to the transaction, or returns false if the caller may not read the group. */
   public boolean addGroup(String id, Producer producer, String group) {
     requireWrite(id);
-    if (!isAllowed(READ, ResourceType.GROUP, group)) {
+    if (!access.tryRequire(context, READ, ResourceType.GROUP, group)) {
       return false;
     }
     call(new TransactionCall.Join(id, producer, Participants.of(List.of(), List.of(group)), true));
@@ -134,27 +134,10 @@ public final class AuthorizedKafkaTransactions {
 
   /** Drops the request of a client that has disconnected, because its retry may already have overtaken it. */
   private <A> A call(TransactionCall<A> call) {
-    return transactions.callLocal(call, () -> {
-      if (context.transport().isClientGone()) {
-        throw ErrorCode.INDETERMINATE.exception("The client closed the connection before the response was sent.");
-      }
-    });
+    return transactions.callLocal(call, context::requireConnected);
   }
 
   private void requireWrite(String id) {
     access.require(context, WRITE, ResourceType.TRANSACTIONAL_ID, id);
-  }
-
-  /** Unlike {@link Access#allows}, this method counts and audits a denial. */
-  private boolean isAllowed(AclOperation operation, ResourceType type, String name) {
-    try {
-      access.require(context, operation, type, name);
-      return true;
-    } catch (OttlaException e) {
-      if (e.code() != ErrorCode.NOT_AUTHORIZED) {
-        throw e;
-      }
-      return false;
-    }
   }
 }

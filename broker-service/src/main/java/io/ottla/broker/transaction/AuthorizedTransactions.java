@@ -1,6 +1,5 @@
 package io.ottla.broker.transaction;
 
-import static io.ottla.common.security.AclOperation.ALTER;
 import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.WRITE;
 
@@ -13,7 +12,6 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.ArrayList;
@@ -42,8 +40,7 @@ public final class AuthorizedTransactions {
   public record Details(TransactionDescription transaction, SortedMap<String, List<Integer>> partitions,
       List<String> groups) {}
 
-  AuthorizedTransactions(TransactionGateway transactions, BrokerView view, Access access,
-      RequestContext context) {
+  AuthorizedTransactions(TransactionGateway transactions, BrokerView view, Access access, RequestContext context) {
     this.transactions = transactions;
     this.view = view;
     this.access = access;
@@ -71,7 +68,7 @@ public final class AuthorizedTransactions {
    */
   public Details describeLocal(String id) {
     require(DESCRIBE, id);
-    return details(transactions.callLocal(new TransactionCall.Describe(id)), true);
+    return details(transactions.callLocal(new TransactionCall.Describe(id), () -> {}), true);
   }
 
   /** Aborts the id's ongoing transaction and fences its producer. Returns false if no transaction is ongoing. */
@@ -83,7 +80,7 @@ public final class AuthorizedTransactions {
 
   private List<TransactionDescription> visible(List<TransactionDescription> all) {
     context.authentication().revalidate();
-    return isAdministrator() ? all
+    return access.isAdministrator(context) ? all
         : all.stream().filter(one -> access.allows(context, DESCRIBE, ResourceType.TRANSACTIONAL_ID, one.id()))
             .toList();
   }
@@ -110,14 +107,10 @@ public final class AuthorizedTransactions {
   }
 
   private void require(AclOperation operation, String id) {
-    if (isAdministrator()) {
+    if (access.isAdministrator(context)) {
       context.authentication().revalidate();
     } else {
       access.require(context, operation, ResourceType.TRANSACTIONAL_ID, id);
     }
-  }
-
-  private boolean isAdministrator() {
-    return access.allows(context, ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
   }
 }

@@ -124,11 +124,6 @@ public final class ClusterTransactionGateway implements TransactionGateway {
   }
 
   @Override
-  public <A> A callLocal(TransactionCall<A> call) {
-    return callLocal(call, () -> {});
-  }
-
-  @Override
   public <A> A callLocal(TransactionCall<A> call, Runnable check) {
     check.run();
     return router.callLocal(CoordinatorRouter.LOAD_WAIT_MS, () -> router.isLocal(call.id()), check,

@@ -26,16 +26,12 @@ public interface TransactionGateway extends TransactionVerifier {
    */
   <A> A call(TransactionCall<A> call);
 
-  /** Executes a Kafka client's request. It fails with NOT_COORDINATOR unless this broker coordinates the id. */
-  <A> A callLocal(TransactionCall<A> call);
-
   /**
-   * Like {@link #callLocal(TransactionCall)}. The check runs before each attempt, and drops the request by throwing.
+   * Executes a Kafka client's request. It fails with NOT_COORDINATOR unless this broker coordinates the id.
+   *
+   * @param check runs before each attempt and while the request waits, and drops the request by throwing
    */
-  default <A> A callLocal(TransactionCall<A> call, Runnable check) {
-    check.run();
-    return callLocal(call);
-  }
+  <A> A callLocal(TransactionCall<A> call, Runnable check);
 
   /** Returns the ids of all coordinators, sorted by id. */
   List<TransactionDescription> list(boolean onlyOpen);

@@ -94,7 +94,8 @@ final class InMemoryCoordinator implements TransactionGateway {
   }
 
   @Override
-  public <A> A callLocal(TransactionCall<A> call) {
+  public <A> A callLocal(TransactionCall<A> call, Runnable check) {
+    check.run();
     return call(call);
   }
 

@@ -82,7 +82,8 @@ final class FakeTransactions implements TransactionGateway {
   }
 
   @Override
-  public <A> A callLocal(TransactionCall<A> call) {
+  public <A> A callLocal(TransactionCall<A> call, Runnable check) {
+    check.run();
     return call(call);
   }
 

@@ -59,7 +59,8 @@ final class ScriptedTransactions implements TransactionGateway {
   }
 
   @Override
-  public <A> A callLocal(TransactionCall<A> call) {
+  public <A> A callLocal(TransactionCall<A> call, Runnable check) {
+    check.run();
     return call(call);
   }
 
