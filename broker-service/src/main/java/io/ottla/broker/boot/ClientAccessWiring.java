@@ -9,7 +9,6 @@ import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.SessionCookies;
 import io.ottla.broker.http.api.StartedInterceptor;
-import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.tail.TailFacade;
 import io.ottla.broker.runtime.BrokerView;
@@ -19,7 +18,6 @@ import io.ottla.broker.security.Admission;
 import io.ottla.broker.security.Authenticator;
 import io.ottla.broker.security.SecurityWarnings;
 import io.ottla.broker.security.Throttle;
-import io.ottla.broker.transaction.AtomicWriteFacade;
 import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.KafkaSecurity;
@@ -47,8 +45,7 @@ import org.springframework.core.env.Environment;
  * only through the facades, which enforce ACLs.
  */
 @Configuration(proxyBeanMethods = false)
-@Import({AdminFacade.class, RecordFacade.class, TailFacade.class, GroupFacade.class, TransactionFacade.class,
-    AtomicWriteFacade.class, QueueFacade.class})
+@Import({AdminFacade.class, RecordFacade.class, TailFacade.class, GroupFacade.class, TransactionFacade.class})
 class ClientAccessWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAccessWiring.class);
   private static final int MAX_SILENCE_MS = 60_000;

@@ -7,7 +7,7 @@ import io.ottla.broker.http.api.queue.MessagesController;
 import io.ottla.broker.http.api.queue.QueuesController;
 import io.ottla.broker.http.api.queue.SubscriptionsController;
 import io.ottla.broker.queue.QueueAdmin;
-import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.queue.webhook.DestinationRules;
 import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.runtime.BrokerView;
@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** Spring configuration of the REST API of queues and subscriptions. Requires a {@link QueueGatewayFactory} bean. */
+/** Spring configuration of the REST API of queues and subscriptions. Requires a {@link QueueFacade} bean. */
 @Configuration(proxyBeanMethods = false)
 @Import({QueuesController.class, MessagesController.class, SubscriptionsController.class})
 class QueueApiWiring {

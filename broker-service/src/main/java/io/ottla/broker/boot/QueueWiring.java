@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorClient;
 import io.ottla.broker.coordinator.CoordinatorRouter;
@@ -8,11 +9,9 @@ import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.metrics.RefreshLoop;
-import io.ottla.broker.queue.ClusterQueueGateway;
 import io.ottla.broker.queue.QueueCallCodec;
-import io.ottla.broker.queue.QueueCalls;
 import io.ottla.broker.queue.QueueCoordinators;
-import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.queue.QueueMetrics;
 import io.ottla.broker.queue.QueueServices;
 import io.ottla.broker.queue.core.QueueMemory;
@@ -21,6 +20,7 @@ import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.queue.webhook.WebhookClient;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.random.RandomSource;
@@ -54,14 +54,15 @@ class QueueWiring {
   }
 
   @Bean
-  QueueGatewayFactory queueGateways(BrokerNode node, BrokerView view, QueueCoordinators local, StreamLoop peers,
-      ClusterRecordGateway records, MemoryBudget budget, MonotonicClock clock, RandomSource random) {
-    return callers -> new ClusterQueueGateway(view,
-        new CoordinatorRouter<QueueCalls>(InternalTopic.QUEUES, view, local,
+  QueueFacade queueFacade(BrokerNode node, BrokerView view, QueueCoordinators local, StreamLoop peers,
+      ClusterRecordGateway records, MemoryBudget budget, MonotonicClock clock, RandomSource random, AdminFacade admin,
+      Access access) {
+    return new QueueFacade(
+        callers -> new CoordinatorRouter<>(InternalTopic.QUEUES, view, local,
             at -> QueueCallCodec.remote(
                 new CoordinatorClient(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers), budget)),
             clock),
-        records::pollsEnded, clock, random);
+        view, records::pollsEnded, clock, random, admin, access);
   }
 
   @Bean(initMethod = "start")

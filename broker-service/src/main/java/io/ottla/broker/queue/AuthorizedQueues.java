@@ -28,8 +28,8 @@ public final class AuthorizedQueues {
   private final Access access;
   private final RequestContext context;
 
-  AuthorizedQueues(QueueGatewayFactory factory, AuthorizedAdmin cluster, Access access, RequestContext context) {
-    this.queues = factory.queues(List.of(context.caller()));
+  AuthorizedQueues(ClusterQueueGateway queues, AuthorizedAdmin cluster, Access access, RequestContext context) {
+    this.queues = queues;
     this.cluster = cluster;
     this.access = access;
     this.context = context;

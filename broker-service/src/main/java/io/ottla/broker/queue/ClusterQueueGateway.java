@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** The queue operations, which any broker serves by routing them to the queue's coordinator. Methods block. */
-public final class ClusterQueueGateway {
+final class ClusterQueueGateway {
   private static final long CANCEL_TIMEOUT_MS = 5_000;
 
   private final BrokerView view;
@@ -33,7 +33,7 @@ public final class ClusterQueueGateway {
   private final RandomSource random;
 
   /** @param pollsEnded returns whether this broker is about to stop, which ends all waits */
-  public ClusterQueueGateway(BrokerView view, CoordinatorRouter<QueueCalls> router, BooleanSupplier pollsEnded,
+  ClusterQueueGateway(BrokerView view, CoordinatorRouter<QueueCalls> router, BooleanSupplier pollsEnded,
       MonotonicClock clock, RandomSource random) {
     this.view = view;
     this.router = router;
@@ -43,7 +43,7 @@ public final class ClusterQueueGateway {
   }
 
   /** Returns a positive random number, for the holder of leases or the id of a request. */
-  public static long newId(RandomSource random) {
+  static long newId(RandomSource random) {
     return (random.nextLong() >>> 2) + 1;
   }
 
@@ -52,7 +52,7 @@ public final class ClusterQueueGateway {
    *
    * @param memory is charged with the records
    */
-  public List<Message> receive(QueueDefinition queue, ReceiveCommand command, AccessCheck check, HeldMemory memory) {
+  List<Message> receive(QueueDefinition queue, ReceiveCommand command, AccessCheck check, HeldMemory memory) {
     long waitUntilMs = clock.millis() + command.timeoutMs();
     long before = memory.bytes();
     int maxBytes = memory.page(command.maxBytes());
@@ -96,7 +96,7 @@ public final class ClusterQueueGateway {
   }
 
   /** Returns the records of these holders to the queue. If this request fails, their leases expire instead. */
-  public void cancel(QueueDefinition queue, List<Long> holders) {
+  void cancel(QueueDefinition queue, List<Long> holders) {
     if (!holders.isEmpty()) {
       QueueCall.Cancel cancel = new QueueCall.Cancel(QueueCall.Target.of(queue), List.copyOf(holders));
       router.send(queue.name(), coordinator -> coordinator.call(cancel, CANCEL_TIMEOUT_MS, HeldMemory.unlimited()));
@@ -104,7 +104,7 @@ public final class ClusterQueueGateway {
   }
 
   /** Returns for each lease the result of {@link io.ottla.broker.queue.core.QueueState#settle}. */
-  public List<Long> settle(QueueDefinition queue, List<Lease> leases, Settlement how) {
+  List<Long> settle(QueueDefinition queue, List<Lease> leases, Settlement how) {
     boolean[] repeated = {false};
     List<Long> results =
         router.<QueueCall.Settled>call(queue.name(), RetryPolicy.DEFAULT, () -> {},
@@ -118,11 +118,11 @@ public final class ClusterQueueGateway {
   }
 
   /** @param check aborts the request by throwing */
-  public QueueCall.Status status(QueueDefinition queue, Runnable check) {
+  QueueCall.Status status(QueueDefinition queue, Runnable check) {
     return call(queue, check, QueueCall.Describe::new);
   }
 
-  public QueueCall.Redriven redrive(QueueDefinition queue, int maxRecords) {
+  QueueCall.Redriven redrive(QueueDefinition queue, int maxRecords) {
     long requestId = newId(random);
     return call(queue, () -> {}, target -> new QueueCall.Redrive(target, requestId, maxRecords));
   }

@@ -6,7 +6,8 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.GroupGatewayFactory;
-import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.queue.QueueCalls;
+import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
@@ -35,6 +36,6 @@ class ClientApiWiringTest {
         .as("take a facade instead")
         .doesNotContain(RecordGateway.class, GroupGateway.class, AdminGateway.class, RecordGatewayFactory.class,
             GroupGatewayFactory.class, AdminGatewayFactory.class, DirectGateway.class, TransactionGateway.class,
-            QueueGatewayFactory.class, AtomicWriteGateway.class));
+            QueueCoordinators.class, QueueCalls.class, AtomicWriteGateway.class));
   }
 }

@@ -20,7 +20,6 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
-import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import java.util.List;
@@ -32,7 +31,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /** The real queue coordinators of broker 1, on a state partition in memory and a clock that tests advance. */
-public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
+public final class FakeQueues implements AutoCloseable {
   private static final UUID STATE_TOPIC = new UUID(6, 6);
 
   private final BrokerView view;
@@ -97,9 +96,7 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
     skip(0);
   }
 
-  @Override
-  public ClusterQueueGateway queues(List<Caller> callers) {
-    MonotonicClock clock = MonotonicClock.system();
+  public CoordinatorRouter<QueueCalls> router() {
     QueueCalls local = new QueueCalls() {
       @Override
       public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory memory) {
@@ -107,10 +104,9 @@ public final class FakeQueues implements QueueGatewayFactory, AutoCloseable {
         return coordinators.call(call, timeoutMs, memory);
       }
     };
-    return new ClusterQueueGateway(view,
-        new CoordinatorRouter<QueueCalls>(InternalTopic.QUEUES, view, local, _ -> {
-          throw new AssertionError("Broker 1 coordinates every queue.");
-        }, clock), () -> false, clock, random);
+    return new CoordinatorRouter<>(InternalTopic.QUEUES, view, local, _ -> {
+      throw new AssertionError("Broker 1 coordinates every queue.");
+    }, MonotonicClock.system());
   }
 
   @Override

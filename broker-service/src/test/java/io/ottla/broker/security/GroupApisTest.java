@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.admission.UserLimits;
@@ -37,6 +38,7 @@ import io.ottla.broker.kafka.api.KafkaSession;
 import io.ottla.broker.kafka.api.group.GroupApis;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.ClientSecurity;
@@ -186,7 +188,8 @@ class GroupApisTest {
     BrokerView view = new FixedView(brokerId, 1, image);
     KafkaApi api = new GroupApis(
         new GroupFacade((_, _) -> groups, returning(AdminGatewayFactory.class, groups), view, access),
-        new TransactionFacade(mock(TransactionGateway.class), mock(DirectGateway.class), view, access),
+        new TransactionFacade(mock(TransactionGateway.class), mock(AtomicWriteGateway.class), mock(DirectGateway.class),
+            mock(AdminFacade.class), mock(GroupFacade.class), view, access),
         new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0).apis().stream().filter(one -> one.key() == key)
         .findFirst().orElseThrow();
     short version = oldest ? api.minVersion() : api.maxVersion();

@@ -2,6 +2,7 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.monitor.ChangeLog;
 import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.broker.boot.BrokerAutoConfiguration;
@@ -13,9 +14,10 @@ import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.ProducerCounts;
-import io.ottla.broker.queue.QueueGatewayFactory;
+import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.schema.SchemaValidator;
+import io.ottla.broker.security.Access;
 import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.Dialect;
@@ -23,6 +25,7 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import java.io.IOException;
@@ -96,8 +99,9 @@ final class ApiServer {
     }
 
     @Bean
-    QueueGatewayFactory queues(FakeCluster cluster) {
-      return callers -> cluster.queues.queues(callers);
+    QueueFacade queues(FakeCluster cluster, AdminFacade admin, Access access) {
+      return new QueueFacade(_ -> cluster.queues.router(), cluster, () -> false, MonotonicClock.system(),
+          new SecureRandomSource(), admin, access);
     }
 
     /** A proxy, because each reset of the cluster replaces its transaction coordinator. */

@@ -12,9 +12,9 @@ import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.transaction.AtomicWriteCommand;
-import io.ottla.broker.transaction.AtomicWriteFacade;
 import io.ottla.broker.transaction.AtomicWriteResult;
 import io.ottla.broker.transaction.AuthorizedAtomicWrites;
+import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.OttlaException;
@@ -45,12 +45,12 @@ public final class AtomicWriteController {
   private static final byte[] OFFSET = JsonBytes.ascii(",\"offset\":");
   private static final int BYTES_PER_ENTRY = 64;
 
-  private final AtomicWriteFacade writeFacade;
+  private final TransactionFacade transactions;
   private final BrokerView cluster;
   private final HttpLimits limits;
 
-  AtomicWriteController(AtomicWriteFacade writeFacade, BrokerView cluster, NodeConfig config) {
-    this.writeFacade = writeFacade;
+  AtomicWriteController(TransactionFacade transactions, BrokerView cluster, NodeConfig config) {
+    this.transactions = transactions;
     this.cluster = cluster;
     this.limits = config.http();
   }
@@ -87,7 +87,7 @@ public final class AtomicWriteController {
   @ApiDoc(errors = {ErrorResponse.WRITE_TARGET_NOT_FOUND, ErrorResponse.WRITE_CONFLICT})
   @PostMapping("/transactions")
   void write(RequestContext context, HttpServletRequest request, HttpServletResponse response) throws IOException {
-    AuthorizedAtomicWrites writes = writeFacade.forClient(context);
+    AuthorizedAtomicWrites writes = transactions.forAtomicWrites(context);
     writes.admit();
     AtomicWriteCommand command = AtomicWriteBody.read(request, cluster, limits);
     AtomicWriteResult result;

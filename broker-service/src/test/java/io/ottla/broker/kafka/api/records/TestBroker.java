@@ -49,6 +49,7 @@ import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.security.Access;
+import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
@@ -153,8 +154,9 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     AdminGatewayFactory admin = mock(AdminGatewayFactory.class);
     recordFacade = new RecordFacade(mock(RecordGatewayFactory.class), direct, transactions,
         new AdminFacade(admin, this, access), access);
-    transactionFacade = new TransactionFacade(transactions, direct, this, access);
     GroupFacade groupFacade = new GroupFacade(mock(GroupGatewayFactory.class), admin, this, access);
+    transactionFacade = new TransactionFacade(transactions, mock(AtomicWriteGateway.class), direct,
+        new AdminFacade(admin, this, access), groupFacade, this, access);
     Stream
         .of(new ProduceApis(recordFacade), new FetchApi(recordFacade), new LogApis(recordFacade),
             new TransactionApis(recordFacade, transactionFacade, this, () -> 0, () -> NOW),
