@@ -199,7 +199,7 @@ public final class CoordinatorRuntime<C extends Coordinator> implements AutoClos
       case SERVING -> slot.coordinator();
       case FAILED -> throw StatePartition.notCoordinator();
       case LOADING -> throw ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.exception("The coordinator is loading.");
-      case ABORTED, UNLOADED -> throw ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+      case ABORTED, UNLOADING, UNLOADED -> throw ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
           .exception("The coordinator is loading. Its state does not all fit into memory. Retry the request.");
     };
   }

@@ -23,6 +23,8 @@ final class PartitionSlot<C extends Coordinator> {
     SERVING,
     /** The load was aborted for lack of memory, so the size of the state is unknown. */
     ABORTED,
+    /** The coordinator may still append records, so the partition must not be loaded again yet. */
+    UNLOADING,
     UNLOADED,
     FAILED
   }
@@ -107,10 +109,8 @@ final class PartitionSlot<C extends Coordinator> {
   synchronized void unload() {
     if (state == State.SERVING) {
       requested = false;
-      state = State.UNLOADED; // set first, so that the closed state is not mistaken for a failure
-      if (!coordinator.unload()) {
-        state = State.SERVING;
-      }
+      state = State.UNLOADING; // set first, so that the closed state is not mistaken for a failure
+      state = coordinator.unload() ? State.UNLOADED : State.SERVING;
     }
   }
 

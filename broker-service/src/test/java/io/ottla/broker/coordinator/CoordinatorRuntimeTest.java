@@ -27,6 +27,7 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
   private final List<Recorder> created = new ArrayList<>();
   private Executor executor = Runnable::run;
   private IntConsumer beforeReplay = _ -> {};
+  private Runnable beforeGrowthCheck = () -> {};
   private long maxBytes = Long.MAX_VALUE;
   private long nowMs;
   private final CoordinatorRuntime<Recorder> runtime =
@@ -39,6 +40,7 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
     long nextTickMs = Long.MAX_VALUE;
     boolean inMemory = true;
     boolean closed;
+    Runnable beforeUnload = () -> {};
 
     @Override
     public void replay(StateRecord record) {
@@ -67,6 +69,7 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
 
     @Override
     public boolean unload() {
+      beforeUnload.run();
       inMemory = false;
       return true;
     }
@@ -117,6 +120,9 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
 
   @Override
   public boolean canKeepLoaded(long moreBytes) {
+    if (moreBytes > 0) {
+      beforeGrowthCheck.run();
+    }
     return created.stream().filter(one -> one.inMemory).mapToLong(Recorder::bytes).sum() + moreBytes <= maxBytes;
   }
 
@@ -266,6 +272,35 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
     maxBytes = 40;
     runtime.round();
     assertThat(runtime.coordinators()).hasSize(2);
+  }
+
+  @Test
+  void aDelayedReloadDoesNotReplaceACoordinatorThatIsStillBeingUnloaded() {
+    maxBytes = 10;
+    elect(0, 20);
+    elect(1, 20);
+    IntStream.range(0, 4).forEach(_ -> runtime.round());
+    assertThat(runtime.unloaded(0)).isPresent();
+
+    // The swapper chooses partition 0. Before its reload starts, a new leader epoch loads the partition.
+    List<Runnable> delayed = new ArrayList<>();
+    maxBytes = 60;
+    beforeGrowthCheck = () -> {
+      beforeGrowthCheck = () -> {};
+      elect(0, 0);
+      runtime.round();
+      executor = delayed::add;
+    };
+    runtime.round();
+    assertThat(delayed).hasSize(1);
+
+    executor = Runnable::run;
+    maxBytes = 10;
+    int coordinators = created.size();
+    runtime.coordinator(0).beforeUnload = () -> delayed.removeFirst().run();
+    runtime.round();
+    assertThat(delayed).isEmpty();
+    assertThat(created).hasSize(coordinators);
   }
 
   @Test
