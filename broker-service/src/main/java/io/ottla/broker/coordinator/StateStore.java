@@ -245,7 +245,22 @@ public final class StateStore<M extends StateMachine> {
     } finally {
       lock.unlock();
     }
-    prepared.forEach(Runnable::run);
+    runAll(prepared);
+  }
+
+  /** Throws the first failure only at the end, because the remaining effects are the responses of other requests. */
+  private static void runAll(List<Runnable> effects) {
+    RuntimeException first = null;
+    for (Runnable effect : effects) {
+      try {
+        effect.run();
+      } catch (RuntimeException e) {
+        first = first == null ? e : first;
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
   }
 
   public boolean isClosed() {

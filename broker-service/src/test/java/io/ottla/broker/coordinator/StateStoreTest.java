@@ -235,6 +235,20 @@ class StateStoreTest implements StateStore.Listener<StateStoreTest.Counter> {
   }
 
   @Test
+  void aFailingEffectDoesNotDropTheResponsesOfOtherRequests() {
+    CompletableFuture<Long> waiting = awaitValue(1);
+    assertThatIllegalStateException().isThrownBy(() -> store.change((counter, _) -> {
+      counter.increment();
+      store.afterUnlock(() -> {
+        throw new IllegalStateException("bug");
+      });
+    }));
+
+    leadership.commit(1);
+    assertThat(waiting).isCompletedWithValue(1L);
+  }
+
+  @Test
   void aFollowUpWaitsForTheCommitBeyondATimeoutButNotBeyondTheClose() {
     List<Runnable> tasks = new ArrayList<>();
     List<Long> ran = new ArrayList<>();
