@@ -57,7 +57,7 @@ public final class CoordinatorRuntime<C extends Coordinator> implements AutoClos
     this.feature = feature;
     this.executor = executor;
     this.clock = clock;
-    this.swapper = new PartitionSwapper(feature::canKeepLoaded, slots);
+    this.swapper = new PartitionSwapper(feature, slots);
   }
 
   /** Starts the tasks that load, tick and close coordinators, and returns the time until the next round is due. */
@@ -71,7 +71,7 @@ public final class CoordinatorRuntime<C extends Coordinator> implements AutoClos
     // The former partitions come first, so that their memory is free for the new ones.
     slots.keySet().stream().filter(number -> !assigned.contains(number)).toList().forEach(this::reconcileLater);
     assigned.forEach(this::reconcileLater);
-    start(SWAPPER, () -> swapper.swap().ifPresent(number -> start(number, () -> reload(number))));
+    start(SWAPPER, () -> swapper.swap(clock.getAsLong()).ifPresent(number -> start(number, () -> reload(number))));
     return assigned.isEmpty() && slots.isEmpty() ? IDLE_MS : pauseMs();
   }
 
@@ -136,7 +136,7 @@ public final class CoordinatorRuntime<C extends Coordinator> implements AutoClos
   private void reload(int number) {
     PartitionSlot<C> before = slots.get(number);
     if (before != null && before.isUnloaded()
-        && load(number, before.isRequested() ? clock.getAsLong() : NEVER_USED, () -> true)) {
+        && load(number, before.isRequested() ? Math.max(before.usedMs(), clock.getAsLong()) : NEVER_USED, () -> true)) {
       before.close(); // closed after the load, so that its bytes count toward the limits until then
     }
   }

@@ -17,6 +17,11 @@ public interface Feature<C extends Coordinator> {
    */
   boolean canKeepLoaded(long moreBytes);
 
+  /** Returns whether the coordinators have work without requests, so that unloaded ones must be loaded in rotation. */
+  default boolean rotatesUnloaded() {
+    return false;
+  }
+
   /** Reports that this broker leads {@code count} of the topic's {@code partitions} partitions. */
   default void onLeading(int count, int partitions) {
   }
@@ -26,7 +31,7 @@ public interface Feature<C extends Coordinator> {
     return 100;
   }
 
-  /** Returns the start of the names of the log events {@code …_loaded} and {@code …_not_loaded}. */
+  /** Returns the start of the names of the log events about a load, such as {@code …_loaded}. */
   default String eventPrefix() {
     return "coordinator";
   }

@@ -65,6 +65,7 @@ final class PartitionSlot<C extends Coordinator> {
     } catch (CancellationException e) {
       coordinator.unload();
       state = State.ABORTED;
+      LOG.warn("event={}_load_deferred {} remedy=\"give this broker a larger heap\"", eventPrefix, where);
     } catch (OttlaException e) {
       LOG.warn("event={}_not_loaded {} reason=\"{}\"", eventPrefix, where, e.getMessage());
       close();
@@ -114,9 +115,13 @@ final class PartitionSlot<C extends Coordinator> {
     }
   }
 
-  /** Records a client's request: the partition is loaded soon if it is not in memory, and is unloaded last. */
-  void touch(long nowMs) {
-    usedMs = nowMs;
+  /**
+   * Records a client's request: the partition is loaded soon if it is not in memory, and is unloaded last.
+   *
+   * @param untilMs the time of the request, or the end of a time slice
+   */
+  void touch(long untilMs) {
+    usedMs = Math.max(usedMs, untilMs);
     if (isUnloaded()) {
       requested = true;
     }

@@ -40,6 +40,12 @@ public final class QueueCoordinators implements Feature<QueueShard>, QueueCalls,
     return services.memory().canKeepLoaded(moreBytes);
   }
 
+  /** Subscriptions and dead letters make progress only while their partition is loaded. */
+  @Override
+  public boolean rotatesUnloaded() {
+    return true;
+  }
+
   @Override
   public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory memory) {
     try {

@@ -28,6 +28,7 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
   private Executor executor = Runnable::run;
   private IntConsumer beforeReplay = _ -> {};
   private Runnable beforeGrowthCheck = () -> {};
+  private boolean rotates;
   private long maxBytes = Long.MAX_VALUE;
   private long nowMs;
   private final CoordinatorRuntime<Recorder> runtime =
@@ -124,6 +125,11 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
       beforeGrowthCheck.run();
     }
     return created.stream().filter(one -> one.inMemory).mapToLong(Recorder::bytes).sum() + moreBytes <= maxBytes;
+  }
+
+  @Override
+  public boolean rotatesUnloaded() {
+    return rotates;
   }
 
   /** Starts a new leader epoch of a partition, after adding records to its log. */
@@ -272,6 +278,43 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
     maxBytes = 40;
     runtime.round();
     assertThat(runtime.coordinators()).hasSize(2);
+  }
+
+  /** Leads three partitions of which only one fits, and returns the one in memory. */
+  private int overload() {
+    maxBytes = 30;
+    IntStream.range(0, 3).forEach(partition -> elect(partition, 20));
+    return loadedAt(0);
+  }
+
+  private int loadedAt(long timeMs) {
+    nowMs = timeMs;
+    IntStream.range(0, 4).forEach(_ -> runtime.round());
+    assertThat(runtime.coordinators()).hasSize(1);
+    return IntStream.range(0, 3).filter(partition -> runtime.unloaded(partition).isEmpty()).findFirst().orElseThrow();
+  }
+
+  @Test
+  void unloadedPartitionsAreLoadedInRotationOnlyIfTheFeatureNeedsIt() {
+    int first = overload();
+    assertThat(List.of(loadedAt(60_000), loadedAt(120_000))).containsOnly(first);
+
+    rotates = true;
+    assertThat(List.of(loadedAt(120_000), loadedAt(179_999))).containsOnly(first);
+    assertThat(List.of(loadedAt(180_000), loadedAt(240_000), loadedAt(300_000))).containsExactlyInAnyOrder(0, 1, 2);
+  }
+
+  @Test
+  void aRequestForAnotherPartitionDoesNotEndATimeSlice() {
+    rotates = true;
+    int used = overload();
+    int rotated = loadedAt(60_000);
+    for (long timeMs : List.of(89_999L, 90_001L)) {
+      nowMs = timeMs;
+      assertThat(catchThrowableOfType(OttlaException.class, () -> runtime.coordinatorOf(keyOf(used))).code())
+          .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      assertThat(loadedAt(timeMs)).isEqualTo(timeMs < 90_000 ? rotated : used);
+    }
   }
 
   @Test
