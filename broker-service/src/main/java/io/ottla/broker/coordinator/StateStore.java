@@ -60,8 +60,8 @@ public final class StateStore<M extends StateMachine> {
     /** Passes on what an operation has changed, with {@link #wake} and {@link #afterUnlock}. */
     void afterOperation(M machine);
 
-    /** Logs an unexpected exception, and returns the error for the client. */
-    OttlaException onFailure(RuntimeException failure);
+    /** Logs an unexpected exception. The client gets {@link #internalError}. */
+    void onFailure(RuntimeException failure);
   }
 
   private record Pending<M, A>(Request<M, A> request, CompletableFuture<A> response) {}
@@ -106,12 +106,14 @@ public final class StateStore<M extends StateMachine> {
     return partition;
   }
 
-  /** Executes a request. The future fails only with an {@link OttlaException}, and its callbacks must be short. */
-  public <A> CompletableFuture<A> call(BiFunction<M, Now, CoordinatorResult<A>> operation) {
-    return submit((state, now, _) -> new Step.Done<>(operation.apply(state, now)));
+  public static OttlaException internalError() {
+    return ErrorCode.INTERNAL.exception("The coordinator failed to process the request. Its log has the cause.");
   }
 
-  /** Like {@link #call}, for a request that may wait. Cancelling the future ends the wait at the next tick. */
+  /**
+   * Executes a request. The future fails only with an {@link OttlaException}, and its callbacks must be short.
+   * Cancelling the future ends the request's wait at the next tick.
+   */
   public <A> CompletableFuture<A> submit(Request<M, A> request) {
     Pending<M, A> pending = new Pending<>(request, new CompletableFuture<>());
     lock.lock();
@@ -221,7 +223,8 @@ public final class StateStore<M extends StateMachine> {
       throw e;
     } catch (RuntimeException e) {
       closed |= !machine.survivesFailures();
-      throw listener.onFailure(e);
+      listener.onFailure(e);
+      throw internalError();
     } finally {
       if (closed || machine.isClosed()) {
         closeLocked();

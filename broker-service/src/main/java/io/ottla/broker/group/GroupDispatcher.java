@@ -101,7 +101,8 @@ final class GroupDispatcher implements StateStore.Listener<GroupCoordinator> {
       } catch (OttlaException e) {
         throw e;
       } catch (RuntimeException e) {
-        throw failed(call.group(), e);
+        logFailure(call.group(), e);
+        throw StateStore.internalError();
       }
     }
 
@@ -173,14 +174,8 @@ final class GroupDispatcher implements StateStore.Listener<GroupCoordinator> {
   }
 
   @Override
-  public OttlaException onFailure(RuntimeException failure) {
-    return failed("", failure);
-  }
-
-  private OttlaException failed(String group, RuntimeException failure) {
-    logFailure(group, failure);
-    return ErrorCode.INTERNAL
-        .exception("The group's coordinator failed to process the request. Its log has the cause.");
+  public void onFailure(RuntimeException failure) {
+    logFailure("", failure);
   }
 
   /** Logs at most one failure per interval, because a failure usually repeats with every tick or poll. */

@@ -7,7 +7,6 @@ import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.QueueMachine;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.runtime.Futures;
-import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.concurrent.CompletableFuture;
@@ -54,10 +53,8 @@ final class QueueStore {
           }
 
           @Override
-          public OttlaException onFailure(RuntimeException failure) {
+          public void onFailure(RuntimeException failure) {
             LOG.error("event=queue_failed queue={}", definition.name(), failure);
-            return ErrorCode.INTERNAL
-                .exception("The queue's coordinator failed to process the request. Its log has the cause.");
           }
         });
   }

@@ -196,10 +196,8 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
   }
 
   @Override
-  public OttlaException onFailure(RuntimeException failure) {
+  public void onFailure(RuntimeException failure) {
     LOG.error("event=transaction_coordinator_failed partition={}", number(), failure);
-    return ErrorCode.INTERNAL
-        .exception("The transaction coordinator failed to process the request. Its log has the cause.");
   }
 
   private void writeMarkers(Decision decision) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,17 +80,20 @@ class StateStoreTest implements StateStore.Listener<StateStoreTest.Counter> {
   }
 
   @Override
-  public OttlaException onFailure(RuntimeException failure) {
+  public void onFailure(RuntimeException failure) {
     failures.add(failure);
-    return ErrorCode.INTERNAL.exception("The counter has failed.");
+  }
+
+  private CompletableFuture<Long> call(BiFunction<Counter, Now, CoordinatorResult<Long>> operation) {
+    return store.submit((counter, now, _) -> new Step.Done<>(operation.apply(counter, now)));
   }
 
   private CompletableFuture<Long> increment() {
-    return store.call((counter, _) -> counter.increment());
+    return call((counter, _) -> counter.increment());
   }
 
   private CompletableFuture<Long> read() {
-    return store.call((counter, _) -> counter.read());
+    return call((counter, _) -> counter.read());
   }
 
   /** Reads the counter once it has reached a value, or at 1000 ms. */
@@ -117,7 +121,7 @@ class StateStoreTest implements StateStore.Listener<StateStoreTest.Counter> {
   void neitherAReadNorARejectionRevealsUncommittedState() {
     var _ = increment();
     CompletableFuture<Long> read = read();
-    CompletableFuture<Long> rejected = store.call((counter, _) -> new CoordinatorResult<>(
+    CompletableFuture<Long> rejected = call((counter, _) -> new CoordinatorResult<>(
         new CoordinatorResult.Rejected<>(ErrorCode.INVALID_REQUEST, "too large"), counter.value, false));
     assertThat(read).isNotDone();
     assertThat(rejected).isNotDone();
@@ -163,7 +167,7 @@ class StateStoreTest implements StateStore.Listener<StateStoreTest.Counter> {
   @ValueSource(booleans = {false, true})
   void aBugClosesTheStoreUnlessTheStateMachineSurvivesIt(boolean survivesFailures) {
     survives = survivesFailures;
-    CompletableFuture<Long> response = store.call((_, _) -> {
+    CompletableFuture<Long> response = call((_, _) -> {
       throw new IllegalStateException("bug");
     });
 
