@@ -14,6 +14,7 @@ import io.ottla.broker.group.core.GroupMemory;
 import io.ottla.broker.group.core.GroupSettings;
 import io.ottla.broker.group.core.MemberSettings;
 import io.ottla.broker.group.core.TransactionalOffsets;
+import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataDelta;
@@ -152,15 +153,7 @@ public final class GroupCoordinators implements Feature<GroupShard>, GroupCalls,
     List<CompletableFuture<List<GroupDescription.Summary>>> parts = call.partitions().stream()
         .map(number -> send(call, () -> runtime.unloaded(number).orElseGet(() -> runtime.coordinator(number))))
         .toList();
-    CompletableFuture<List<GroupDescription.Summary>> all = new CompletableFuture<>();
-    CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).whenComplete((_, failure) -> {
-      if (failure == null) {
-        all.complete(parts.stream().flatMap(part -> part.join().stream()).toList());
-      } else {
-        all.completeExceptionally(failure.getCause());
-      }
-    });
-    return all;
+    return Futures.merge(parts, lists -> lists.flatMap(List::stream).toList());
   }
 
   private static <A> CompletableFuture<A> send(GroupCall<A> call, Supplier<GroupShard> shard) {

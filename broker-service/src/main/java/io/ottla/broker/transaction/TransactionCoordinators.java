@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.CoordinatorRuntime;
 import io.ottla.broker.coordinator.Feature;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.coordinator.StateTopic;
+import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.common.error.OttlaException;
 import java.util.List;
@@ -64,17 +65,8 @@ public final class TransactionCoordinators implements Feature<TransactionShard>,
     if (listed.size() < call.partitions().size()) {
       throw StatePartition.notCoordinator(); // version 0.2 does not retry a listing after COORDINATOR_LOAD_IN_PROGRESS
     }
-    List<CompletableFuture<TransactionCall.Listing>> parts = listed.stream().map(shard -> shard.call(call)).toList();
-    CompletableFuture<TransactionCall.Listing> all = new CompletableFuture<>();
-    var _ = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).whenComplete((_, failure) -> {
-      if (failure == null) {
-        all.complete(
-            new TransactionCall.Listing(parts.stream().flatMap(part -> part.join().transactions().stream()).toList()));
-      } else {
-        all.completeExceptionally(failure.getCause());
-      }
-    });
-    return all;
+    return Futures.merge(listed.stream().map(shard -> shard.call(call)).toList(),
+        parts -> new TransactionCall.Listing(parts.flatMap(part -> part.transactions().stream()).toList()));
   }
 
   public Stats stats() {
