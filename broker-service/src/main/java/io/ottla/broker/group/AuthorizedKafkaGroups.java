@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -185,12 +186,17 @@ public final class AuthorizedKafkaGroups {
     return errors;
   }
 
-  /** @param wanted null for all partitions of the topics that the caller may describe */
-  public Offsets fetch(String group, @Nullable Collection<TopicPartition> wanted) {
+  /**
+   * @param wanted null for all partitions of the topics that the caller may describe
+   * @param requireStable whether to report the partitions with pending offsets
+   */
+  public Offsets fetch(String group, @Nullable Collection<TopicPartition> wanted, boolean requireStable) {
     require(DESCRIBE, group);
     Set<String> denied = wanted == null ? Set.of() : denied(DESCRIBE, wanted.stream().map(TopicPartition::topic));
-    KafkaOffsets.Fetched fetched = coordinators
-        .call(Local.immediate(group, (groups, now) -> groups.kafkaOffsets().fetchStable(group, wanted, now)));
+    KafkaOffsets.Fetched fetched = coordinators.call(Local.immediate(group,
+        (groups, now) -> requireStable ? groups.kafkaOffsets().fetchStable(group, wanted, now)
+            : groups.kafkaOffsets().fetch(group, wanted, now)
+                .map(found -> new KafkaOffsets.Fetched(found, new TreeSet<>()))));
     Predicate<TopicPartition> hidden = one -> wanted == null ? !isVisible(one.topic()) : denied.contains(one.topic());
     fetched.found().keySet().removeIf(hidden);
     fetched.unstable().removeIf(hidden);

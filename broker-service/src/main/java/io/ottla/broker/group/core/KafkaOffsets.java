@@ -6,6 +6,7 @@ import io.ottla.broker.group.core.ClassicMessages.Sender;
 import io.ottla.broker.group.core.GroupEntry.OfOffset;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * member epoch instead of by ownership, and each partition has its own result.
  */
 public final class KafkaOffsets {
+  /** All fetches confirm with the same key, so that clients cannot grow the compacted topic. */
+  private static final String CONFIRMATION_GROUP = "-";
+
   private final CoordinatorContext context;
   private final KafkaMembers members;
   private final NewPartitions newPartitions;
@@ -157,29 +161,40 @@ public final class KafkaOffsets {
    */
   public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> fetch(String groupId,
       @Nullable Collection<TopicPartition> wanted, Now now) {
-    return context.execute(() -> {
-      Group group = members.groupOrEmpty(groupId);
-      if (newPartitions.isDue(group)) {
-        newPartitions.tryRecord(group, now);
+    return context.execute(() -> offsets(groupId, wanted, now));
+  }
+
+  private SortedMap<TopicPartition, CommittedOffset> offsets(String groupId,
+      @Nullable Collection<TopicPartition> wanted, Now now) {
+    Group group = members.groupOrEmpty(groupId);
+    if (newPartitions.isDue(group)) {
+      newPartitions.tryRecord(group, now);
+    }
+    SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
+    for (TopicPartition partition : wanted == null ? context.named(group.offsets().keySet()) : wanted) {
+      TopicIdPartition id = find(partition);
+      CommittedOffset offset = id == null ? null : group.offsets().get(id);
+      if (offset != null) {
+        found.put(partition, offset);
       }
-      SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
-      for (TopicPartition partition : wanted == null ? context.named(group.offsets().keySet()) : wanted) {
-        TopicIdPartition id = find(partition);
-        CommittedOffset offset = id == null ? null : group.offsets().get(id);
-        if (offset != null) {
-          found.put(partition, offset);
-        }
-      }
-      return found;
-    });
+    }
+    return found;
   }
 
   /** @param unstable the partitions that have a pending offset, whether or not they are in {@code found} */
   public record Fetched(SortedMap<TopicPartition, CommittedOffset> found, SortedSet<TopicPartition> unstable) {}
 
-  /** Like {@link #fetch}, and also returns the partitions whose offsets an open transaction may still change. */
+  /**
+   * Like {@link #fetch}, and also returns the partitions whose offsets an open transaction may still change. The result
+   * depends on a new record: a replaced coordinator can still have a valid lease, and its outdated offset would make an
+   * exactly-once application process records twice.
+   */
   public CoordinatorResult<Fetched> fetchStable(String groupId, @Nullable Collection<TopicPartition> wanted, Now now) {
-    return fetch(groupId, wanted, now).map(found -> {
+    return context.execute(() -> {
+      SortedMap<TopicPartition, CommittedOffset> found = offsets(groupId, wanted, now);
+      if (context.hasLevel(MetadataLevel.KAFKA_PROTOCOL)) { // a lower level has no transactions
+        transactions.confirmLeadership(CONFIRMATION_GROUP, 0);
+      }
       SortedSet<TopicPartition> unstable = new TreeSet<>(context.named(
           members.groupOrEmpty(groupId).pending().all().stream().map(GroupEntry.OfPending::partition).toList()));
       if (wanted != null && !unstable.isEmpty()) {

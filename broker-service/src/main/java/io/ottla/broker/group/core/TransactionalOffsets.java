@@ -110,12 +110,17 @@ public final class TransactionalOffsets {
       List<OfPending> ended = group == null ? List.of() : group.pending().all().stream()
           .filter(entry -> entry.producerId() == producerId && entry.value().serial() <= serial).toList();
       if (group == null || ended.isEmpty()) {
-        context.writeOwn(List.of(new OfPending(groupId, producerId, NO_PARTITION, null)));
+        confirmLeadership(groupId, producerId);
       } else {
         end(group, ended, serial, commit, now);
       }
       return true;
     });
+  }
+
+  /** Appends a record that changes nothing. Its commit proves that this coordinator was current. */
+  void confirmLeadership(String groupId, long producerId) {
+    context.writeOwn(List.of(new OfPending(groupId, producerId, NO_PARTITION, null)));
   }
 
   private void end(Group group, List<OfPending> ended, long serial, boolean commit, Now now) {

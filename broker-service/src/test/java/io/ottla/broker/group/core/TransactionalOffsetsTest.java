@@ -7,6 +7,7 @@ import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.group.core.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,16 @@ class TransactionalOffsetsTest extends KafkaFixture {
     end(1, 1, commit);
     failOver();
     assertSettledAt(commit ? 10L : 3L);
+  }
+
+  @Test
+  void onlyAStableFetchProvesTheLeadershipWithARecordThatChangesNothing() {
+    coordinator.updateLevel(MetadataLevel.KAFKA_PROTOCOL);
+    Object groups = accepted(coordinator.groups(now()));
+
+    assertThat(coordinator.kafkaOffsets().fetch(GROUP, null, now()).appended()).isFalse();
+    assertThat(coordinator.kafkaOffsets().fetchStable(GROUP, null, now()).appended()).isTrue();
+    assertThat(accepted(coordinator.groups(now()))).isEqualTo(groups);
   }
 
   @Test

@@ -115,10 +115,10 @@ final class OffsetHandlers {
           .flatMap(topic -> topic.partitionIndexes().stream().map(number -> new TopicPartition(topic.name(), number)))
           .collect(Collectors.toCollection(LinkedHashSet::new));
     }
-    AuthorizedKafkaGroups.Offsets offsets = groups.fetch(group.groupId(), wanted);
+    AuthorizedKafkaGroups.Offsets offsets = groups.fetch(group.groupId(), wanted, requireStable);
     call.memory().addUpToAll(
         offsets.found().values().stream().mapToLong(one -> PARTITION_BYTES + 2L * one.metadata().length()).sum());
-    Set<TopicPartition> unstable = requireStable ? offsets.unstable() : Set.of();
+    Set<TopicPartition> unstable = offsets.unstable();
     if (wanted == null) {
       call.memory().addUpToAll(PARTITION_BYTES * unstable.size());
       wanted = new TreeSet<>(offsets.found().keySet());
