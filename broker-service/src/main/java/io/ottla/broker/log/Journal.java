@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: segment bytes do not change while the journal holds a copy of them. A log therefore calls
  * {@link #forget} before it truncates a segment. This class is thread-safe.
  */
-public final class Journal {
+final class Journal {
   static final List<String> FILES = List.of("journal-0", "journal-1");
   /**
    * The maximum size of the entries written between two checkpoints. Beyond this size, logs are flushed individually,

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /** A JSON Schema that is ready to validate values. Thread-safe. */
-public final class CompiledSchema {
+final class CompiledSchema {
   static final int MAX_NESTING = 100;
   private static final int TREE_BYTES_PER_CHARACTER = 24;
   private static final String STRUCTURED_EVENT = "application/cloudevents+json";

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Parses the body of an atomic write. {@link ProduceParser} parses the records, and passes the fields that a produce
  * request does not have to this class: each record's {@code topic}, and the request's {@code commit}.
  */
-public final class AtomicWriteBody implements AtomicFields {
+final class AtomicWriteBody implements AtomicFields {
   private static final List<String> COMMIT_FIELDS = List.of("group", "consumer", "offsets");
   private static final List<String> OFFSET_FIELDS =
       List.of("topic", "partition", "next_offset", "expected_offset", "metadata");
