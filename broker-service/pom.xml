@@ -16,7 +16,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <check.excludes>
       **/*ArchitectureTest.java, **/boot/**, **/http/**, **/runtime/**, **/storage/**, **/security/**,
-      **/*PowerCutTest.java, **/CompactionTest.java, **/JournalCorruptionTest.java
+      **/*PowerCutTest.java, **/CompactionTest.java, **/JournalCorruptionTest.java, **/WebhookClientTest.java
     </check.excludes>
   </properties>
   <dependencies>

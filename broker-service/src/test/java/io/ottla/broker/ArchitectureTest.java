@@ -37,7 +37,8 @@ final class ArchitectureTest {
       .should().dependOnClassesThat()
       .haveNameMatching(
           "io\\.ottla\\..*\\.(\\w*GatewayFactory|(AtomicWrite|Cluster\\w+|Direct|Transaction|\\w*Admin)Gateway"
-              + "|PartitionService|(Group|Queue|Transaction|Marker|Controller)Calls|\\w+Coordinators)");
+              + "|PartitionService|(Group|Queue|Transaction|Marker|Controller)Calls|\\w+Coordinators"
+              + "|CoordinatorRouter)");
 
   @ArchTest
   static final ArchRule ADMIN_OPERATIONS_DO_NOT_DEPEND_ON_HTTP = noClasses().that()
