@@ -409,7 +409,7 @@ class ReplicaManagerTest {
     try (TestHost host = start()) {
       stepTo(host, log.end());
       assertThat(append(host, topic, 0, 100, 60_000).get()).isInstanceOf(AppendOutcome.Ok.class);
-      host.store.log(new TopicIdPartition(topic, 0)).orElseThrow().raiseLogStart(1, 1);
+      host.store.log(new TopicIdPartition(topic, 0)).orElseThrow().deletion().raiseLogStart(1, 1);
 
       FetchRequest.Partition asked = new FetchRequest.Partition(topic, 0, new UUID(6, 2), 0, 0, -1, 0, 0, 0, 1_000);
       FetchResponse.Partition told = host.manager.fetch(
