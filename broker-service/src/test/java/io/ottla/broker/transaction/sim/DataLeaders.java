@@ -116,7 +116,7 @@ final class DataLeaders {
             respond.accept(serial.asRejection());
           } else if (world.has(Bug.MARKER_DURING_VERIFICATION_IGNORED)) {
             produce(batch, replica, ignoringMarkers(batch, replica), respond);
-          } else {
+          } else if (!(batch.transaction.isFollowedBy(serial.value()) && hasExpired(batch, replica))) {
             produce(batch, replica,
                 guard.verified(world.has(Bug.MARKERS_WITHOUT_SERIALS) ? nextArrival : serial.value()), respond);
           }

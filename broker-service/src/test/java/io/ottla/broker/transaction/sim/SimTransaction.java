@@ -42,6 +42,14 @@ final class SimTransaction {
     this.plain = plain;
   }
 
+  /**
+   * Returns whether a serial number is that of a later transaction of a client of the old protocol. A delayed
+   * AddPartitionsToTxn can start that transaction before the client does.
+   */
+  boolean isFollowedBy(long verifiedSerial) {
+    return serial > 0 && verifiedSerial > serial;
+  }
+
   /** Returns an endpoint for the commit that records the server's responses. */
   <A> Network.Endpoint<A> committing(Network.Endpoint<A> end) {
     commitSent = true;
