@@ -3,6 +3,7 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.records.produce.ProduceGuard.IdempotencyKey;
 import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.transaction.core.AtomicWrite;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AtomicWriteCommand(List<String> topics, List<ProducerRecord> records, @Nullable Commit commit,
     int timeoutMs, @Nullable IdempotencyKey key) {
-  /** The limit keeps the result of a write within {@link io.ottla.broker.transaction.core.AtomicWrite#MAX_RESULT_LENGTH}. */
+  /** The limit keeps the result of a write within {@link AtomicWrite#MAX_RESULT_LENGTH}. */
   public static final int MAX_PARTITIONS = 2_500;
 
   /**
