@@ -17,10 +17,6 @@ final class ConnectionLog {
   private final MonotonicClock clock;
   private final Map<Enum<?>, Long> loggedMs = new HashMap<>();
 
-  private enum Warning {
-    ORDER_AT_RISK
-  }
-
   ConnectionLog(MonotonicClock clock) {
     this.clock = clock;
   }
@@ -30,13 +26,6 @@ final class ConnectionLog {
     if (!reason.remedy().isEmpty() && isDue(reason)) {
       LOG.warn("event=kafka_connection_closed reason={} listener={} source={} detail=\"{}\" remedy=\"{}\"",
           reason.label(), listener, host, Audit.clean(detail), reason.remedy(), bug);
-    }
-  }
-
-  void orderAtRisk(String listener, String host, String detail) {
-    if (isDue(Warning.ORDER_AT_RISK)) {
-      LOG.warn("event=produce_order_at_risk listener={} source={} detail=\"{}\" remedy=\"{}\"", listener, host, detail,
-          CloseReason.PRODUCE_ORDER.remedy());
     }
   }
 

@@ -3,7 +3,6 @@ package io.ottla.broker.kafka;
 import io.ottla.broker.records.direct.ProducerConnection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /** The state that a {@link KafkaConnection} shares with its produce requests. Thread-safe. */
 final class ConnectionState implements ProducerConnection {
@@ -12,7 +11,6 @@ final class ConnectionState implements ProducerConnection {
 
   private final AtomicLong idleChecks = new AtomicLong();
   private final RetryMemory memory;
-  private final Consumer<String> onOrderAtRisk;
   private long retainedBytes;
   private boolean closed;
   private volatile boolean retriesUnchanged;
@@ -20,9 +18,8 @@ final class ConnectionState implements ProducerConnection {
   private volatile boolean stopping;
   private volatile boolean closesAfterResponses;
 
-  ConnectionState(RetryMemory memory, Consumer<String> onOrderAtRisk) {
+  ConnectionState(RetryMemory memory) {
     this.memory = memory;
-    this.onOrderAtRisk = onOrderAtRisk;
   }
 
   @Override
@@ -39,11 +36,6 @@ final class ConnectionState implements ProducerConnection {
   synchronized void close() {
     var _ = tryRetain(0);
     closed = true;
-  }
-
-  @Override
-  public void warnOrderAtRisk(String detail) {
-    onOrderAtRisk.accept(detail);
   }
 
   /** Records that a periodic check has found no request in progress. A paused process makes no checks. */

@@ -45,8 +45,7 @@ final class KafkaClient {
     this.services = services;
     this.listener = listener;
     this.host = host;
-    this.connectionState = new ConnectionState(services.retryMemory(),
-        detail -> services.log().orderAtRisk(listener.address().name(), host, detail));
+    this.connectionState = new ConnectionState(services.retryMemory());
     this.sasl = new SaslSession(listener.mechanisms(), host, handle, services.wallClock());
   }
 

@@ -11,29 +11,26 @@ import org.jspecify.annotations.Nullable;
  * batch alone proves nothing either, because it may be a compressed batch that was rebuilt from the oldest records.
  */
 final class AdaptiveRetryOrder implements RetryOrder {
-  private final Runnable onEviction;
   private RetryOrder current = new PrefixRetryOrder();
   /** Records the batches until it becomes the current order, or is ruled out. */
-  private @Nullable ExactRetryOrder candidate = new ExactRetryOrder(this::onEviction);
+  private @Nullable ExactRetryOrder candidate = new ExactRetryOrder();
   private @Nullable BatchFingerprint previous;
   private boolean repeatedLaterBatch;
   private long blockedSinceMs = NEVER;
 
-  /** @param onEviction see {@link ExactRetryOrder#ExactRetryOrder} */
-  AdaptiveRetryOrder(Runnable onEviction) {
-    this.onEviction = onEviction;
-  }
-
-  private void onEviction() {
-    candidate = null;
-    if (current.reversesBatches() || repeatedLaterBatch) {
-      onEviction.run();
-    }
-  }
-
   @Override
   public boolean allows(ByteBuffer batch) {
     return current.allows(batch);
+  }
+
+  @Override
+  public boolean awaitsRetry() {
+    return current.awaitsRetry();
+  }
+
+  @Override
+  public boolean removeSkipped(ByteBuffer batch) {
+    return current.removeSkipped(batch);
   }
 
   @Override
@@ -63,6 +60,10 @@ final class AdaptiveRetryOrder implements RetryOrder {
     if (candidate != null) {
       // Without blocked periods, the candidate takes no batch for abandoned.
       candidate.onRejected(batch, false, nowMs, idleMs);
+      if (candidate.size() > ExactRetryOrder.MAX_BATCHES) {
+        // This many batches are usual for librdkafka, whose retries must not fail.
+        candidate = null;
+      }
     }
     blockedSinceMs = onlyForOrder ? Math.min(blockedSinceMs, nowMs) : NEVER;
   }

@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,18 +15,20 @@ import org.jspecify.annotations.Nullable;
  * unchanged}. The batches are accepted in the order of their first arrival.
  *
  * <p>Such a client puts each rejected batch at the head of its queue, which reverses the batches that were in flight. A
- * new connection would accept them in that order, so a client that retries must not be disconnected. Instead, this
- * class forgets the batches that the client has abandoned, for example after {@code delivery.timeout.ms}.
+ * new connection would accept them in that order, so the client must not be disconnected. Instead, this class
+ * <em>skips</em> the batches that the client seems to have abandoned, for example after {@code delivery.timeout.ms}.
+ * Later batches may overtake a skipped batch, so a retry of it must fail permanently.
  */
 final class ExactRetryOrder implements RetryOrder {
-  /** The most requests in flight for which the order is kept. */
+  /** The most batches whose retry is awaited. */
   static final int MAX_BATCHES = ProducerConnection.MAX_REQUESTS;
   /** While the client retries one batch this often, it also retries all others that it has not abandoned. */
   static final int ABANDONED_AFTER_ROUNDS = 8;
 
   /** In the order of their first arrival. */
   private final List<Rejected> rejected = new ArrayList<>(1);
-  private final Runnable onEviction;
+  /** The skipped batches, oldest first, with the connection's idle time when they were skipped. */
+  private final SequencedMap<BatchFingerprint, Long> skipped = new LinkedHashMap<>();
   private long arrivals;
   private boolean anySettled;
   /** Since when all batches have been rejected only for their order. */
@@ -41,11 +46,6 @@ final class ExactRetryOrder implements RetryOrder {
     Rejected(BatchFingerprint fingerprint) {
       this.fingerprint = fingerprint;
     }
-  }
-
-  /** @param onEviction runs when a batch is forgotten although the client may still retry it */
-  ExactRetryOrder(Runnable onEviction) {
-    this.onEviction = onEviction;
   }
 
   @Override
@@ -67,13 +67,23 @@ final class ExactRetryOrder implements RetryOrder {
   }
 
   @Override
+  public boolean awaitsRetry() {
+    return !rejected.isEmpty();
+  }
+
+  @Override
+  public boolean removeSkipped(ByteBuffer batch) {
+    return !skipped.isEmpty() && skipped.remove(BatchFingerprint.of(batch)) != null;
+  }
+
+  @Override
   public boolean reversesBatches() {
     return true;
   }
 
   @Override
   public int size() {
-    return rejected.size();
+    return rejected.size() + skipped.size();
   }
 
   @Override
@@ -83,7 +93,8 @@ final class ExactRetryOrder implements RetryOrder {
 
   @Override
   public boolean isRetry(ByteBuffer batch) {
-    return find(BatchFingerprint.of(batch)) != null;
+    BatchFingerprint fingerprint = BatchFingerprint.of(batch);
+    return find(fingerprint) != null || skipped.containsKey(fingerprint);
   }
 
   @Override
@@ -91,7 +102,7 @@ final class ExactRetryOrder implements RetryOrder {
     BatchFingerprint fingerprint = BatchFingerprint.of(batch);
     Rejected entry = find(fingerprint);
     if (entry == null) {
-      entry = add(fingerprint);
+      entry = add(fingerprint, idleMs);
       blockedNewBatches++;
     }
     entry.lastArrival = ++arrivals;
@@ -101,7 +112,10 @@ final class ExactRetryOrder implements RetryOrder {
     if (!onlyForOrder) {
       endBlockedPeriod();
     } else if (entry.rounds >= ABANDONED_AFTER_ROUNDS && isOverdue(nowMs)) {
-      rejected.removeIf(one -> one.rounds == 0);
+      skip(one -> one.rounds == 0, idleMs);
+      endBlockedPeriod();
+    } else if (abandonsAllBatches(nowMs)) {
+      skip(_ -> true, idleMs);
       endBlockedPeriod();
     }
   }
@@ -111,30 +125,41 @@ final class ExactRetryOrder implements RetryOrder {
     rejected.removeFirst();
     anySettled = true;
     endBlockedPeriod();
-    return rejected.isEmpty();
+    return size() == 0;
+  }
+
+  @Override
+  public boolean isStuck(long nowMs) {
+    return false;
   }
 
   /**
    * Only a client that abandons its rejected batches can send more new batches than it has requests in flight. A client
    * that still retries its oldest batch may have more than the usual number in flight.
    */
-  @Override
-  public boolean isStuck(long nowMs) {
+  private boolean abandonsAllBatches(long nowMs) {
     boolean retriesOldest = !rejected.isEmpty() && rejected.getFirst().rounds > 0;
     return blockedNewBatches > (retriesOldest ? MAX_BATCHES : USUAL_IN_FLIGHT) && isOverdue(nowMs);
   }
 
   /**
-   * The client sends a new batch only while all its retries are in flight. The entry that arrived least recently is
-   * therefore abandoned, unless the client has more than {@link #MAX_BATCHES} requests in flight.
+   * The client sends a new batch only while all its retries are in flight. It has therefore abandoned the batches whose
+   * rejection it has received, and probably the batch that arrived least recently.
    */
-  private Rejected add(BatchFingerprint fingerprint) {
+  private Rejected add(BatchFingerprint fingerprint, long idleMs) {
+    while (!skipped.isEmpty() && idleMs - skipped.firstEntry().getValue() >= DRAINED_AFTER_IDLE_MS) {
+      skipped.pollFirstEntry();
+    }
     if (rejected.size() == MAX_BATCHES) {
-      rejected.remove(Collections.min(rejected, Comparator.comparingLong(one -> one.lastArrival)));
-      onEviction.run();
+      skip(Collections.min(rejected, Comparator.comparingLong(one -> one.lastArrival))::equals, idleMs);
     }
     rejected.add(new Rejected(fingerprint));
     return rejected.getLast();
+  }
+
+  private void skip(Predicate<Rejected> selected, long idleMs) {
+    rejected.stream().filter(selected).forEach(one -> skipped.putLast(one.fingerprint, idleMs));
+    rejected.removeIf(selected);
   }
 
   private @Nullable Rejected find(BatchFingerprint fingerprint) {

@@ -29,16 +29,19 @@ final class PrefixRetryOrder implements RetryOrder {
   private int blockedBatches;
   private long idleMsAtRejection;
 
-  /** Returns an instance that recognizes no retry, and so allows no batch. */
-  static RetryOrder unknown() {
-    PrefixRetryOrder order = new PrefixRetryOrder();
-    order.incomplete = true;
-    return order;
-  }
-
   @Override
   public boolean allows(ByteBuffer batch) {
     return startsWithOldest(batch) && (previousWasOldest || !rejected.getFirst().isShorterThan(batch));
+  }
+
+  @Override
+  public boolean awaitsRetry() {
+    return true;
+  }
+
+  @Override
+  public boolean removeSkipped(ByteBuffer batch) {
+    return false;
   }
 
   @Override

@@ -66,7 +66,7 @@ final class ProduceOrder {
 
     /** Returns whether the batch must be rejected with {@link #overtaking} instead of being appended. */
     boolean isBlocked() {
-      return position == Position.BLOCKED;
+      return position == Position.BLOCKED || position == Position.SKIPPED;
     }
 
     /**
@@ -84,7 +84,7 @@ final class ProduceOrder {
       }
       if (position != Position.CLEAR) {
         // A partition whose outage has outlasted one hold does not delay the connection again.
-        return error instanceof OvertakingException && rejected.reversesBatches(batch)
+        return position == Position.BLOCKED && error instanceof OvertakingException && rejected.reversesBatches(batch)
             && heldMs < Math.min(OVERTAKING_HOLD_MS, options.clientTimeoutMs() / 2);
       }
       boolean brief = error.code() == ErrorCode.NOT_ENOUGH_REPLICAS || error.code() == ErrorCode.BUSY;
@@ -99,17 +99,20 @@ final class ProduceOrder {
       }
     }
 
-    /** Records the error that the client receives. */
-    void onRejected(OttlaException error) {
+    /** Records a rejection, and returns the error for the client. It is permanent if a retry could be out of order. */
+    OttlaException onRejected(OttlaException error) {
       if (error instanceof UnknownProducerException) {
         retries.onUnknownProducer(batch, clock.millis());
       } else if (!isTemporary(error.code())) {
         onAppended();
       } else if (error.code() == ErrorCode.NOT_LEADER && !view.outdated() && !mayLead(batch)) {
         rejected.onLeaderChanged(batch);
-      } else if (isRetriedWithoutSequence()) {
-        rejected.onRejected(batch, error instanceof OvertakingException);
+      } else if (position == Position.SKIPPED) {
+        return outOfOrder("the broker has stopped waiting for its retry, and accepts later batches");
+      } else if (isRetriedWithoutSequence() && !rejected.tryRemember(batch, error instanceof OvertakingException)) {
+        return outOfOrder("the broker has no memory to keep its retry in order");
       }
+      return error;
     }
   }
 
@@ -133,6 +136,11 @@ final class ProduceOrder {
   /** Must be called once for every batch, in the order of arrival, after the previous turn has ended. */
   Turn next(PartitionBatch batch, DirectPartition.AppendOptions options) {
     return new Turn(batch, options);
+  }
+
+  private static OttlaException outOfOrder(String reason) {
+    return ErrorCode.OUT_OF_ORDER_SEQUENCE.exception("The batch was not written. It was temporarily rejected, and "
+        + reason + ". Enable idempotence in the producer.");
   }
 
   /** Clients also retry for an unknown topic or partition, because a broker's metadata can lag behind theirs. */

@@ -17,9 +17,6 @@ public interface ProducerConnection {
   /** Sets the memory that the connection keeps for rejected batches. Returns false if an increase does not fit. */
   boolean tryRetain(long bytes);
 
-  /** Logs that a limit of the broker may let the client's batches be written out of order. */
-  void warnOrderAtRisk(String detail);
-
   /** Returns whether the client can no longer receive responses, so that it may retry on another connection. */
   boolean isClientGone();
 

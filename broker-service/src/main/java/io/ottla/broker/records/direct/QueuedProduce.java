@@ -187,8 +187,7 @@ final class QueuedProduce {
           && turn.shouldHold(e, heldMs)) {
         return false;
       }
-      turn.onRejected(e);
-      reject(index, e);
+      reject(index, turn.onRejected(e));
     } catch (RuntimeException e) {
       LOG.error("event=produce_failed topic={} partition={}", batch.topic(), batch.partition(), e);
       outcomes[index] = new AppendOutcome.Failed(ErrorCode.INTERNAL,

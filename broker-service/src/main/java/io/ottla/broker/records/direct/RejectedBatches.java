@@ -3,7 +3,6 @@ package io.ottla.broker.records.direct;
 import io.ottla.common.time.MonotonicClock;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link RetryOrder} of each partition that has temporarily rejected a batch without sequence numbers from one
@@ -13,13 +12,11 @@ import org.jspecify.annotations.Nullable;
 final class RejectedBatches {
   /** Estimates of the heap usage. */
   private static final int PARTITION_BYTES = 320;
-  private static final int BATCH_BYTES = 64;
+  private static final int BATCH_BYTES = 100;
 
   private final ProducerConnection connection;
   private final MonotonicClock clock;
   private final Map<Key, RetryOrder> partitions = new HashMap<>();
-  /** Stands for all partitions without an entry, after a rejection did not fit into the table. */
-  private @Nullable RetryOrder others;
   private long bytes;
 
   /** Does not retain the name, which the client chooses. Partitions with equal keys only share one order. */
@@ -36,7 +33,9 @@ final class RejectedBatches {
     /** The batch is the retry of the oldest rejected batch. */
     NEXT_RETRY,
     /** The batch could overtake a rejected batch, and must not be appended. */
-    BLOCKED
+    BLOCKED,
+    /** Later batches may have overtaken this batch, so it must never be appended. */
+    SKIPPED
   }
 
   RejectedBatches(ProducerConnection connection, MonotonicClock clock) {
@@ -45,18 +44,20 @@ final class RejectedBatches {
   }
 
   Position position(PartitionBatch batch) {
-    if (partitions.isEmpty() && others == null) {
+    RetryOrder order = partitions.isEmpty() ? null : partitions.get(Key.of(batch));
+    if (order == null) {
       return Position.CLEAR;
     }
-    long idleMs = connection.idleMs();
-    others = others == null || others.isDrained(idleMs) ? null : others;
-    RetryOrder order = partitions.get(Key.of(batch));
-    if (order != null && order.isDrained(idleMs) && !order.isRetry(batch.batch())) {
+    if (order.isDrained(connection.idleMs()) && !order.isRetry(batch.batch())) {
       remove(Key.of(batch));
-      order = null;
+      return Position.CLEAR;
     }
-    if (order == null) {
-      return others == null ? Position.CLEAR : Position.BLOCKED;
+    if (order.removeSkipped(batch.batch())) {
+      release(BATCH_BYTES);
+      return Position.SKIPPED;
+    }
+    if (!order.awaitsRetry()) {
+      return Position.CLEAR;
     }
     return order.allows(batch.batch()) ? Position.NEXT_RETRY : Position.BLOCKED;
   }
@@ -67,47 +68,28 @@ final class RejectedBatches {
     return order == null ? connection.retriesUnchanged() : order.reversesBatches();
   }
 
-  /** See {@link RetryOrder#onRejected}. */
-  void onRejected(PartitionBatch batch, boolean onlyForOrder) {
-    long nowMs = clock.millis();
-    long idleMs = connection.idleMs();
-    Key key = Key.of(batch);
-    RetryOrder order = partitions.get(key);
-    if (order == null && others != null) {
-      order = others;
-      order.onRejected(batch.batch(), onlyForOrder, nowMs, idleMs);
-    } else {
-      bytes -= order == null ? 0 : bytesOf(order);
-      order = partitions.computeIfAbsent(key, _ -> newOrder());
-      order.onRejected(batch.batch(), onlyForOrder, nowMs, idleMs);
-      bytes += bytesOf(order);
-      if (!connection.tryRetain(bytes)) {
-        freeMemory(key, batch, nowMs, idleMs);
-      }
+  /**
+   * See {@link RetryOrder#onRejected}.
+   *
+   * @return false if there is no memory to remember the batch, in which case the client must not retry it
+   */
+  boolean tryRemember(PartitionBatch batch, boolean onlyForOrder) {
+    RetryOrder order = partitions.get(Key.of(batch));
+    long before = order == null ? 0 : bytesOf(order);
+    // An adaptive order can store a new batch twice.
+    long most = (order == null ? PARTITION_BYTES : 0) + 2L * BATCH_BYTES;
+    if ((order == null || !order.isRetry(batch.batch())) && !connection.tryRetain(bytes + most)) {
+      return false;
     }
+    order = partitions.computeIfAbsent(Key.of(batch),
+        _ -> connection.retriesUnchanged() ? new ExactRetryOrder() : new AdaptiveRetryOrder());
+    long nowMs = clock.millis();
+    order.onRejected(batch.batch(), onlyForOrder, nowMs, connection.idleMs());
+    release(before - bytesOf(order));
     if (order.isStuck(nowMs)) {
       connection.closeAfterResponses();
     }
-  }
-
-  /** Forgets the drained partitions. If that is not enough, {@link #others} replaces the batch's partition. */
-  private void freeMemory(Key key, PartitionBatch batch, long nowMs, long idleMs) {
-    connection.warnOrderAtRisk("the broker has no memory for the rejected batches of " + partitions.size()
-        + " partitions");
-    if (others == null && partitions.values().removeIf(order -> order.isDrained(idleMs))) {
-      bytes = partitions.values().stream().mapToLong(RejectedBatches::bytesOf).sum();
-    }
-    if (!connection.tryRetain(bytes)) {
-      remove(key);
-      others = PrefixRetryOrder.unknown();
-      others.onRejected(batch.batch(), false, nowMs, idleMs);
-    }
-  }
-
-  private RetryOrder newOrder() {
-    Runnable onEviction = () -> connection.warnOrderAtRisk("a partition has rejected more than "
-        + ExactRetryOrder.MAX_BATCHES + " batches that the producer may still retry");
-    return connection.retriesUnchanged() ? new ExactRetryOrder(onEviction) : new AdaptiveRetryOrder(onEviction);
+    return true;
   }
 
   private static long bytesOf(RetryOrder order) {

@@ -19,6 +19,12 @@ sealed interface RetryOrder permits AdaptiveRetryOrder, ExactRetryOrder, PrefixR
   /** Returns whether the batch starts with the client's oldest unwritten record, and skips none. */
   boolean allows(ByteBuffer batch);
 
+  /** Returns whether a batch that is not {@linkplain #allows allowed} could overtake a rejected batch. */
+  boolean awaitsRetry();
+
+  /** Forgets the batch if this order has stopped waiting for it, and returns whether that was the case. */
+  boolean removeSkipped(ByteBuffer batch);
+
   /** Returns whether the client seems to put each rejected batch at the head of its queue. */
   boolean reversesBatches();
 

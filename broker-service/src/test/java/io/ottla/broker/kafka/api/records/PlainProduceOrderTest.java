@@ -5,6 +5,7 @@ import static io.ottla.broker.kafka.api.records.TestClient.error;
 import static org.apache.kafka.common.protocol.Errors.NONE;
 import static org.apache.kafka.common.protocol.Errors.NOT_ENOUGH_REPLICAS;
 import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
+import static org.apache.kafka.common.protocol.Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.lifecycle.Leases;
@@ -14,13 +15,14 @@ import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -228,16 +230,40 @@ class PlainProduceOrderTest {
     assertThat(send("b")).containsExactly(NONE);
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, NOT_LEADER_OR_FOLLOWER", "true, NOT_ENOUGH_REPLICAS"})
-  void aBusyClientThatDoesNotRetryIsDisconnectedInsteadOfStayingBlocked(boolean java, Errors error) {
-    client.retriesUnchanged = java;
+  @Test
+  void aBusyClientThatDoesNotRetryIsDisconnectedInsteadOfStayingBlocked() {
     rejectDuringOutage("a");
-    assertThat(send("b", "c", "d", "e", "f")).containsOnly(error);
+    assertThat(send("b", "c", "d", "e", "f")).containsOnly(NOT_LEADER_OR_FOLLOWER);
     assertThat(client.closing).isFalse();
     broker.ticks.addAndGet(3_000);
-    assertThat(send("g")).containsExactly(error);
+    assertThat(send("g")).containsExactly(NOT_LEADER_OR_FOLLOWER);
     assertThat(client.closing).isTrue();
+  }
+
+  @Test
+  void aBusyJavaClientThatDoesNotRetryContinuesAndItsLateRetriesFail() {
+    client.retriesUnchanged = true;
+    rejectDuringOutage("a");
+    assertThat(send("b", "c", "d", "e", "f")).containsOnly(NOT_ENOUGH_REPLICAS);
+    broker.ticks.addAndGet(3_000);
+    assertThat(send("g", "h")).containsExactly(NOT_ENOUGH_REPLICAS, NONE);
+    assertThat(client.closing).isFalse();
+    client.idleMs += 2_000;
+    assertThat(send("g", "f")).containsOnly(OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(send("i")).containsExactly(NONE);
+    assertThat(broker.values("t")).containsExactly("h", "i");
+    assertThat(client.retainedBytes).isZero();
+  }
+
+  @Test
+  void aBatchThatSeemedAbandonedFailsIfItReturnsAfterALaterOne() {
+    client.retriesUnchanged = true;
+    rejectDuringOutage("a", "b");
+    for (int round = 0; round < 20 && send("b").getFirst() != NONE; round++) {
+      broker.ticks.addAndGet(1_000);
+    }
+    assertThat(send("a")).containsExactly(OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(broker.values("t")).containsExactly("b");
   }
 
   @Test
@@ -293,18 +319,39 @@ class PlainProduceOrderTest {
   }
 
   @Test
-  void aConnectionWithoutMemoryForItsRejectedBatchesIsClosedWithAWarning() {
-    client.maxRetainedBytes = 10_000;
-    broker.timer = (task, _) -> task.run();
-    int partitions = 300;
-    client.produce(TestClient.request("new", Stream.generate(() -> batch("a")).limit(partitions)
-        .toArray(ByteBuffer[]::new)));
-    broker.create("new", partitions);
-    List<PartitionProduceResponse> later = client.produce(TestClient.request("new",
-        Stream.generate(() -> batch("b")).limit(partitions).toArray(ByteBuffer[]::new)));
-    assertThat(later).map(TestClient::error).containsOnly(NOT_LEADER_OR_FOLLOWER);
-    assertThat(client.closing).isTrue();
-    assertThat(client.orderWarnings).isPositive();
+  void aBatchFailsPermanentlyIfThereIsNoMemoryToRememberItsRejection() {
+    client.retriesUnchanged = true;
+    client.maxRetainedBytes = 700;
+    Outage.TOO_FEW_REPLICAS.begin(broker, "t");
+    assertThat(send("a", "b", "c", "b", "a")).containsExactly(NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS,
+        OUT_OF_ORDER_SEQUENCE_NUMBER, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS);
+    assertThat(error(client.produce("new", batch("x")))).isEqualTo(OUT_OF_ORDER_SEQUENCE_NUMBER);
+    Outage.TOO_FEW_REPLICAS.end(broker, "t");
+    assertThat(retryLikeJava(List.of("b", "a", "d"))).isEmpty();
+    assertThat(broker.values("t")).containsExactly("a", "b", "d");
+    assertThat(client.closing).isFalse();
+    assertThat(client.retainedBytes).isZero();
+  }
+
+  /** Sends the queue, reversing it in each round, and returns the batches that have failed permanently. */
+  private List<String> retryLikeJava(List<String> first) {
+    List<String> failed = new ArrayList<>();
+    Deque<String> queue = new ArrayDeque<>(first);
+    for (int round = 0; round < 20 && !queue.isEmpty(); round++) {
+      broker.ticks.addAndGet(4_000);
+      List<String> sent = List.copyOf(queue);
+      queue.clear();
+      for (String value : sent) {
+        Errors error = send(value).getFirst();
+        if (error.exception() instanceof RetriableException) {
+          queue.addFirst(value);
+        } else if (error != NONE) {
+          failed.add(value);
+        }
+      }
+    }
+    assertThat(queue).as("the rejected batches of the last round").isEmpty();
+    return failed;
   }
 
   @Test
@@ -319,7 +366,6 @@ class PlainProduceOrderTest {
     assertThat(sendToAll("b")).containsOnly(NONE);
     assertThat(client.closing).isFalse();
     assertThat(client.retainedBytes).isZero();
-    assertThat(client.orderWarnings).isZero();
   }
 
   private List<Errors> sendToAll(String value) {
@@ -344,7 +390,6 @@ class PlainProduceOrderTest {
     }
     assertThat(broker.values("t")).containsExactly(values);
     assertThat(client.closing).isFalse();
-    assertThat(client.orderWarnings).isZero();
     assertThat(client.retainedBytes).isZero();
   }
 
@@ -379,10 +424,24 @@ class PlainProduceOrderTest {
   }
 
   @Test
-  void moreRejectedBatchesThanTheListenerHasInProgressCauseAWarning() {
+  void aJavaClientWithMoreThan64RejectedBatchesGetsErrorsForTheOldest() {
     client.retriesUnchanged = true;
-    rejectDuringOutage(letters(65));
-    assertThat(client.orderWarnings).isOne();
+    List<String> values = List.of(letters(70));
+    rejectDuringOutage(letters(70));
+    assertThat(retryLikeJava(values.reversed())).containsExactlyInAnyOrderElementsOf(values.subList(0, 6));
+    assertThat(broker.values("t")).isEqualTo(values.subList(6, 70));
+    assertThat(client.closing).isFalse();
+  }
+
+  @Test
+  void theBatchesThatAJavaClientAbandonsInALongOutageDoNotFillTheMemory() {
+    client.retriesUnchanged = true;
+    client.maxRetainedBytes = 10_000;
+    Outage.TOO_FEW_REPLICAS.begin(broker, "t");
+    for (int i = 0; i < 200; i++) {
+      client.idleMs += 100;
+      assertThat(await(begin(-1, batch("value-" + i)))).isEqualTo(NOT_ENOUGH_REPLICAS);
+    }
   }
 
   @ParameterizedTest

@@ -43,7 +43,6 @@ final class TestClient implements KafkaSession, ProducerConnection {
   boolean retriesUnchanged;
   long retainedBytes;
   long maxRetainedBytes = Long.MAX_VALUE;
-  int orderWarnings;
   /** Whether the broker has decided to close the connection. */
   boolean closing;
 
@@ -151,11 +150,6 @@ final class TestClient implements KafkaSession, ProducerConnection {
   public boolean tryRetain(long bytes) {
     retainedBytes = bytes <= maxRetainedBytes ? bytes : retainedBytes;
     return bytes <= maxRetainedBytes;
-  }
-
-  @Override
-  public void warnOrderAtRisk(String detail) {
-    orderWarnings++;
   }
 
   @Override
