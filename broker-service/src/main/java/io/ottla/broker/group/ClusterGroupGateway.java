@@ -61,11 +61,12 @@ public final class ClusterGroupGateway implements GroupGateway {
     RetryPolicy policy = new RetryPolicy(0, ATTEMPT_MS + call.waitMs(), RETRY_TIMEOUT_MS,
         code -> RetryPolicy.isTransient(code) && !hasWaited(call, code) && clientConnected.getAsBoolean(),
         code -> isConclusive(call, code));
+    GroupCall<A> resolved = CommitTopics.resolved(call, view.image());
     boolean[] repeated = {false};
     try {
       return router.call(call.group(), policy, () -> {}, (coordinator, _, timeoutMs, afterUnknown) -> {
         repeated[0] = afterUnknown;
-        return coordinator.call(call, timeoutMs);
+        return coordinator.call(resolved, timeoutMs);
       });
     } catch (OttlaException e) {
       if (repeated[0] && isGone(call, e.code())) {

@@ -1,6 +1,7 @@
 package io.ottla.broker.group;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -45,10 +46,12 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /** The JSON codec for coordinator requests and responses between brokers. Unknown fields are ignored. Thread-safe. */
 public final class GroupCallJson {
-  private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class);
+  private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class)
+      .addMixIn(OffsetCommit.class, OptionalTopicId.class);
   /** A large response is in memory three times: in the serializer's buffers, their concatenation, and the frame. */
   private static final int COPIES = 3;
 
@@ -63,6 +66,13 @@ public final class GroupCallJson {
       @JsonSubTypes.Type(value = Subscription.Partitions.class, name = "partitions")})
   @JsonIgnoreProperties("shared")
   private interface Typed {}
+
+  /** A Jackson mix-in that keeps the released form of an offset without a topic id. */
+  private interface OptionalTopicId {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @SuppressWarnings("unused") // Jackson reads the annotation
+    UUID topicId();
+  }
 
   public static JsonNode write(Object value) {
     return MAPPER.valueToTree(value);

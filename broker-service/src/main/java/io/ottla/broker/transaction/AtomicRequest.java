@@ -3,8 +3,10 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.coordinator.core.Participants;
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.TransactionalIds;
+import io.ottla.broker.group.CommitTopics;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
+import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.records.produce.BatchSender;
 import io.ottla.broker.records.produce.GuardedCalls;
 import io.ottla.broker.records.produce.GuardedRouting;
@@ -52,6 +54,8 @@ final class AtomicRequest {
   private final long deadlineMs;
   private final GuardedRouting routing;
   private final String id;
+  /** The offsets to commit, with the topic ids from the time at which the request arrived. */
+  private final List<OffsetCommit> offsets;
 
   /**
    * The services that a request uses.
@@ -72,6 +76,8 @@ final class AtomicRequest {
         () -> new ProduceGuard.IdempotencyKey(UUID.randomUUID().toString(), 0)), null), router.callers(), 0);
     this.routing = new GuardedRouting(ProducerRecords.of(command.records()), marker);
     this.id = TransactionalIds.ATOMIC_WRITE_PREFIX + marker.digest();
+    AtomicWriteCommand.Commit commit = command.commit();
+    this.offsets = commit == null ? List.of() : CommitTopics.resolved(commit.offsets(), router.image());
   }
 
   /** @throws OttlaException whose outcome is unknown only if the transaction may have committed */
@@ -209,7 +215,7 @@ final class AtomicRequest {
     AtomicWriteCommand.Commit commit = command.commit();
     if (commit != null) {
       context.groups()
-          .call(new GroupCall.StageOffsets(commit.group(), commit.consumer(), id, producer, commit.offsets(), null));
+          .call(new GroupCall.StageOffsets(commit.group(), commit.consumer(), id, producer, offsets, null));
     }
   }
 

@@ -7,13 +7,19 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.coordinator.ScriptedCluster;
 import io.ottla.broker.group.core.MemberSettings;
+import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.Subscription;
+import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +35,13 @@ class ClusterGroupGatewayTest {
   private final ScriptedCluster cluster = new ScriptedCluster();
   private boolean disconnects;
   private long attemptMs;
+  private Consumer<GroupCall<?>> onAttempt = _ -> {};
   private final GroupCalls coordinator = new GroupCalls() {
     @Override
     @SuppressWarnings("unchecked") // no test reads a successful response
     public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
       attemptMs = timeoutMs;
+      onAttempt.accept(call);
       return cluster.respond((A) Boolean.TRUE);
     }
   };
@@ -101,6 +109,27 @@ class ClusterGroupGatewayTest {
     assertThat(call(new GroupCall.Committed("g"), "NOT_COORDINATOR")).isEqualTo("NOT_COORDINATOR");
     assertThat(cluster.nowMs).isEqualTo(10_000);
     assertThat(attemptMs).isEqualTo(5_000 + GroupCall.TRANSACTION_WAIT_MS);
+  }
+
+  @Test
+  void theRetriesOfACommitKeepTheTopicIdOfItsFirstAttempt() {
+    cluster.log.create("orders", 1, 1);
+    List<GroupCall<?>> sent = new ArrayList<>();
+    onAttempt = call -> {
+      sent.add(call);
+      cluster.log.delete("orders");
+      cluster.log.create("orders", 1, 1);
+    };
+    OffsetCommit offset = new OffsetCommit(new TopicPartition("orders", 0), new Position(7, -1), "");
+    List<Function<OffsetCommit, GroupCall<?>>> commits = List.of(one -> new GroupCall.Commit("g", "m", List.of(one)),
+        one -> new GroupCall.CommitForGroup("g", List.of(one)));
+    for (Function<OffsetCommit, GroupCall<?>> commit : commits) {
+      GroupCall<?> resolved = commit.apply(offset.inTopic(cluster.log.image().topic("orders").orElseThrow().id()));
+      sent.clear();
+      call(commit.apply(offset), "NOT_COORDINATOR OK");
+      call(resolved, "OK"); // the client's own id is not replaced
+      assertThat(sent).containsExactly(resolved, resolved, resolved);
+    }
   }
 
   @Test

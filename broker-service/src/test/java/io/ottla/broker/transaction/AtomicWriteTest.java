@@ -204,7 +204,8 @@ class AtomicWriteTest {
         peer.logs.keySet().iterator().next());
     assertThat(decision.participants().groups()).containsExactly("g");
     assertThat(staged).containsExactly(
-        new GroupCall.StageOffsets("g", null, decision.id(), new Producer(0, (short) 0), COMMIT.offsets(), null));
+        new GroupCall.StageOffsets("g", null, decision.id(), new Producer(0, (short) 0),
+            List.of(COMMIT.offsets().getFirst().inTopic(debits)), null));
     assertThat(forwardedFor).containsExactly(List.of(ALICE));
     assertThat(peer.transactionalIds).isEqualTo(local.transactionalIds).containsExactly(decision.id());
   }

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,11 @@ class CoordinatorContext {
   /** Returns whether a member may commit an offset for the partition: it must own the partition and not be fenced. */
   boolean mayCommit(MemberState state, TopicIdPartition partition) {
     return !state.fenced() && state.owned().contains(partition);
+  }
+
+  /** Returns whether an offset that an HTTP consumer commits under this name may come from a deleted topic. */
+  boolean mayBeOfPredecessor(AssignedTopics history, String name, UUID topicId) {
+    return history.hasPredecessor(name, topicId);
   }
 
   /**

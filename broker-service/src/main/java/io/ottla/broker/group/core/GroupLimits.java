@@ -141,7 +141,8 @@ final class GroupLimits {
 
   private void checkMember(Group group, @Nullable MemberState before, MemberState next, int recordBytes) {
     boolean subscribes = before == null || !before.subscription().equals(next.subscription());
-    int max = subscribes && next.kafka() == null ? MAX_SUBSCRIBED_BYTES : MAX_RECORD_BYTES;
+    int max = subscribes && next.kafka() == null
+        ? Math.min(MAX_SUBSCRIBED_BYTES + AssignedTopics.bytes(next), MAX_RECORD_BYTES) : MAX_RECORD_BYTES;
     if (recordBytes > max) {
       throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The consumer's subscription and assignment "
           + "take " + recordBytes

@@ -126,7 +126,7 @@ public final class GroupMembers {
     MemberState state = member.state();
     KafkaMember kafka = state.kafka();
     return new MemberDescription(memberId, state.epoch(), state.fenced(),
-        SubscriptionBaseline.without(state.settings()), state.subscription(),
+        AssignedTopics.without(SubscriptionBaseline.without(state.settings())), state.subscription(),
         context.named(assigned), member.silentMs(now.monotonicMs()), kafka == null ? null : kafka.client());
   }
 

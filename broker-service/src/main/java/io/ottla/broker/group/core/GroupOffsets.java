@@ -46,12 +46,9 @@ public final class GroupOffsets {
       Group group = context.groupOf(groupId, memberId);
       MemberState state = current(group, memberId, epoch, now);
       List<OfOffset> commits = new ArrayList<>();
+      AssignedTopics history = AssignedTopics.of(state);
       for (OffsetCommit offset : offsets) {
-        TopicIdPartition partition = context.resolve(offset.partition());
-        if (!context.mayCommit(state, partition)) {
-          throw notAssigned(state, offset.partition());
-        }
-        commits.add(commitOf(group, partition, offset, now));
+        commits.add(commitOf(group, resolveOwned(group, memberId, history, offset), offset, now));
       }
       ownership.change(group, memberId, withoutSeeks(state, commits), commits, now);
       return true;
@@ -90,7 +87,7 @@ public final class GroupOffsets {
       requireNoMembers(group);
       List<OfOffset> commits = new ArrayList<>();
       for (OffsetCommit offset : offsets) {
-        commits.add(commitOf(group, context.resolve(offset.partition()), offset, now));
+        commits.add(commitOf(group, resolve(offset), offset, now));
       }
       context.write(group.pending().supersededBy(commits), user);
       return true;
@@ -118,11 +115,10 @@ public final class GroupOffsets {
             + "which would skip the records of a failed transaction. Create it with \"auto.commit.enable\": false.");
       }
       SortedMap<TopicIdPartition, OfOffset> commits = new TreeMap<>();
+      AssignedTopics history = state == null ? null : AssignedTopics.of(state);
       for (OffsetCommit offset : offsets) {
-        TopicIdPartition partition = context.resolve(offset.partition());
-        if (state != null && !context.mayCommit(state, partition)) {
-          throw notAssigned(state, offset.partition());
-        }
+        TopicIdPartition partition = memberId == null || history == null ? resolve(offset)
+            : resolveOwned(group, memberId, history, offset);
         if (group.pending().in(partition).stream().anyMatch(other -> other.producerId() != transaction.producerId())) {
           group.pending().markAwaited();
           throw ErrorCode.CONCURRENT_TRANSACTIONS.exception("Another open transaction commits an offset of group '"
@@ -277,6 +273,44 @@ public final class GroupOffsets {
     return state;
   }
 
+  /** Resolves the partition of a commit, and fails if the commit is for another topic id. */
+  private TopicIdPartition resolve(OffsetCommit offset) {
+    TopicIdPartition partition = context.resolve(offset.partition());
+    if (offset.topicId() != null && !offset.topicId().equals(partition.topicId())) {
+      // Clients take the error code of UNKNOWN_TOPIC_ID to mean that their consumer no longer exists.
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The commit is for topic id " + offset.topicId() + ", but topic '"
+          + offset.partition().topic() + "' has id " + partition.topicId() + ". The topic was deleted and re-created. "
+          + "Nothing was committed. Discard the offsets of the deleted topic.");
+    }
+    return partition;
+  }
+
+  /**
+   * Resolves the partition of a member's commit. A member that was assigned an earlier topic with the same name may
+   * still hold offsets of that topic, so it cannot move the group beyond its own position in the current topic.
+   */
+  private TopicIdPartition resolveOwned(Group group, String memberId, AssignedTopics history, OffsetCommit offset) {
+    TopicIdPartition partition = resolve(offset);
+    Member member = Ownership.member(group, memberId);
+    String topic = offset.partition().topic();
+    boolean isAmbiguous = context.mayBeOfPredecessor(history, topic, partition.topicId());
+    if (!context.mayCommit(member.state(), partition)) {
+      throw notAssigned(member.state(), offset.partition(), isAmbiguous);
+    }
+    if (isAmbiguous) {
+      Position own = ownership.position(group, member, partition);
+      CommittedOffset committed = context.committed(group, partition);
+      long reached = Math.max(own == null ? 0 : own.offset(), committed == null ? 0 : committed.position().offset());
+      if (offset.position().offset() > reached) {
+        throw ErrorCode.ILLEGAL_GROUP_STATE.exception("Cannot commit offset " + offset.position().offset()
+            + " in partition " + offset.partition() + ", where the consumer has only reached offset " + reached
+            + ". The offset may belong to an earlier topic '" + topic + "' that was deleted and re-created. "
+            + "Nothing was committed. Poll again, or seek to the offset before you commit it.");
+      }
+    }
+    return partition;
+  }
+
   private static void requireNoMembers(Group group) {
     if (group.isActive()) {
       throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
@@ -284,10 +318,11 @@ public final class GroupOffsets {
     }
   }
 
-  private static OttlaException notAssigned(MemberState state, TopicPartition partition) {
+  private static OttlaException notAssigned(MemberState state, TopicPartition partition, boolean isRecreated) {
     return state.fenced()
         ? fenced()
-        : new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "No current assignment for partition " + partition + ".");
+        : new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "No current assignment for partition " + partition + "."
+            + (isRecreated ? " The topic may have been deleted and re-created since the consumer's last poll." : ""));
   }
 
   private static OttlaException fenced() {

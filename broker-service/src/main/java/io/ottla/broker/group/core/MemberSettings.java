@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param autoCommit whether each poll commits the records that the previous poll delivered
  * @param properties settings that any broker needs to serve the member's requests, such as its record format. The
  *     coordinator stores them, and interprets only the session timeout, the principal and its own
- *     {@link SubscriptionBaseline}
+ *     {@link SubscriptionBaseline} and {@link AssignedTopics}
  */
 public record MemberSettings(boolean autoCommit, SortedMap<String, String> properties) {
   /** The property with the session timeout that the member requested. */
@@ -32,8 +32,12 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
 
   /** Returns these settings with the address of the client that creates the member. */
   public MemberSettings withHost(String host) {
+    return with(HOST, host);
+  }
+
+  MemberSettings with(String property, String value) {
     SortedMap<String, String> changed = new TreeMap<>(properties);
-    changed.put(HOST, host);
+    changed.put(property, value);
     return new MemberSettings(autoCommit, changed);
   }
 

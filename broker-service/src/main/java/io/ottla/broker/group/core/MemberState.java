@@ -75,6 +75,10 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
     return settings.user();
   }
 
+  MemberState with(MemberSettings next) {
+    return new MemberState(epoch, metadataIndex, fenced, next, subscription, owned, seeks, kafka);
+  }
+
   MemberState with(KafkaMember next) {
     return new MemberState(epoch, metadataIndex, fenced, settings, subscription, owned, seeks, next);
   }

@@ -2,6 +2,7 @@ package io.ottla.broker.group.core;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +13,17 @@ import org.jspecify.annotations.Nullable;
  *     and stores a commit
  * @param expected if set, the commit applies only if the currently committed offset equals this value; {@link #NONE}
  *     expects no committed offset. An older broker ignores the field
+ * @param topicId if set, the commit applies only to the topic with this id. An older broker ignores the field
  */
 public record OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start,
-    @Nullable Long expected) {
+    @Nullable Long expected, @Nullable UUID topicId) {
   /** The expected offset of a partition in which the group has not committed. */
   public static final long NONE = -1;
+
+  public OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start,
+      @Nullable Long expected) {
+    this(partition, position, metadata, start, expected, null);
+  }
 
   public OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start) {
     this(partition, position, metadata, start, null);
@@ -24,6 +31,11 @@ public record OffsetCommit(TopicPartition partition, Position position, String m
 
   public OffsetCommit(TopicPartition partition, Position position, String metadata) {
     this(partition, position, metadata, false);
+  }
+
+  /** Returns a copy that applies only to the topic with this id. */
+  public OffsetCommit inTopic(UUID id) {
+    return new OffsetCommit(partition, position, metadata, start, expected, id);
   }
 
   /** Checks the expected offset of a conditional commit. A retry of a commit that was already applied also passes. */

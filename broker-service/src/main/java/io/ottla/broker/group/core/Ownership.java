@@ -67,7 +67,8 @@ final class Ownership {
     List<GroupEntry> entries = new ArrayList<>(commits.stream().filter(OfOffset::isStart).toList());
     entries.addAll(group.pending().supersededBy(commits.stream().filter(commit -> !commit.isStart()).toList()));
     if (!before.equals(next)) {
-      entries.add(new OfMember(group.id(), memberId, next));
+      entries.add(new OfMember(group.id(), memberId,
+          next == null ? null : AssignedTopics.recorded(before, next, context.topics())));
       if (next == null && group.members().size() == 1
           && !(group.offsets().isEmpty() && group.pending().isEmpty() && commits.isEmpty() && group.kafka() == null)) {
         entries.add(new Emptied(group.id(), now.epochMs()));

@@ -1,9 +1,11 @@
 package io.ottla.broker.group.core;
 
 import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,8 @@ final class GroupChecks {
   private final Map<TopicIdPartition, Long> firstPositions = new HashMap<>();
   private final Map<TopicIdPartition, Set<Long>> starts = new HashMap<>();
   private final Map<TopicIdPartition, String> committers = new HashMap<>();
+  /** The explicit commits without a response. They may already have moved the group back to exactly their offset. */
+  private final List<Map.Entry<TopicIdPartition, Long>> inFlight = new ArrayList<>();
   private int acceptedCommits;
   private int refusedCommits;
 
@@ -49,15 +53,28 @@ final class GroupChecks {
     processed.computeIfAbsent(partition, _ -> new BitSet()).set((int) from, (int) next);
   }
 
-  /** I45, I46: a member receives its assigned partitions and its positions in them. */
-  void onAssignment(String member, Assignment assignment, long calledAtMs, SimLeader at) {
+  /** Returns the acknowledged offset of each partition that has a commit in flight. */
+  Map<TopicIdPartition, Long> beforeCommitsInFlight() {
+    Map<TopicIdPartition, Long> offsets = new HashMap<>();
+    inFlight.forEach(commit -> offsets.put(commit.getKey(), minCommitted.getOrDefault(commit.getKey(), 0L)));
+    return offsets;
+  }
+
+  /**
+   * I45, I46: a member receives its assigned partitions and its positions in them.
+   *
+   * @param earlier the result of {@link #beforeCommitsInFlight} when the positions were read. Those commits may have
+   *     been applied only afterwards
+   */
+  void onAssignment(String member, Assignment assignment, long calledAtMs, SimLeader at,
+      Map<TopicIdPartition, Long> earlier) {
     for (Assignment.Part part : assignment.parts()) {
       if (isClaimedByOther(part.id(), member)) {
         throw sim.violation("I45: " + part.id() + " is given to " + member + " while another works on it");
       }
       Position position = part.position();
       Reader before = readers.get(part.id());
-      long lowest = minCommitted.getOrDefault(part.id(), 0L);
+      long lowest = Math.min(minCommitted.getOrDefault(part.id(), 0L), earlier.getOrDefault(part.id(), Long.MAX_VALUE));
       int newest = before != null && before.member().equals(member) ? before.leaderEpoch() : 0;
       boolean isNew = newest < at.epoch();
       readers.put(part.id(), new Reader(member, Math.max(newest, at.epoch()), sim.nowMs()));
@@ -66,7 +83,8 @@ final class GroupChecks {
           && !starts.getOrDefault(part.id(), Set.of()).contains(position.offset())) {
         throw sim.violation("I48: " + member + " is the first in " + part.id() + " and begins at " + position.offset());
       }
-      if (isNew && position != null && position.offset() < lowest && sim.topicName(part.id()).isPresent()) {
+      if (isNew && position != null && position.offset() < lowest && sim.topicName(part.id()).isPresent()
+          && !inFlight.contains(Map.entry(part.id(), position.offset()))) {
         throw sim
             .violation("I46: " + member + " begins in " + part.id() + " at " + position.offset() + ", but " + lowest
                 + " was committed");
@@ -123,6 +141,14 @@ final class GroupChecks {
   /** Records a request by which a member confirms that it has processed all delivered records. */
   void onProcessed(String member) {
     claims.values().removeIf(claim -> claim.member().equals(member));
+  }
+
+  void onCommitSent(TopicIdPartition partition, long offset) {
+    inFlight.add(Map.entry(partition, offset));
+  }
+
+  void onCommitEnded(TopicIdPartition partition, long offset) {
+    inFlight.remove(Map.entry(partition, offset));
   }
 
   /** I47: records the outcome of a commit. {@code accepted} is null if the outcome is unknown. */

@@ -71,8 +71,6 @@ final class GroupSim {
       Comparator.comparingLong(Event::atMs).thenComparingLong(Event::order));
   private final List<FakeTopics> topics = new ArrayList<>();
   private final Map<TopicIdPartition, Integer> ends = new TreeMap<>();
-  /** The responses to the commits of HTTP consumers, by topic id. */
-  private final Map<UUID, List<CompletableFuture<?>>> commits = new TreeMap<>();
   private final boolean beginsAtEnd;
   private final Members members;
   private final boolean cooperative;
@@ -276,24 +274,9 @@ final class GroupSim {
 
   /** Sends a request to a leader's runtime. The result is null if the outcome is unknown. */
   <A> void call(SimLeader at, GroupCall<A> call, Consumer<CoordinatorResult.@Nullable Result<A>> then) {
-    var _ = send(at, call, then);
-  }
-
-  /**
-   * Like {@link #call}, for a commit. A commit specifies its topic by name, so it would count for a re-created topic.
-   * The client therefore cancels a commit that is still waiting when the topic is deleted.
-   */
-  void commit(SimLeader at, GroupCall.Commit commit, TopicIdPartition partition,
-      Consumer<CoordinatorResult.@Nullable Result<Boolean>> then) {
-    commits.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>()).add(send(at, commit, then));
-  }
-
-  private <A> CompletableFuture<A> send(SimLeader at, GroupCall<A> call,
-      Consumer<CoordinatorResult.@Nullable Result<A>> then) {
     // Both the runtime and the state machine reject requests during a load, and each must do so without the other.
     CompletableFuture<A> response = random.nextBoolean() ? at.runtime().call(call) : at.runtime().callShard(call);
     var _ = response.whenComplete((_, _) -> guarded(() -> then.accept(resultOf(response))));
-    return response;
   }
 
   /** Runs an operation in a leader's shard, and returns its result without waiting for the commit. */
@@ -307,9 +290,6 @@ final class GroupSim {
     if (!response.isCompletedExceptionally()) {
       return new CoordinatorResult.Accepted<>(response.resultNow());
     }
-    if (response.isCancelled()) {
-      return null;
-    }
     OttlaException error = (OttlaException) response.exceptionNow();
     if (error.code() == ErrorCode.INTERNAL) {
       throw new IllegalStateException("the coordinator has failed; its log has the cause", error);
@@ -322,6 +302,15 @@ final class GroupSim {
   /** The name of a topic that lives. */
   Optional<String> topicName(TopicIdPartition partition) {
     return topics.getLast().topic(partition.topicId()).map(Topics.Topic::name);
+  }
+
+  /** Returns the id of the current topic that has the name of this partition's topic, which may be deleted. */
+  UUID currentTopicId(TopicIdPartition partition) {
+    return topics.getLast().topic(originalName(partition)).orElseThrow().id();
+  }
+
+  String originalName(TopicIdPartition partition) {
+    return topics.stream().flatMap(known -> known.topic(partition.topicId()).stream()).findFirst().orElseThrow().name();
   }
 
   /** What the consumers' reset policy says. */
@@ -428,7 +417,6 @@ final class GroupSim {
         // Kafka clients commit by topic name, so they cannot tell a re-created topic from its predecessor.
         if (members == Members.HTTP) {
           topics.add(known.with("b", nextTopicId++, 1 + random.nextInt(3)));
-          commits.getOrDefault(known.topic("b").orElseThrow().id(), List.of()).forEach(one -> one.cancel(false));
         }
       }
       case 2 -> startConsumer(0);

@@ -13,6 +13,7 @@ import io.ottla.seeds.DetectingSeeds;
 import io.ottla.seeds.SeedRange;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -130,6 +131,17 @@ class GroupSimulationTest {
                     .map(Map.Entry::getValue).findFirst().orElse(null);
           }
         });
+  }
+
+  /** G5: a late commit names a topic that has been re-created. */
+  @Test
+  void findsACommitOfADeletedTopicAppliedToItsSuccessor() {
+    assertFound("COMMIT_OUTLIVES_ITS_TOPIC", "I48", (end, log, settings) -> new CoordinatorContext(end, log, settings) {
+      @Override
+      boolean mayBeOfPredecessor(AssignedTopics history, String name, UUID topicId) {
+        return false;
+      }
+    });
   }
 
   /** G2. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ final class SimConsumer {
   private final boolean autoCommit;
   private final Map<TopicIdPartition, Position> confirmed = new TreeMap<>();
   private @Nullable SimLeader confirmedTo;
+  private Map<TopicIdPartition, Delivery> lastResponse = Map.of();
+  /** Counts the consumer instances that this client has created under its name. */
+  private int instance;
 
   SimConsumer(GroupSim sim, String name, boolean autoCommit) {
     this.sim = sim;
@@ -37,6 +41,7 @@ final class SimConsumer {
   }
 
   void create() {
+    instance++;
     sim.call(sim.route(), new GroupCall.CreateMember(GroupSim.GROUP, name,
         new MemberSettings(autoCommit, new TreeMap<>())), result -> {
           if (result instanceof Accepted<Assignment> || is(result, ErrorCode.MEMBER_EXISTS)) {
@@ -126,11 +131,12 @@ final class SimConsumer {
       sim.after(10, () -> read(at, current, untilMs));
     } else {
       long calledAtMs = sim.nowMs();
+      Map<TopicIdPartition, Long> earlier = sim.checks().beforeCommitsInFlight();
       List<GroupCall.Read> read = found.entrySet().stream()
           .map(one -> new GroupCall.Read(one.getKey(), one.getValue().from(), one.getValue().next())).toList();
       sim.call(at, new GroupCall.Deliver(GroupSim.GROUP, name, current.id(), read), result -> {
         if (result instanceof Accepted<?>) {
-          sim.checks().onAssignment(name, assignment, calledAtMs, at);
+          sim.checks().onAssignment(name, assignment, calledAtMs, at, earlier);
           respond(at, current.id(), found);
         } else {
           sim.after(20, this::poll);
@@ -158,6 +164,7 @@ final class SimConsumer {
       confirmedTo = at;
       found.forEach((partition, delivery) -> confirmed.put(partition, delivery.next()));
     }
+    lastResponse = found;
     sim.after(random.nextInt(20), () -> work(found));
   }
 
@@ -177,7 +184,7 @@ final class SimConsumer {
     if (!autoCommit) {
       found.forEach((partition, delivery) -> {
         boolean late = !sim.healed() && random.nextInt(20) == 0;
-        sim.after(late ? random.nextInt(3_000) : 0, () -> commit(partition, delivery.next()));
+        commit(partition, delivery.next(), late ? random.nextInt(3_000) : 0);
       });
     }
     if (chance < 4) {
@@ -192,14 +199,31 @@ final class SimConsumer {
     }
   }
 
-  private void commit(TopicIdPartition partition, Position position) {
-    sim.topicName(partition)
-        .ifPresent(topic -> sim.commit(sim.route(),
-            new GroupCall.Commit(GroupSim.GROUP, name,
-                List.of(new OffsetCommit(new TopicPartition(topic, partition.partition()), position, ""))),
-            partition,
-            result -> sim.checks().onCommit(name, partition, position.offset(),
-                result == null ? null : result instanceof Accepted<Boolean>)));
+  /**
+   * Commits by topic name, even if the topic has been re-created. The commit is delayed either in the client or in the
+   * broker, which resolves the name on arrival. Only a commit that outlives its consumer instance has the id of the
+   * topic that was read, because a new instance has no history.
+   */
+  private void commit(TopicIdPartition read, Position position, long delayMs) {
+    UUID idAtBroker = random.nextBoolean() ? sim.currentTopicId(read) : null;
+    int sender = instance;
+    sim.after(delayMs, () -> {
+      UUID id = sender != instance ? read.topicId() : idAtBroker != null ? idAtBroker : sim.currentTopicId(read);
+      TopicIdPartition target = new TopicIdPartition(id, read.partition());
+      OffsetCommit offset =
+          new OffsetCommit(new TopicPartition(sim.originalName(read), read.partition()), position, "").inTopic(id);
+      sim.checks().onCommitSent(target, position.offset());
+      sim.call(sim.route(), new GroupCall.Commit(GroupSim.GROUP, name, List.of(offset)), result -> {
+        sim.checks().onCommitEnded(target, position.offset());
+        // An old offset within the last response is the same request as a commit of that response's records.
+        Delivery last = target.equals(read) || result instanceof Rejected<?> ? null : lastResponse.get(target);
+        if (last != null && last.from().offset() < position.offset() && position.offset() <= last.next().offset()) {
+          sim.checks().process(target, last.from().offset(), position.offset());
+        }
+        sim.checks().onCommit(name, target, position.offset(),
+            result == null ? null : result instanceof Accepted<Boolean>);
+      });
+    });
   }
 
   private static boolean is(@Nullable Result<?> result, ErrorCode error) {

@@ -14,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +48,8 @@ class AtomicWriteApiTest {
   void recordsKeepTheirTopicsFieldsAndOrder() throws Exception {
     HttpResponse<String> response = post("/?timeout=700&text_keys=true",
         """
-        {'commit':{'offsets':[{'next_offset':8,'topic':'in','partition':2,'expected_offset':-1,'metadata':'m'}],'consumer':'c','group':'g'},
+        {'commit':{'offsets':[{'next_offset':8,'topic':'in','partition':2,'expected_offset':-1,'metadata':'m',
+         'topic_id':'00000000-0000-0000-0000-000000000007'}],'consumer':'c','group':'g'},
          'records':[{'key':'k','value':{ 'topic': 1 },'topic':'orders','headers':{'h':'v'}},{'topic':'dead','value':null,'delay_ms':5000}]}""");
     assertThat(response.body())
         .isEqualTo("{'offsets':[{'topic':'orders','partition':0,'offset':0},{'topic':'dead','partition':0,'offset':0}]}"
@@ -55,7 +57,7 @@ class AtomicWriteApiTest {
     AtomicWriteCommand command = cluster.atomicWrites.getFirst();
     assertThat(command.timeoutMs()).isEqualTo(700);
     assertThat(command.commit()).isEqualTo(new AtomicWriteCommand.Commit("g", "c",
-        List.of(new OffsetCommit(new TopicPartition("in", 2), new Position(8, -1), "m", false, -1L))));
+        List.of(new OffsetCommit(new TopicPartition("in", 2), new Position(8, -1), "m", false, -1L, new UUID(0, 7)))));
     assertThat(command.records().getFirst().key()).asString(UTF_8).isEqualTo("k");
     assertThat(command.records().getFirst().value()).asString(UTF_8).isEqualTo("{\"topic\":1}");
     assertThat(command.records()).allSatisfy(record -> assertThat(record.headers()).hasSize(1));

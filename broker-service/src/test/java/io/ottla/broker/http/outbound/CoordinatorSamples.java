@@ -86,6 +86,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     List<OffsetCommit> offsets = List.of(new OffsetCommit(ORDERS, POSITION, "metadata", true, OffsetCommit.NONE),
         new OffsetCommit(ORDERS, POSITION, ""));
     exchanges.group("commit", new GroupCall.Commit(GROUP, MEMBER, offsets), true);
+    exchanges.group("commit-with-topic-id", new GroupCall.Commit(GROUP, MEMBER,
+        List.of(new OffsetCommit(ORDERS, POSITION, "").inTopic(new UUID(1, 2)))), true);
     exchanges.group("commit-delivered", new GroupCall.CommitDelivered(GROUP, MEMBER), true);
     exchanges.group("commit-for-group", new GroupCall.CommitForGroup(GROUP, offsets, USER), true);
     exchanges.group("committed", new GroupCall.Committed(GROUP, true), offsets);

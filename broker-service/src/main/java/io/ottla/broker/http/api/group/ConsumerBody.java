@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -189,7 +190,15 @@ public final class ConsumerBody {
         ? wholeNumber(entry, "next_offset", Long.MAX_VALUE)
         : wholeNumber(entry, "offset", Long.MAX_VALUE - 1) + (ofLastRecord ? 1 : 0);
     return new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asText(""), false,
-        expectedOffset(entry));
+        expectedOffset(entry), topicId(entry));
+  }
+
+  private static @Nullable UUID topicId(JsonNode entry) {
+    try {
+      return entry.hasNonNull("topic_id") ? UUID.fromString(entry.path("topic_id").asText()) : null;
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'topic_id' must be a UUID, as in the Topic-Id header of a read.");
+    }
   }
 
   private static @Nullable Long expectedOffset(JsonNode entry) {

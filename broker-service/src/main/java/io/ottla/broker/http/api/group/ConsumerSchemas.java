@@ -4,6 +4,7 @@ import io.ottla.broker.http.api.docs.RecordSchemas;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The OpenAPI schemas of the bodies that {@link ConsumerBody} and {@link ConsumerCreation} parse. */
@@ -57,6 +58,7 @@ final class ConsumerSchemas {
       @Schema(description = "Instead of `offset`: the offset of the next record to read.") long nextOffset,
       @Schema(minimum = "-1", description = "Commits only if this is the committed offset, as `GET` returns it. "
           + "-1 expects that there is none.") long expectedOffset,
+      @Schema(description = "Commits only if the topic has this id, and thus was not re-created.") UUID topicId,
       @Schema(description = "Stored and returned with the offset.") @Nullable String metadata) {}
 
   @Schema(description = "At least one of the two fields.")

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class AtomicWriteBody implements AtomicFields {
   private static final List<String> COMMIT_FIELDS = List.of("group", "consumer", "offsets");
   private static final List<String> OFFSET_FIELDS =
-      List.of("topic", "partition", "next_offset", "expected_offset", "metadata");
+      List.of("topic", "partition", "next_offset", "expected_offset", "topic_id", "metadata");
   private static final String COMMIT_FORM =
       "'commit' has the form "
           + "{\"group\":\"billing\",\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"next_offset\":8}]}.";

@@ -5,6 +5,7 @@ import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
+import java.util.UUID;
 
 /** The OpenAPI schemas of an atomic write, whose bodies are parsed and written without data binding. */
 final class AtomicWriteSchemas {
@@ -29,6 +30,7 @@ final class AtomicWriteSchemas {
       @Schema(minimum = "-1",
           description = "The write commits only if this is the committed offset. -1 expects that there is "
               + "none.") long expectedOffset,
+      @Schema(description = "The write commits only if the topic has this id.") UUID topicId,
       @Schema(description = "Stored and returned with the offset.") String metadata) {}
 
   @ApiDoc(example = "{'offsets':[{'topic':'orders','partition':0,'offset':42}]}")
