@@ -41,6 +41,7 @@ import io.ottla.broker.schema.SchemaMetrics;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.Authenticator;
 import io.ottla.broker.security.Throttle;
+import io.ottla.broker.transaction.HangingTransactionResolver;
 import io.ottla.broker.transaction.TransactionCoordinators;
 import io.ottla.broker.transaction.TransactionMetrics;
 import io.ottla.common.config.ClientSecurity;
@@ -117,7 +118,8 @@ final class OwnMetrics {
         unasked(RecordGateway.class));
     bindQueues(registry);
     new CleanerMetrics(registry, () -> CleanerStats.NONE);
-    new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
+    new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0),
+        () -> new HangingTransactionResolver.Stats(0, 0), 0);
     new KafkaMetrics(registry, List.of("KAFKA"), 1);
     new ClientSoftware(registry);
     bindSecurity(registry);

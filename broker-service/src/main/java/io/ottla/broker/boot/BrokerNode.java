@@ -23,6 +23,7 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
+import io.ottla.broker.partition.OverdueTransaction;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.runtime.BrokerView;
@@ -287,6 +288,12 @@ public final class BrokerNode implements AutoCloseable {
   public @Nullable DirectPartition partition(TopicIdPartition id) {
     ReplicaManager manager = services.replicas();
     return manager == null ? null : manager.direct(id);
+  }
+
+  /** See {@link ReplicaManager#transactionsOlderThan}. Returns none before the broker has started. */
+  public List<OverdueTransaction> transactionsOlderThan(long ageMs) {
+    ReplicaManager manager = services.replicas();
+    return manager == null ? List.of() : manager.transactionsOlderThan(ageMs);
   }
 
   public HealthSource health() {

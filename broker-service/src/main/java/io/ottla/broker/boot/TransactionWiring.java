@@ -14,11 +14,13 @@ import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.ClusterTransactionGateway;
+import io.ottla.broker.transaction.HangingTransactionResolver;
 import io.ottla.broker.transaction.LocalMarkers;
 import io.ottla.broker.transaction.MarkerCallCodec;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.MarkerWriter;
 import io.ottla.broker.transaction.PendingOffsetResolver;
+import io.ottla.broker.transaction.TerminationTimer;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.TransactionCallCodec;
 import io.ottla.broker.transaction.TransactionCoordinators;
@@ -78,10 +80,18 @@ class TransactionWiring {
         admin.admin(List.of()), clock, THREADS);
   }
 
+  @Bean
+  HangingTransactionResolver hangingTransactionResolver(NodeConfig config, BrokerNode node, BrokerView view,
+      TransactionGateway transactions) {
+    return new HangingTransactionResolver(node::transactionsOlderThan, config.transactionMaxTimeoutMs(), view,
+        transactions);
+  }
+
   @Bean(initMethod = "start")
-  PendingOffsetResolver pendingOffsetResolver(GroupCoordinators coordinators, BrokerView view,
-      TransactionGateway transactions, GroupGatewayFactory groups) {
-    return new PendingOffsetResolver(coordinators::overdueTransactions, view, transactions, groups.forBroker());
+  TerminationTimer terminationTimer(GroupCoordinators coordinators, BrokerView view, TransactionGateway transactions,
+      GroupGatewayFactory groups, HangingTransactionResolver hanging) {
+    return new TerminationTimer(
+        new PendingOffsetResolver(coordinators::overdueTransactions, view, transactions, groups.forBroker()), hanging);
   }
 
   @Bean
@@ -91,7 +101,8 @@ class TransactionWiring {
   }
 
   @Bean
-  TransactionMetrics transactionMetrics(MeterRegistry meters, TransactionCoordinators coordinators, NodeConfig config) {
-    return new TransactionMetrics(meters, coordinators::stats, config.transactionMaxTimeoutMs());
+  TransactionMetrics transactionMetrics(MeterRegistry meters, TransactionCoordinators coordinators,
+      HangingTransactionResolver hanging, NodeConfig config) {
+    return new TransactionMetrics(meters, coordinators::stats, hanging::stats, config.transactionMaxTimeoutMs());
   }
 }

@@ -87,10 +87,10 @@ public final class LogAppender implements ReplicaLog.Appender {
         : writeMarker(marker, leaderEpoch, nowMs);
   }
 
-  /** Aborts a producer's open transaction for an operator. See {@link ProducerStates#abortMarker}. */
-  public AppendResult abortHanging(long producerId, short producerEpoch, int leaderEpoch, long nowMs) {
+  /** Ends a producer's open transaction without its coordinator. See {@link ProducerStates#hangingMarker}. */
+  public AppendResult endHanging(long producerId, short producerEpoch, boolean commit, int leaderEpoch, long nowMs) {
     requireEpoch(leaderEpoch);
-    return writeMarker(producers.states().abortMarker(producerId, producerEpoch), leaderEpoch, nowMs);
+    return writeMarker(producers.states().hangingMarker(producerId, producerEpoch, commit), leaderEpoch, nowMs);
   }
 
   private AppendResult writeMarker(TransactionMarker marker, int leaderEpoch, long nowMs) {

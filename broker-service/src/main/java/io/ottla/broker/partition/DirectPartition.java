@@ -21,6 +21,7 @@ import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.TimestampRules;
 import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -146,10 +147,45 @@ public final class DirectPartition {
             throw ErrorCode.INVALID_TXN_STATE
                 .exception("Producer " + producerId + " has no open transaction at offset " + firstOffset + ".");
           }
-          return guards.abortHanging(producerId, producerEpoch, epoch, context.clock().forRecords());
+          return guards.endHanging(producerId, producerEpoch, false, epoch, context.clock().forRecords());
         });
     flush();
     return result;
+  }
+
+  /**
+   * Returns the open transactions that started before the cutoff, or none unless this replica is the leader. Never
+   * throws, and takes the lock only if there is such a transaction.
+   */
+  public List<OverdueTransaction> transactionsBefore(long cutoffMs) {
+    if (log.producers().oldestOpenTransactionMs().orElse(cutoffMs) >= cutoffMs) {
+      return List.of();
+    }
+    return replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
+      LeaderReplica leader = replica.leader();
+      return leader == null ? List.<OverdueTransaction>of()
+          : log.producers().states().openBefore(cutoffMs).entrySet().stream()
+              .map(open -> new OverdueTransaction(this, replica.id(), replica.topic(), leader.leaderEpoch(),
+                  open.getKey(), open.getValue(), guards.isInherited(open.getKey(), leader.leaderEpoch())))
+              .toList();
+    }, List::of);
+  }
+
+  /**
+   * Appends a marker for a transaction without its coordinator, and requests the flush. Does not wait for the commit.
+   *
+   * @throws OttlaException INVALID_TXN_STATE if the leader epoch has changed since {@link #transactionsBefore} returned
+   *     the transaction, or the log has got a batch or a marker of its producer
+   */
+  public void endHanging(OverdueTransaction seen, boolean commit, long timeoutMs) {
+    var _ = appendControl(timeoutMs, epoch -> {
+      if (epoch != seen.leaderEpoch() || !seen.entry().equals(log.producers().states().entry(seen.producerId()))) {
+        throw ErrorCode.INVALID_TXN_STATE
+            .exception("The transaction of producer " + seen.producerId() + " has changed since it was checked.");
+      }
+      return guards.endHanging(seen.producerId(), seen.entry().epoch(), commit, epoch, context.clock().forRecords());
+    });
+    flush();
   }
 
   private CompletableFuture<AppendOutcome> appendControl(long timeoutMs, IntFunction<AppendResult> write) {

@@ -107,9 +107,14 @@ final class TransactionGuards {
     return result;
   }
 
-  /** See {@link LogAppender#abortHanging}. */
-  AppendResult abortHanging(long producerId, short producerEpoch, int leaderEpoch, long nowMs) {
-    return ending(producerId, log.appender().abortHanging(producerId, producerEpoch, leaderEpoch, nowMs));
+  /** See {@link LogAppender#endHanging}. */
+  AppendResult endHanging(long producerId, short producerEpoch, boolean commit, int leaderEpoch, long nowMs) {
+    return ending(producerId, log.appender().endHanging(producerId, producerEpoch, commit, leaderEpoch, nowMs));
+  }
+
+  /** Returns whether the producer's open transaction was opened before this leader epoch. */
+  boolean isInherited(long producerId, int leaderEpoch) {
+    return openSerial(producerId, leaderEpoch) == 0;
   }
 
   private boolean isAmbiguous(TransactionMarker marker, int leaderEpoch) {

@@ -34,6 +34,7 @@ import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.OverdueTransaction;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.PartitionContext;
 import io.ottla.broker.partition.PartitionObserver;
@@ -68,6 +69,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -430,6 +432,13 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       }
     }
     return nowMs - oldestMs;
+  }
+
+  /** Returns the transactions that have been open for longer than an age in the partitions that this broker leads. */
+  public List<OverdueTransaction> transactionsOlderThan(long ageMs) {
+    long cutoffMs = clock.now().earliestMs() - ageMs;
+    return partitions.replicas().stream().filter(LocalReplica::leads).map(hosted -> direct(hosted.id()))
+        .filter(Objects::nonNull).flatMap(partition -> partition.transactionsBefore(cutoffMs).stream()).toList();
   }
 
   public Counts counts() {

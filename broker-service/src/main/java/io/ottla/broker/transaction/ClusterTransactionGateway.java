@@ -5,6 +5,7 @@ import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.RetryPolicy;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.error.ErrorCode;
@@ -138,6 +139,14 @@ public final class ClusterTransactionGateway implements TransactionGateway {
   @Override
   public List<TransactionDescription> listOpenConfirmed() {
     return list(true, true, _ -> true, ATTEMPT_MS);
+  }
+
+  @Override
+  public List<Producer> findCommits(List<Producer> producers) {
+    return router
+        .queryAll(_ -> true, ATTEMPT_MS, (coordinators, partitions) -> coordinators
+            .call(new TransactionCall.FindCommits(partitions, producers), ATTEMPT_MS))
+        .stream().flatMap(commits -> commits.producers().stream()).toList();
   }
 
   @Override

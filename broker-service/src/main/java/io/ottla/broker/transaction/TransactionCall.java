@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TransactionCall.EndWrite.class, name = "end-write"),
     @JsonSubTypes.Type(value = TransactionCall.Abort.class, name = "abort"),
     @JsonSubTypes.Type(value = TransactionCall.Describe.class, name = "describe"),
-    @JsonSubTypes.Type(value = TransactionCall.ListAll.class, name = "list")})
+    @JsonSubTypes.Type(value = TransactionCall.ListAll.class, name = "list"),
+    @JsonSubTypes.Type(value = TransactionCall.FindCommits.class, name = "find-commits")})
 public sealed interface TransactionCall<A> {
   /** Returns the transactional id, which determines the coordinator. */
   String id();
@@ -109,4 +110,17 @@ public sealed interface TransactionCall<A> {
   }
 
   record Listing(List<TransactionDescription> transactions) {}
+
+  /**
+   * Returns those of the producers whose transaction is known to have committed. It is routed like {@link ListAll}, is
+   * always confirmed, and requires metadata level 4.
+   */
+  record FindCommits(List<Integer> partitions, List<Producer> producers) implements TransactionCall<Commits> {
+    @Override
+    public String id() {
+      return "";
+    }
+  }
+
+  record Commits(List<Producer> producers) {}
 }

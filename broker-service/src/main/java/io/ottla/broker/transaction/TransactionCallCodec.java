@@ -82,6 +82,7 @@ public final class TransactionCallCodec implements CoordinatorCodec<TransactionC
       case TransactionCall.EndWrite _,TransactionCall.Abort _ -> Boolean.class;
       case TransactionCall.Describe _ -> TransactionDescription.class;
       case TransactionCall.ListAll _ -> TransactionCall.Listing.class;
+      case TransactionCall.FindCommits _ -> TransactionCall.Commits.class;
     };
     return WireJson.read(body, type);
   }

@@ -49,24 +49,28 @@ public final class TransactionCoordinators implements Feature<TransactionShard>,
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a listing is the type that its request declares
+  @SuppressWarnings("unchecked") // a merged response is the type that its request declares
   public <A> CompletableFuture<A> call(TransactionCall<A> call, long timeoutMs) {
     try {
-      return call instanceof TransactionCall.ListAll list ? (CompletableFuture<A>) list(list)
-          : runtime.coordinatorOf(call.id()).call(call);
+      return (CompletableFuture<A>) switch (call) {
+        case TransactionCall.ListAll list -> Futures.merge(callEach(list.partitions(), list),
+            parts -> new TransactionCall.Listing(parts.flatMap(part -> part.transactions().stream()).toList()));
+        case TransactionCall.FindCommits find -> Futures.merge(callEach(find.partitions(), find),
+            parts -> new TransactionCall.Commits(parts.flatMap(part -> part.producers().stream()).toList()));
+        default -> runtime.coordinatorOf(call.id()).call(call);
+      };
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private CompletableFuture<TransactionCall.Listing> list(TransactionCall.ListAll call) {
+  private <A> List<CompletableFuture<A>> callEach(List<Integer> partitions, TransactionCall<A> call) {
     List<TransactionShard> listed =
-        runtime.coordinators().stream().filter(shard -> call.partitions().contains(shard.number())).toList();
-    if (listed.size() < call.partitions().size()) {
+        runtime.coordinators().stream().filter(shard -> partitions.contains(shard.number())).toList();
+    if (listed.size() < partitions.size()) {
       throw StatePartition.notCoordinator(); // version 0.2 does not retry a listing after COORDINATOR_LOAD_IN_PROGRESS
     }
-    return Futures.merge(listed.stream().map(shard -> shard.call(call)).toList(),
-        parts -> new TransactionCall.Listing(parts.flatMap(part -> part.transactions().stream()).toList()));
+    return listed.stream().map(shard -> shard.call(call)).toList();
   }
 
   public Stats stats() {

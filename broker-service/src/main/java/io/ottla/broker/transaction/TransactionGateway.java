@@ -1,6 +1,7 @@
 package io.ottla.broker.transaction;
 
 import io.ottla.broker.coordinator.TransactionVerifier;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.metadata.BrokerRegistration;
 import java.util.List;
@@ -41,6 +42,9 @@ public interface TransactionGateway extends TransactionVerifier {
    * this list shows that a transaction has ended.
    */
   List<TransactionDescription> listOpenConfirmed();
+
+  /** Sends {@link TransactionCall.FindCommits} to all coordinators, and fails unless all of them respond. */
+  List<Producer> findCommits(List<Producer> producers);
 
   /** Returns the ids that this broker coordinates. */
   List<TransactionDescription> listLocal(boolean onlyOpen);

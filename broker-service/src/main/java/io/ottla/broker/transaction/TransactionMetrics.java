@@ -7,15 +7,18 @@ import io.ottla.broker.transaction.TransactionCoordinators.Stats;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** Registers the metrics of this broker's transaction coordinators, which are computed on each scrape. */
+/** Registers the metrics of this broker's transactions, which are computed on each scrape. */
 public final class TransactionMetrics {
   private final MeterRegistry registry;
   private final Supplier<Stats> stats;
+  private final Supplier<HangingTransactionResolver.Stats> hanging;
 
   /** Meters hold only a weak reference to this object, so the caller must keep it. */
-  public TransactionMetrics(MeterRegistry registry, Supplier<Stats> stats, int maxTimeoutMs) {
+  public TransactionMetrics(MeterRegistry registry, Supplier<Stats> stats,
+      Supplier<HangingTransactionResolver.Stats> hanging, int maxTimeoutMs) {
     this.registry = registry;
     this.stats = stats;
+    this.hanging = hanging;
     gauge("ottla.transactions.open", "Open transactions that this broker coordinates", Stats::open);
     gauge("ottla.transaction.ids",
         "Transactional ids that this broker coordinates, including the idempotency keys of atomic writes", Stats::ids);
@@ -38,6 +41,14 @@ public final class TransactionMetrics {
     gauge("ottla.transaction.oldest.key.age.seconds",
         "Age of the oldest idempotency key of an atomic write on this broker; 0 if there is none",
         from -> from.oldestKeyAgeMs() / 1_000.0);
+    hangingCounter("committed", HangingTransactionResolver.Stats::committed);
+    hangingCounter("aborted", HangingTransactionResolver.Stats::aborted);
+  }
+
+  private void hangingCounter(String result, ToDoubleFunction<HangingTransactionResolver.Stats> value) {
+    FunctionCounter.builder("ottla.transactions.hanging.ended", this, from -> value.applyAsDouble(from.hanging.get()))
+        .description("Hanging transactions that this broker has ended as a partition's leader").tag("result", result)
+        .register(registry);
   }
 
   private void gauge(String name, String description, ToDoubleFunction<Stats> value) {

@@ -164,6 +164,8 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
       case TransactionCall.Abort abort -> core.abort(abort.id(), now);
       case TransactionCall.Describe describe -> confirmIf(core, describe.confirmed(), core.describe(describe.id()));
       case TransactionCall.ListAll list -> list(core, list).map(TransactionCall.Listing::new);
+      case TransactionCall.FindCommits find ->
+          core.committed(Set.copyOf(find.producers())).map(TransactionCall.Commits::new);
     };
   }
 

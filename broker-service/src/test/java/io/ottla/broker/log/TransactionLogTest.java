@@ -254,10 +254,10 @@ class TransactionLogTest {
   @Test
   void anOperatorAbortsOnlyTheGivenEpochAndTheCoordinatorsMarkerIsStillAccepted() {
     end(1, 2, 1, true);
-    assertRejected(ErrorCode.INVALID_TXN_STATE, () -> log.appender().abortHanging(1, (short) 2, 1, NOW));
+    assertRejected(ErrorCode.INVALID_TXN_STATE, () -> log.appender().endHanging(1, (short) 2, false, 1, NOW));
     send(batch(1, 2, 0, "a=1"), 2);
-    assertRejected(ErrorCode.INVALID_PRODUCER_EPOCH, () -> log.appender().abortHanging(1, (short) 3, 1, NOW));
-    log.appender().abortHanging(1, (short) 2, 1, NOW);
+    assertRejected(ErrorCode.INVALID_PRODUCER_EPOCH, () -> log.appender().endHanging(1, (short) 3, false, 1, NOW));
+    log.appender().endHanging(1, (short) 2, false, 1, NOW);
     assertThat(stable()).isEqualTo(3);
     assertThat(committed()).isEmpty();
     assertThat(end(1, 2, 1, true)).isFalse();

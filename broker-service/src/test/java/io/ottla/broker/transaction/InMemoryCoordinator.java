@@ -3,6 +3,7 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.transaction.core.Decision;
@@ -107,6 +108,11 @@ final class InMemoryCoordinator implements TransactionGateway {
   @Override
   public List<TransactionDescription> listOpenConfirmed() {
     return list(true);
+  }
+
+  @Override
+  public List<Producer> findCommits(List<Producer> producers) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

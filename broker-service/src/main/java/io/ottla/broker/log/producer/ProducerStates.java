@@ -93,6 +93,17 @@ public final class ProducerStates {
     producers.forEach((id, entry) -> action.accept(id, PackedEntry.unpack(entry)));
   }
 
+  /** Returns the entries whose open transaction started before the cutoff, by producer id. */
+  public SortedMap<Long, ProducerEntry> openBefore(long cutoffMs) {
+    SortedMap<Long, ProducerEntry> open = new TreeMap<>();
+    forEach((id, entry) -> {
+      if (entry.hasOpenTransaction() && transactions.startMs(entry.openOffset()) < cutoffMs) {
+        open.put(id, entry);
+      }
+    });
+    return open;
+  }
+
   long @Nullable [] packed(long producerId) {
     return producers.get(producerId);
   }
@@ -247,13 +258,13 @@ public final class ProducerStates {
   }
 
   /**
-   * Returns the marker that aborts a producer's open transaction without its coordinator. The marker repeats the last
-   * serial, so the log still accepts the coordinator's next marker.
+   * Returns the marker that ends a producer's open transaction without its coordinator. The marker repeats the last
+   * serial and both epochs, so the log still accepts the producer's next batch and the coordinator's next marker.
    *
    * @throws OttlaException INVALID_TXN_STATE if no transaction is open, or INVALID_PRODUCER_EPOCH if it has another
    *     epoch
    */
-  public TransactionMarker abortMarker(long producerId, short epoch) {
+  public TransactionMarker hangingMarker(long producerId, short epoch, boolean commit) {
     ProducerEntry known = entry(producerId);
     if (known == null || !known.hasOpenTransaction()) {
       throw new OttlaException(ErrorCode.INVALID_TXN_STATE,
@@ -263,7 +274,7 @@ public final class ProducerStates {
       throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH,
           "The open transaction of producer " + producerId + " has epoch " + known.epoch() + ", not " + epoch + ".");
     }
-    return new TransactionMarker(producerId, epoch, known.coordinatorEpoch(), known.serial(), false);
+    return new TransactionMarker(producerId, epoch, known.coordinatorEpoch(), known.serial(), commit);
   }
 
   private static void checkForm(ByteBuffer batches, int at, ProducerHeader header) {

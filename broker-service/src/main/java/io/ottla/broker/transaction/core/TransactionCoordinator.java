@@ -2,12 +2,14 @@ package io.ottla.broker.transaction.core;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.coordinator.core.StateMachine;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.common.error.ErrorCode;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
@@ -147,6 +149,16 @@ public final class TransactionCoordinator implements StateMachine {
   public CoordinatorResult<List<TransactionDescription>> list(boolean onlyOpen) {
     return context.execute("", () -> (onlyOpen ? store.open().stream() : store.all())
         .filter(value -> value.write() == null || value.state().isOpen()).map(value -> value.describe(false)).toList());
+  }
+
+  /**
+   * Returns those of the producers whose transaction is known to have committed. The state shows that only for the
+   * latest transaction of an id, and only if its commit has raised the epoch, as in KIP-890.
+   */
+  public CoordinatorResult<List<Producer>> committed(Set<Producer> producers) {
+    return context.executeConfirmed("",
+        () -> store.all().filter(value -> value.state() == TransactionState.COMPLETE_COMMIT)
+            .map(Transaction::previous).filter(Objects::nonNull).filter(producers::contains).toList());
   }
 
   private Transaction require(String id) {

@@ -148,6 +148,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new TransactionCall.Listing(List.of(description)));
     exchanges.transaction("list", new TransactionCall.ListAll(List.of(1, 2), true, false),
         new TransactionCall.Listing(List.of(description)));
+    exchanges.transaction("find commits", new TransactionCall.FindCommits(List.of(1, 2), List.of(PRODUCER)),
+        new TransactionCall.Commits(List.of(PRODUCER)));
     exchanges.markers("with id", "billing", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, false),
         List.of(PARTITION), new MarkerCalls.Written(List.of()));
     exchanges.markers("commit", null, new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, true),

@@ -28,6 +28,8 @@ enum Anomaly {
   OFFSET_NOT_ATOMIC,
   /** A transaction is still open in a partition, a group or the coordinator long after the faults have ended. */
   HANGING_TRANSACTION,
+  /** A leader has ended a transaction as hanging, although every election was clean. */
+  ENDED_WITHOUT_COORDINATOR,
   /** A coordinator has verified a transaction whose markers were sent before the request arrived. */
   STALE_VERIFICATION,
   /** A commit is acknowledged, but no coordinator has decided the transaction. */

@@ -9,6 +9,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class SimPartition {
   private final Consumer<SimReplica> onCommit;
   private PartitionState state = metadata.image().partition(topic, 0).orElseThrow();
   private boolean replicating;
+  private @Nullable SimReplica disconnected;
 
   /** @param onCommit called with a leader whose high watermark may have advanced */
   SimPartition(World world, String name, TopicIdPartition id, LogConfig config, Consumer<SimReplica> onCommit) {
@@ -64,6 +66,10 @@ final class SimPartition {
     return replicas.get(state.leader() - 1);
   }
 
+  PartitionState state() {
+    return state;
+  }
+
   /** Returns the replica at which a request arrives: usually the leader, and often a deposed one if there is one. */
   SimReplica route() {
     SimReplica any = world.anyOf(replicas);
@@ -89,7 +95,7 @@ final class SimPartition {
       if (world.nowMs() >= replica.deafUntilMs) {
         apply(replica);
       }
-      if (world.nowMs() >= replica.stalledUntilMs && !world.fault(8)) {
+      if (replica != disconnected && world.nowMs() >= replica.stalledUntilMs && !world.fault(8)) {
         step(replica);
       }
     }
@@ -124,7 +130,7 @@ final class SimPartition {
   private void rejoin() {
     PartitionLog log = leader().log;
     if (state.isr().size() < BROKERS.size() && replicas.stream().allMatch(replica -> replica.knows(state)
-        && replica.isFlushed() && replica.local.highWatermark() == log.logEndOffset())) {
+        && replica != disconnected && replica.isFlushed() && replica.local.highWatermark() == log.logEndOffset())) {
       change(BROKERS, null);
       replicas.forEach(replica -> {
         apply(replica);
@@ -190,6 +196,25 @@ final class SimPartition {
       replicas.set(old.broker - 1, start(old.broker, new MemoryDisk()));
       removeFromIsr(old);
     }
+  }
+
+  /** Takes a follower out of the ISR, and keeps it from fetching until {@link #electUncleanly}. */
+  void disconnectFollower() {
+    disconnected = replicas.get(state.leader() % BROKERS.size());
+    removeFromIsr(disconnected);
+  }
+
+  /** Elects the disconnected follower after the other replicas have lost their disks. */
+  void electUncleanly() {
+    SimReplica survivor = Objects.requireNonNull(disconnected);
+    disconnected = null;
+    for (SimReplica lost : List.copyOf(replicas)) {
+      if (lost != survivor) {
+        lost.local.close();
+        replicas.set(lost.broker - 1, start(lost.broker, new MemoryDisk()));
+      }
+    }
+    elect(List.of(survivor.broker), survivor.broker);
   }
 
   private void removeFromIsr(SimReplica removed) {

@@ -21,6 +21,7 @@ final class TransactionSim {
   private final World world;
   private final Cluster cluster;
   private final Consumers consumers;
+  private final SimHangingResolver resolver;
   private final List<KafkaClient.Settings> kafkaClients =
       List.of(new KafkaClient.Settings("old", false, KafkaClient.NO_INPUT),
           new KafkaClient.Settings("new", true, KafkaClient.NO_INPUT),
@@ -31,6 +32,7 @@ final class TransactionSim {
     world = new World(seed, bug, trace);
     cluster = new Cluster(world);
     consumers = new Consumers(cluster);
+    resolver = new SimHangingResolver(cluster);
   }
 
   /** Runs the simulation, and returns the first anomaly of each kind. */
@@ -56,6 +58,11 @@ final class TransactionSim {
     return cluster.history.acknowledged();
   }
 
+  /** Returns how often the coordinators have confirmed that a transaction that a leader had seen open has ended. */
+  long suspected() {
+    return resolver.suspected;
+  }
+
   /** Returns how many markers compaction has removed from the leader of the partition without deletions. */
   long removedMarkers() {
     PartitionLog log = cluster.leaders.partitions().get(2).leader().log;
@@ -76,6 +83,9 @@ final class TransactionSim {
     duringFaults(world.plan.faultMs(), this::injectFault);
     duringFaults(25, this::maintain);
     duringFaults(world.plan.faultMs(), this::dropProducers);
+    if (world.has(Bug.NONE) && world.chance(50)) { // it would end the hanging transactions that reveal some bugs
+      duringFaults(10, this::resolveHanging);
+    }
     if (world.chance(30)) { // in these runs, one partition forgets most markers before the producer's next batch
       duringFaults(3, () -> cluster.leaders.partitions().get(1).replicas().forEach(SimReplica::expireProducers));
     }
@@ -88,6 +98,12 @@ final class TransactionSim {
         duringFaults(meanMs, action);
       }
     });
+  }
+
+  private void resolveHanging() {
+    if (!resolver.resolve().equals(SimHangingResolver.NOTHING)) {
+      world.report(Anomaly.ENDED_WITHOUT_COORDINATOR, "a leader has ended a transaction that was not hanging");
+    }
   }
 
   private void injectFault() {

@@ -46,15 +46,18 @@ class TransactionSimulationTest {
   void transactionsAreAtomicAndExactlyOnceUnderEveryFault() {
     LongAdder acknowledged = new LongAdder();
     LongAdder removedMarkers = new LongAdder();
+    LongAdder suspected = new LongAdder();
     SEEDS.forEach(seed -> {
       TransactionSim simulation = new TransactionSim(seed, Bug.NONE, SEEDS.isReplay() ? System.out::println : null);
       assertThat(simulation.run()).as("anomalies").isEmpty();
       acknowledged.add(simulation.acknowledged());
       removedMarkers.add(simulation.removedMarkers());
+      suspected.add(simulation.suspected());
     });
     if (SEEDS.checksCoverage()) {
       assertThat(acknowledged.sum()).as("acknowledged transactions").isGreaterThan(10L * SEEDS.count());
       assertThat(removedMarkers.sum()).as("markers that compaction has removed").isGreaterThan(SEEDS.count());
+      assertThat(suspected.sum()).as("transactions that appeared to hang").isGreaterThan(SEEDS.count() / 2);
     }
   }
 

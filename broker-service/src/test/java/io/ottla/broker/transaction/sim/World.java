@@ -76,7 +76,7 @@ final class World {
       nowMs = event.atMs();
       event.action().run();
     }
-    nowMs = endMs;
+    nowMs = Math.max(nowMs, endMs); // an event that blocks runs the later events itself
   }
 
   int about(int mean) {

@@ -77,6 +77,11 @@ final class ScriptedTransactions implements TransactionGateway {
   }
 
   @Override
+  public List<Producer> findCommits(List<Producer> producers) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public List<TransactionDescription> listLocal(boolean onlyOpen) {
     return list(onlyOpen);
   }
