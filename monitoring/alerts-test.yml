@@ -455,3 +455,12 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="TransactionHanging",alertstate="firing"})
         eval_time: 29m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}, {labels: '{cluster="raised"}', value: 1}]
+  - name: HangingTransactionEnded
+    interval: 1m
+    input_series:
+      - {series: 'ottla_transactions_hanging_ended_total{cluster="ill",instance="1",result="aborted"}', values: '0x15 1x45'}
+      - {series: 'ottla_transactions_hanging_ended_total{cluster="well",instance="1",result="aborted"}', values: '0 1x59'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="HangingTransactionEnded",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]

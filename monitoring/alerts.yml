@@ -327,5 +327,11 @@ groups:
         for: 3m
         labels: {severity: page}
         annotations:
-          summary: A partition has a transaction that is older than `transaction.max.timeout.ms`, so its coordinator cannot end it.
+          summary: A partition has a transaction that is older than `transaction.max.timeout.ms`, and neither its coordinator nor the partition's leader can end it.
           remedy: Restore the offline partitions, if there are any. Otherwise, see [Hanging transactions](../reference/transactions.md#hanging-transactions).
+      - alert: HangingTransactionEnded
+        expr: sum by (cluster, instance) (increase(ottla_transactions_hanging_ended_total[10m])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: A leader has ended a [hanging transaction](../reference/transactions.md#hanging-transactions), whose outcome may differ in its other partitions.
+          remedy: Search the broker's log for `event=hanging_transaction_ended`, and compare the logged offsets with the transaction's other partitions.
