@@ -16,6 +16,7 @@ import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.UnknownNames;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -45,7 +46,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpHeaders;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -135,9 +135,9 @@ public final class ConsumerRecordsController {
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
       reportSkips(poll.skips(), response);
       if (consumer.fenced()) {
-        response.addHeader(HttpHeaders.WARNING, Warnings.value("The consumer's session had expired, and this poll "
+        Warnings.add(response, "The consumer's session had expired, and this poll "
             + "rejoined the group. Records may be "
-            + "delivered again. Poll more often, or raise 'session.timeout.ms'."));
+            + "delivered again. Poll more often, or raise 'session.timeout.ms'.");
       }
       warnOfOtherParameters(request, response);
       json.writeTo(request, response);
@@ -194,8 +194,7 @@ public final class ConsumerRecordsController {
       List<String> ignored = request.getParameterMap().keySet().stream().filter(name -> !PARAMETERS.contains(name))
           .toList();
       if (!ignored.isEmpty()) {
-        response.addHeader(HttpHeaders.WARNING,
-            Warnings.value("These query parameters have no effect: " + UnknownNames.quoted(ignored) + "."));
+        Warnings.add(response, "These query parameters have no effect: " + UnknownNames.quoted(ignored) + ".");
       }
     }
   }

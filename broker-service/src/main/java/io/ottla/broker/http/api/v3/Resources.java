@@ -3,7 +3,6 @@ package io.ottla.broker.http.api.v3;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.function.Function;
-import org.springframework.http.HttpHeaders;
 
 /**
  * Builds the URLs and resource names in one v3 response. Paths are relative to the cluster's URL.
@@ -49,13 +48,6 @@ public record Resources(String root, String clusterId, boolean confluent) {
         return source.size();
       }
     };
-  }
-
-  /** Returns a {@code Warning} header for each text. */
-  public static HttpHeaders warnings(List<String> texts) {
-    HttpHeaders headers = new HttpHeaders();
-    texts.forEach(text -> headers.add(HttpHeaders.WARNING, "299 - \"" + text + '"'));
-    return headers;
   }
 
   public static String partitionPath(String topic, int partition) {

@@ -7,6 +7,7 @@ import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.admin.configs.ConfigSynonym.ConfigSource;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -85,7 +86,7 @@ public final class TopicConfigsController {
   }
 
   private static ResponseEntity<Void> changed(List<String> warnings) {
-    return ResponseEntity.noContent().headers(Resources.warnings(warnings)).build();
+    return ResponseEntity.noContent().headers(Warnings.headers(warnings)).build();
   }
 
   /** Lists the settings of all topics. If a topic is named "-", like the path's wildcard, lists only that topic. */

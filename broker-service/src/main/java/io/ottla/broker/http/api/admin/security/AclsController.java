@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.admin.security;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
@@ -66,7 +67,7 @@ public final class AclsController {
     List<String> warning = mistakes.stream().limit(1).map(first -> mistakes.size() + " of these ACLs have no effect; "
         + "the broker's log lists them (event=acl_ineffective). The first: " + first.replaceAll("[^ -~]|[\"\\\\]", "?"))
         .toList();
-    return ResponseEntity.ok().headers(Resources.warnings(warning))
+    return ResponseEntity.ok().headers(Warnings.headers(warning))
         .body(at.list("KafkaAclList", "/acls", found, acl -> resource(at, acl)));
   }
 

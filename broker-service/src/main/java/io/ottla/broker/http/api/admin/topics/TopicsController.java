@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.admin.topics;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
@@ -65,7 +66,7 @@ public final class TopicsController {
     CreateTopicResponse created = topics.create(request);
     TopicResource topic = resource(at, created.name(), false, created.replicationFactor(), created.partitions());
     return (request.validateOnly() ? ResponseEntity.ok() : ResponseEntity.created(URI.create(topic.metadata().self())))
-        .headers(Resources.warnings(ConfigAdmin.warnings(request.configs().keySet().stream()))).body(topic);
+        .headers(Warnings.headers(ConfigAdmin.warnings(request.configs().keySet().stream()))).body(topic);
   }
 
   @Operation(operationId = "describeTopicResource", tags = "Topics", summary = "Describe a topic")
