@@ -96,9 +96,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   private CompletableFuture<? extends AbstractResponse> callHandler() {
     RequestDecoder.Request request = received.request();
     if (request.body() instanceof FetchRequest fetch) {
-      // The token bucket would forgive the bytes above this size.
-      long maxBytes = services.admission().maxCharge(authentication.caller(), Quotas.CONSUME);
-      fetch.data().setMaxBytes((int) Math.min(fetch.data().maxBytes(), maxBytes));
+      fetch.data().setMaxBytes(services.admission().limitRead(authentication.caller(), fetch.data().maxBytes()));
     }
     KafkaCall call = new KafkaCall(services.admission().context(authentication, client.listenerName(), this),
         request.body().version(), Objects.requireNonNullElse(request.header().clientId(), ""), handlerMemory, this);
@@ -139,7 +137,9 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     }
     throttleMs = Math.max(throttleMs, services.admission().delayMs(caller, byteQuota(api.key())));
     if (throttleMs > 0) {
-      response.maybeSetThrottleTimeMs(Math.toIntExact(throttleMs));
+      // A producer needs the whole delay, because its next request would otherwise time out and be retried.
+      long maxMs = response instanceof FetchResponse ? RequestReader.MAX_PAUSE_MS : Integer.MAX_VALUE;
+      response.maybeSetThrottleTimeMs((int) Math.min(throttleMs, maxMs));
     }
     received.memory().addResponse(encoder.allocatedBytes(), handlerMemory.bytes());
     encoder.encode(parts);

@@ -27,7 +27,9 @@ import org.apache.kafka.common.requests.SaslHandshakeRequest;
 final class RequestReader {
   /** Slows down a client that retries rejected credentials in a loop. */
   private static final long FAILED_AUTHENTICATION_DELAY_MS = 100;
-  /** A token bucket forgives a debt above ten seconds, so a request that must wait longer than this checks again. */
+  /** The longest single pause for a quota. It is below a client's request timeout, and lets a new quota apply soon. */
+  static final long MAX_PAUSE_MS = 10_000;
+  /** A request that must wait longer is charged only after its wait, because its client may give up. */
   private static final long MAX_CHARGED_DELAY_MS = 5_000;
 
   /** The two directions of a connection. */
@@ -92,7 +94,8 @@ final class RequestReader {
     } else if (key == ApiKeys.FETCH) {
       long delayMs = services.admission().delayMs(caller, Quotas.CONSUME);
       if (delayMs > 0) {
-        channel.pause().pause(delayMs);
+        // If the user is still over the quota after the pause, the response has no records.
+        channel.pause().pause(Math.min(delayMs, MAX_PAUSE_MS));
       }
     }
     awaitAndCharge(caller, Quotas.REQUESTS, 1);
@@ -104,7 +107,7 @@ final class RequestReader {
     do {
       delayMs = services.admission().tryCharge(caller, quota, amount, MAX_CHARGED_DELAY_MS);
       if (delayMs > 0) {
-        channel.pause().pause(delayMs);
+        channel.pause().pause(Math.min(delayMs, MAX_PAUSE_MS));
       }
     } while (delayMs > MAX_CHARGED_DELAY_MS);
   }

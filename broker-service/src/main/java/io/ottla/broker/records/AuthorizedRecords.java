@@ -98,17 +98,20 @@ public final class AuthorizedRecords implements RecordGateway {
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
-    return fetch(command.topic(), command.timeoutMs(), check -> records.read(command.checkedBy(check), memory));
+    ReadCommand limited = command.limitedTo(context.usage().limitRead(command.maxBytes()));
+    return fetch(command.topic(), command.timeoutMs(), check -> records.read(limited.checkedBy(check), memory));
   }
 
   @Override
   public BatchPage readBatches(ReadCommand command, HeldMemory memory) {
-    return fetch(command.topic(), command.timeoutMs(), check -> records.readBatches(command.checkedBy(check), memory));
+    ReadCommand limited = command.limitedTo(context.usage().limitRead(command.maxBytes()));
+    return fetch(command.topic(), command.timeoutMs(), check -> records.readBatches(limited.checkedBy(check), memory));
   }
 
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    return fetch(command.topic(), command.timeoutMs(), check -> records.readTopic(command.checkedBy(check), memory));
+    TopicReadCommand limited = command.limitedTo(context.usage().limitRead(command.maxBytes()));
+    return fetch(command.topic(), command.timeoutMs(), check -> records.readTopic(limited.checkedBy(check), memory));
   }
 
   /** Checks access before a read, while it waits, and before its records are returned. */

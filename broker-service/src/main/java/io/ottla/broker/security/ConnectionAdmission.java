@@ -48,9 +48,9 @@ public final class ConnectionAdmission {
         byteQuota == null ? 0 : throttle.used(caller, byteQuota, 0));
   }
 
-  /** Returns the largest amount that the quota charges in full, or {@link Long#MAX_VALUE} if the user has no limit. */
-  public long maxCharge(Caller caller, String quota) {
-    return throttle.maxCharge(caller, quota);
+  /** Returns how many of the wanted bytes the user's quota allows in one read. */
+  public int limitRead(Caller caller, int maxBytes) {
+    return throttle.limitRead(caller, maxBytes);
   }
 
   /**

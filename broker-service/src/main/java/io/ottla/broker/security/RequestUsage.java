@@ -37,9 +37,14 @@ public final class RequestUsage implements AutoCloseable {
     return usage;
   }
 
-  /** Returns a tenth of the debt that the user's quota can record, so that no charged bytes are forgiven. */
+  /** Returns the bytes that the user's quota allows in a second, which a stream sends between two pauses. */
   public long burstBytes(String byteQuota) {
-    return Math.max(1, throttle.maxCharge(caller, byteQuota) / 10);
+    return throttle.allowance(caller, byteQuota, 1_000);
+  }
+
+  /** Returns how many of the wanted bytes the user's quota allows in one read. */
+  public int limitRead(int maxBytes) {
+    return metered ? throttle.limitRead(caller, maxBytes) : maxBytes;
   }
 
   /**

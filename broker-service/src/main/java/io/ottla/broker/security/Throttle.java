@@ -18,6 +18,8 @@ import java.util.function.Supplier;
  */
 public final class Throttle {
   private static final long MAX_WAIT_MS = 1_000;
+  /** One read returns at most the bytes that the quota allows in this time. */
+  private static final long READ_MS = 10_000;
 
   private final Quotas quotas = new Quotas();
   private final Supplier<SecurityImage> image;
@@ -79,9 +81,14 @@ public final class Throttle {
     return waitMs;
   }
 
-  /** See {@link Quotas#maxDebt}. */
-  long maxCharge(Caller caller, String key) {
-    return Quotas.maxDebt(image.get(), caller, key);
+  /** See {@link Quotas#allowance}. */
+  long allowance(Caller caller, String key, long ms) {
+    return Quotas.allowance(image.get(), caller, key, ms);
+  }
+
+  /** Limits the bytes of one read, so that its client is not throttled for longer than its session lasts. */
+  int limitRead(Caller caller, int maxBytes) {
+    return (int) Math.min(maxBytes, allowance(caller, Quotas.CONSUME, READ_MS));
   }
 
   /** Returns whether any quota is configured. */

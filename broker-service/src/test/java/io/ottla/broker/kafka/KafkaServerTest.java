@@ -278,6 +278,21 @@ class KafkaServerTest {
   }
 
   @Test
+  void aProducerLearnsItsWholeDelayAndAConsumerAtMostTenSeconds() throws Exception {
+    try (TestClient client = server.connect()) {
+      server.setQuota(Quotas.PRODUCE, 10_000);
+      client.send(produce(-1, 900_000), 9);
+      handlers.next().response().complete(produced());
+      assertThat(client.receive().throttleTimeMs()).isBetween(89_000, 89_100);
+
+      server.setQuota(Quotas.CONSUME, 10_000);
+      client.send(new FetchRequestData(), 12);
+      handlers.next().response().complete(fetched(List.of(ByteBuffer.allocate(900_000))));
+      assertThat(client.receive().throttleTimeMs()).isEqualTo(10_000);
+    }
+  }
+
+  @Test
   void aFetchReadsAtMostTenSecondsOfItsQuota() throws Exception {
     List<Integer> maxBytes = new CopyOnWriteArrayList<>();
     KafkaApi fetch = KafkaApi.blocking(ApiKeys.FETCH, 4, 12, FetchRequest.class, (_, request) -> {

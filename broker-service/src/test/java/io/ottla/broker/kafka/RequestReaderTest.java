@@ -85,18 +85,27 @@ class RequestReaderTest {
   @Test
   void connectionsThatWaitTogetherDoNotAllProceedWhenTheDebtIsRepaid() throws IOException {
     server.setQuota(Quotas.PRODUCE, 1_000);
-    produce(100_000);
-    duringPauses.add(() -> useOnOtherConnections(Quotas.PRODUCE, 100_000));
+    produce(10_900);
+    duringPauses.add(() -> useOnOtherConnections(Quotas.PRODUCE, 11_000));
     produce(100_000);
 
-    assertThat(events).containsExactly("produce", "pause 10 s", "pause 10 s", "produce");
+    assertThat(events).containsExactly("produce", "pause 9 s", "pause 10 s", "pause 1 s", "produce");
+  }
+
+  @Test
+  void aLargeBatchIsRepaidInFull() throws IOException {
+    server.setQuota(Quotas.PRODUCE, 10_000);
+    produce(900_000);
+    produce(1);
+
+    assertThat(String.join(",", events)).isEqualTo("produce," + "pause 10 s,".repeat(8) + "pause 9 s,produce");
   }
 
   @Test
   void aRequestWaitsAgainIfOtherConnectionsHaveUsedTheRequestRateInTheMeantime() throws IOException {
     server.setQuota(Quotas.REQUESTS, 1);
-    useOnOtherConnections(Quotas.REQUESTS, 100);
-    duringPauses.add(() -> useOnOtherConnections(Quotas.REQUESTS, 100));
+    useOnOtherConnections(Quotas.REQUESTS, 11);
+    duringPauses.add(() -> useOnOtherConnections(Quotas.REQUESTS, 10));
     produce(1);
 
     assertThat(events).containsExactly("pause 10 s", "pause 10 s", "produce");

@@ -30,6 +30,13 @@ public record ReadCommand(String topic, int partition, OffsetSpec from, int maxB
         isolation);
   }
 
+  /** Returns this read with another limit on its bytes. */
+  public ReadCommand limitedTo(int bytes) {
+    return bytes == maxBytes ? this
+        : new ReadCommand(topic, partition, from, bytes, Math.min(minBytes, bytes), maxRecords, timeoutMs, topicId,
+            check, isolation);
+  }
+
   public ReadCommand with(Isolation level) {
     return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check, level);
   }

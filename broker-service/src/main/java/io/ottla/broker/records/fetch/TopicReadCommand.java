@@ -44,6 +44,13 @@ public record TopicReadCommand(String topic, List<ReadPosition> positions, Offse
         maxHeapBytes, isolation);
   }
 
+  /** Returns this read with another limit on its bytes. */
+  public TopicReadCommand limitedTo(int bytes) {
+    return bytes == maxBytes ? this
+        : new TopicReadCommand(topic, positions, start, bytes, Math.min(minBytes, bytes), maxRecords, timeoutMs,
+            topicId, check, maxHeapBytes, isolation);
+  }
+
   public TopicReadCommand with(Isolation level) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check,
         maxHeapBytes, level);

@@ -3,9 +3,10 @@ package io.ottla.broker.security.quota;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.SecurityImage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -49,32 +50,25 @@ public final class Quotas {
     }
   }
 
-  /** Returns the debt above which the caller's bucket forgives a charge, or {@link Long#MAX_VALUE} without a limit. */
-  public static long maxDebt(SecurityImage limits, Caller caller, String key) {
+  /** Returns how much the caller's quota allows in this time, or {@link Long#MAX_VALUE} without a limit. */
+  public static long allowance(SecurityImage limits, Caller caller, String key, long ms) {
     Double perSecond = limit(limits, caller, key);
-    return perSecond == null ? Long.MAX_VALUE : (long) Math.ceil(TokenBucket.maxDebt(perSecond));
+    return perSecond == null ? Long.MAX_VALUE : (long) Math.ceil(perSecond * ms / 1000);
   }
 
-  /** Evicts token buckets when there are too many: first full ones, then those without a negative balance, then all. */
-  private void evict(long nowMs) {
+  /** If there are too many buckets, evicts the tenth of them that would be full first. */
+  private synchronized void evict(long nowMs) {
     if (buckets.size() < MAX_BUCKETS) {
       return;
     }
-    evict(bucket -> bucket.isFull(nowMs));
-    if (buckets.size() >= MAX_BUCKETS) {
-      evict(bucket -> !bucket.isInDebt());
-    }
-    if (buckets.size() >= MAX_BUCKETS) {
-      buckets.clear();
-    }
-  }
-
-  private void evict(Predicate<TokenBucket> which) {
-    buckets.values().removeIf(bucket -> {
+    List<Map.Entry<Use, Double>> waits = new ArrayList<>();
+    buckets.forEach((use, bucket) -> {
       synchronized (bucket) {
-        return which.test(bucket);
+        waits.add(Map.entry(use, bucket.msUntilFull(nowMs)));
       }
     });
+    waits.sort(Map.Entry.comparingByValue());
+    waits.subList(0, MAX_BUCKETS / 10).forEach(wait -> buckets.remove(wait.getKey()));
   }
 
   int bucketCount() {

@@ -67,6 +67,33 @@ class QuotasTest {
   }
 
   @Test
+  void requestsThatAreMuchLargerThanTheQuotaDoNotExceedItOverTime() {
+    SecurityImage limits = limits("alice", 10_000);
+    double taken = 0;
+    for (long nowMs = 0; nowMs < 7_190_000; nowMs += 1_000) {
+      taken += quotas.use(limits, ALICE, KEY, 7_200_000, 1_000, nowMs) <= 1_000 ? 7_200_000 : 0;
+    }
+    assertThat(taken).isEqualTo(7_200 * 10_000.0);
+  }
+
+  @Test
+  void aRaisedQuotaRepaysTheDebtAtItsRate() {
+    quotas.use(limits("alice", 1_000), ALICE, KEY, 1_001_000, 0, 0);
+    assertThat(quotas.use(limits("alice", 1_000), ALICE, KEY, 1, 0, 0)).isEqualTo(1_000_000);
+    assertThat(quotas.use(limits("alice", 1_000_000), ALICE, KEY, 1, 0, 0)).isEqualTo(1_000);
+  }
+
+  @Test
+  void aLargeDebtOutlastsAnyNumberOfSmallerOnes() {
+    SecurityImage limits = limits(QuotaEntity.DEFAULT, 1000);
+    quotas.use(limits, ALICE, KEY, 1e6, 0, 0);
+    for (int user = 0; user < 2 * Quotas.MAX_BUCKETS; user++) {
+      quotas.use(limits, Caller.user("user-" + user, "10.0.0.1"), KEY, 5000, 0, 60_000);
+    }
+    assertThat(quotas.use(limits, ALICE, KEY, 1, 0, 60_000)).isEqualTo(939_000);
+  }
+
+  @Test
   void whoWaitsLongEnoughHasItsTurn() {
     SecurityImage limits = limits("alice", 1000);
     quotas.use(limits, ALICE, KEY, 1500, 0, 0);

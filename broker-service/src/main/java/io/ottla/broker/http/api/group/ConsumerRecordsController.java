@@ -11,6 +11,7 @@ import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
@@ -115,7 +116,8 @@ public final class ConsumerRecordsController {
     try (ConsumerPoll poll =
         new ConsumerPoll(groups, records, new OffsetReset(groups, records, System::currentTimeMillis), clock,
             new ConsumerPoll.Request(group, instance,
-                settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
+                settings, AuthenticationFilter.context(request).usage().limitRead(maxBytes), maxRecords, timeoutMs,
+                lastPollId(request),
                 () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = read(poll, memory, response);
       RecordsJson json = RecordsJson.of(found, format, memory);
