@@ -47,7 +47,7 @@ final class BatchFilter {
   }
 
   /**
-   * Replaces each control batch and each aborted batch with a {@link BatchCleaning#vacancy}, for a consumer that does
+   * Replaces each control batch and each aborted batch with {@link BatchCleaning#hidden}, for a consumer that does
    * not filter batches itself.
    *
    * @return whether any batch was replaced
@@ -60,7 +60,7 @@ final class BatchFilter {
       size = BatchFormat.sizeInBytes(batches, at);
       if (BatchFormat.isControl(batches, at) || aborted.contains(batches, at)) {
         batches.put(kept,
-            BatchCleaning.vacancy(BatchFormat.baseOffset(batches, at), BatchFormat.lastOffset(batches, at),
+            BatchCleaning.hidden(BatchFormat.baseOffset(batches, at), BatchFormat.lastOffset(batches, at),
                 BatchFormat.partitionLeaderEpoch(batches, at)),
             0, BatchFormat.RECORDS);
         kept += BatchFormat.RECORDS;

@@ -136,7 +136,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     long base = slice.baseOffset();
     long next = aborted.isEmpty() ? log.reader().skipEmpty(slice.nextOffset(), limit(isolation))
         : skipAborted(slice.nextOffset(), memory);
-    return BatchCleaning.vacancy(base, Math.min(next - 1, base + Integer.MAX_VALUE),
+    return BatchCleaning.hidden(base, Math.min(next - 1, base + Integer.MAX_VALUE),
         BatchFormat.partitionLeaderEpoch(batches, batches.position()));
   }
 

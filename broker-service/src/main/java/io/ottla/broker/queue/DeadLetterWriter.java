@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,7 @@ final class DeadLetterWriter {
   private final SingleTask passes;
   private final AtomicReference<CompletableFuture<Boolean>> nextPass = new AtomicReference<>(new CompletableFuture<>());
   private volatile long retryAtMs = Long.MIN_VALUE;
+  private volatile @Nullable String error;
   private long nextLogMs = Long.MIN_VALUE;
 
   DeadLetterWriter(QueueStore store, QueueServices services) {
@@ -58,6 +60,12 @@ final class DeadLetterWriter {
     CompletableFuture<Boolean> done = nextPass.get();
     passes.request();
     return done;
+  }
+
+  /** Returns why the last attempt to copy has failed, or null if it has succeeded. */
+  @Nullable
+  String error() {
+    return error;
   }
 
   private boolean isBackingOff() {
@@ -83,6 +91,8 @@ final class DeadLetterWriter {
     } catch (OttlaException e) {
       long nowMs = services.time().get().monotonicMs();
       retryAtMs = nowMs + RETRY_MS;
+      error = e.code() == ErrorCode.UNKNOWN_TOPIC
+          ? "The dead-letter topic does not exist. Create it, or change 'dead_letter_topic'." : e.getMessage();
       if (nowMs >= nextLogMs && !store.isClosed()) {
         nextLogMs = nowMs + LOG_INTERVAL_MS;
         LOG.warn("event=dead_letter_not_written queue={} topic={} reason=\"{}\"", store.definition().name(),
@@ -101,31 +111,33 @@ final class DeadLetterWriter {
   }
 
   private CompletableFuture<Boolean> copyAndSettle(List<DeadRecord> dying) {
-    Map<Lease, CompletableFuture<?>> copies = new LinkedHashMap<>();
-    dying.forEach(dead -> copies.put(dead.lease(), CompletableFuture.runAsync(() -> copy(dead), services.scheduler())));
+    Map<Lease, CompletableFuture<Boolean>> copies = new LinkedHashMap<>();
+    dying.forEach(
+        dead -> copies.put(dead.lease(), CompletableFuture.supplyAsync(() -> copy(dead), services.scheduler())));
     return CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)).handleAsync((_, _) -> {
       store.change((state, _) -> copies.forEach((lease, copy) -> {
         if (!copy.isCompletedExceptionally()) {
-          state.copied(lease);
+          state.settleDead(lease, copy.resultNow());
         }
       }));
       copies.values().forEach(Futures::result);
+      error = null;
       return true;
     }, services.scheduler());
   }
 
-  private void copy(DeadRecord dead) {
+  /** Returns false if the record is lost, because its original is gone. */
+  private boolean copy(DeadRecord dead) {
     QueueDefinition queue = store.definition();
     String target = queue.settings().deadLetterTopic();
     if (target == null) {
-      return;
+      return true;
     }
     TopicImage topic = services.topicOf(queue);
     try (HeldMemory held = services.budget().open(MemoryUse.PRODUCE)) {
       Record original = services.read(topic, dead.lease().partition(), dead.lease().offset(), held);
       if (original == null) {
-        services.lostRecords().increment();
-        return;
+        return false;
       }
       RecordResult result = produce(queue, topic, target, dead, original, held);
       if (result instanceof RecordResult.Failed failed && failed.code() == ErrorCode.RECORD_TOO_LARGE) {
@@ -137,6 +149,7 @@ final class DeadLetterWriter {
       if (result instanceof RecordResult.Failed failed) {
         throw failed.code().exception(failed.message());
       }
+      return true;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ottla.broker.queue;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ottla.broker.queue.core.Lease;
@@ -53,17 +54,22 @@ public sealed interface QueueCall<A> {
 
   record Settle(Target queue, List<Lease> leases, Settlement how) implements QueueCall<Settled> {}
 
-  /** @param results for each lease, the result of {@link io.ottla.broker.queue.core.QueueState#settle} */
-  record Settled(List<Long> results) {}
+  /**
+   * @param results for each lease, the result of {@link io.ottla.broker.queue.core.QueueState#settle}
+   * @param ageWhenDueMs the highest age that a released record will have at its next delivery, or 0 if it is unknown
+   */
+  record Settled(List<Long> results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ageWhenDueMs) {}
 
   record Describe(Target queue) implements QueueCall<Status> {}
 
   /**
    * @param positions by partition, the lowest offset that is not settled
    * @param unavailable the partitions whose leader did not respond, so that their new records are not counted
+   * @param deadLetterError why dead records are not copied to the dead-letter topic, or null
    */
   record Status(QueueCounts counts, List<Long> positions, List<Integer> unavailable,
-      @Nullable PushFailure lastFailure) {}
+      @Nullable PushFailure lastFailure,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String deadLetterError) {}
 
   /** @param requestId a random number that identifies the retries of this request */
   record Redrive(Target queue, long requestId, int maxRecords) implements QueueCall<Redriven> {}

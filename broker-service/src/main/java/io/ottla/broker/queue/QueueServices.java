@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param admin changes metadata as the broker itself
  * @param budget the memory for cached records and for requests to webhooks
  * @param scheduler runs tasks that block, each on its own thread
- * @param lostRecords counts the records that retention removed before they were settled
+ * @param lostRecords counts the records that were removed from their topic before they were settled
  * @param subscriptions the number of subscriptions that this broker runs
  */
 public record QueueServices(BrokerView view, RecordGateway records, AdminGateway admin, WebhookSender webhooks,

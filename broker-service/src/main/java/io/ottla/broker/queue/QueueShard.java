@@ -128,7 +128,8 @@ final class QueueShard implements Coordinator {
   }
 
   private void restore(QueueDefinition definition, List<StateRecord> records) {
-    QueueState state = new QueueState(definition, services.memory(), services.rules());
+    QueueState state =
+        new QueueState(definition, services.memory(), services.rules(), () -> services.view().image().level());
     try {
       state.restore(records, services.time().get());
       queues.put(definition.queueId(), new RunningQueue(state, partition, services, () -> closed = true));

@@ -12,7 +12,6 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,17 +32,20 @@ final class QueueStore {
    * @param onDying runs outside the lock, after an operation that leaves dead records to copy
    * @param onFailure runs if the state no longer matches the log; it must not block
    */
-  QueueStore(QueueState state, StatePartition partition, Supplier<Now> time, Runnable onDeliverable, Runnable onDying,
+  QueueStore(QueueState state, StatePartition partition, QueueServices services, Runnable onDeliverable,
+      Runnable onDying,
       Runnable onFailure) {
     this.definition = state.definition();
     this.bytes = state.heapBytes();
     this.onFailure = onFailure;
-    this.store = new StateStore<>(partition, time, log -> new QueueMachine(state, log, partition.leadership().start()),
+    this.store = new StateStore<>(partition, services.time(),
+        log -> new QueueMachine(state, log, partition.leadership().start()),
         new StateStore.Listener<>() {
           @Override
           public void afterOperation(QueueMachine machine) {
             definition = state.definition();
             bytes = state.heapBytes();
+            services.lostRecords().add(state.takeNewLosses());
             if (state.takeDeliverable()) {
               store.afterUnlock(onDeliverable);
             }

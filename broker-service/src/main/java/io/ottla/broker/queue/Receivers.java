@@ -279,7 +279,8 @@ final class Receivers {
           int number = position.partition();
           long next = ((OffsetSpec.At) position.from()).offset();
           round.progress |= result.lost() == null
-              ? cache.apply(plan, number, found.getOrDefault(number, List.of()), next, now)
+              ? cache.apply(plan, number, found.getOrDefault(number, List.of()), next,
+                  (from, to) -> to - from - result.hidden().count(number, from, to), now)
               : moveIntoRange(state, plan, number, next);
         }
       });
@@ -290,7 +291,7 @@ final class Receivers {
   private boolean moveIntoRange(QueueState state, ReadAhead.Plan plan, int number, long next) {
     long planned = Objects.requireNonNull(plan.offsets().get(number));
     if (plan.generation() == state.definition().generation() && next > planned) {
-      services.lostRecords().add(state.partition(number).trim(next));
+      state.partition(number).trim(next);
     } else if (plan.generation() == state.definition().generation() && next < planned) {
       state.partition(number).truncate(next);
     }

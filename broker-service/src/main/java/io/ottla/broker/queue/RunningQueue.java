@@ -42,7 +42,7 @@ final class RunningQueue {
   /** @param onFailure called if the state no longer matches the log; it must not block */
   RunningQueue(QueueState state, StatePartition partition, QueueServices services, Runnable onFailure) {
     this.services = services;
-    this.store = new QueueStore(state, partition, services.time(), this::onDeliverable, this::onDying, onFailure);
+    this.store = new QueueStore(state, partition, services, this::onDeliverable, this::onDying, onFailure);
     this.receivers = new Receivers(store, state, services);
     this.deadLetters = new DeadLetterWriter(store, services);
     this.push = state.definition().webhook() == null ? null : new PushWorker(store, receivers, services);
@@ -94,7 +94,8 @@ final class RunningQueue {
     CompletableFuture<QueueCall.Settled> settled = store.whenCommitted(store.run((state, now) -> {
       List<Long> results = call.leases().stream().map(lease -> state.settle(lease, call.how(), now)).toList();
       dying[0] = state.hasDying();
-      return new QueueCall.Settled(results);
+      return new QueueCall.Settled(results, call.how().action() != Settlement.Action.RELEASE ? 0
+          : call.leases().stream().mapToLong(state::ageWhenDueMs).max().orElse(0));
     }));
     boolean mayKill =
         call.how().action() == Settlement.Action.REJECT || call.how().action() == Settlement.Action.RELEASE;
@@ -119,6 +120,7 @@ final class RunningQueue {
   QueueCall.Status status() {
     TopicImage topic = services.topicOf(definition());
     Map<Integer, PartitionOffsets> ranges = services.ranges(topic);
+    boolean compacted = services.view().image().settings(topic).compacts();
     return store.await(store.run((state, now) -> {
       state.expire(now);
       QueueCounts counts = QueueCounts.ZERO;
@@ -129,12 +131,16 @@ final class RunningQueue {
         if (range == null) {
           unavailable.add(number);
         } else if (range.beginning() > state.start(number)) {
-          services.lostRecords().add(state.partition(number).trim(range.beginning()));
+          state.partition(number).trim(range.beginning());
+        }
+        if (range != null && compacted) {
+          state.countGapsFrom(number, range.highWatermark());
         }
         counts = counts.plus(state.counts(number, range == null ? 0 : range.end()));
         positions.add(state.start(number));
       }
-      return new QueueCall.Status(counts, positions, unavailable, state.lastFailure());
+      return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
+          counts.dying() == 0 ? null : deadLetters.error());
     }));
   }
 

@@ -22,13 +22,30 @@ public final class BatchCleaning {
 
   /** Returns an empty placeholder batch, without a producer, for a range of offsets that compaction has removed. */
   public static ByteBuffer vacancy(long baseOffset, long lastOffset, int leaderEpoch) {
+    return placeholder(baseOffset, lastOffset, leaderEpoch, -1);
+  }
+
+  /**
+   * Returns the placeholder that a read returns for control batches and aborted records. It is never stored, and
+   * differs from a {@link #vacancy} only in its base timestamp.
+   */
+  public static ByteBuffer hidden(long baseOffset, long lastOffset, int leaderEpoch) {
+    return placeholder(baseOffset, lastOffset, leaderEpoch, 0);
+  }
+
+  /** Returns whether the batch at a position is the result of {@link #hidden}. */
+  public static boolean isHidden(ByteBuffer batches, int at) {
+    return isVacancy(batches, at) && batches.getLong(at + BatchFormat.BASE_TIMESTAMP) == 0;
+  }
+
+  private static ByteBuffer placeholder(long baseOffset, long lastOffset, int leaderEpoch, long baseTimestamp) {
     ByteBuffer batch = ByteBuffer.allocate(BatchFormat.RECORDS);
     batch.putLong(BatchFormat.BASE_OFFSET, baseOffset);
     batch.putInt(BatchFormat.LENGTH, BatchFormat.RECORDS - BatchFormat.LENGTH_PREFIX);
     batch.putInt(BatchFormat.PARTITION_LEADER_EPOCH, leaderEpoch);
     batch.put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2);
     batch.putInt(BatchFormat.LAST_OFFSET_DELTA, Math.toIntExact(lastOffset - baseOffset));
-    batch.putLong(BatchFormat.BASE_TIMESTAMP, -1);
+    batch.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestamp);
     batch.putLong(BatchFormat.MAX_TIMESTAMP, -1);
     batch.putLong(BatchFormat.PRODUCER_ID, -1);
     batch.putShort(BatchFormat.PRODUCER_EPOCH, (short) -1);

@@ -95,6 +95,11 @@ public final class RecordReader {
     return items;
   }
 
+  /** Returns whether bytes are left, which may be optional fields at the end of a record. */
+  public boolean hasMore() {
+    return bytes.hasRemaining();
+  }
+
   public void end() {
     if (bytes.hasRemaining()) {
       throw new MalformedStateException(bytes.remaining() + " bytes are left over");

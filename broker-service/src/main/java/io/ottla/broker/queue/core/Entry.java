@@ -24,6 +24,8 @@ final class Entry {
   int leaseMs;
   /** The monotonic time at which the lease ends. It is not stored. */
   long expiryMs;
+  /** The record's timestamp, or -1 if this coordinator has not delivered the record. It is not stored. */
+  long timestampMs = -1;
   boolean rejected;
   String reason = "";
 

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Maps the entries of one partition to the keys of a compacted topic. Entries are stored in pages of consecutive
@@ -51,8 +52,12 @@ final class Pages {
     changed.clear();
   }
 
-  /** Adds a record for each changed page, in offset order. */
-  void writeChanged(int generation, NavigableMap<Long, Entry> entries, List<StateRecord> out) {
+  /**
+   * Adds a record for each changed page, in offset order.
+   *
+   * @param lost returns the total of lost records to store in the page that ends with an offset
+   */
+  void writeChanged(int generation, NavigableMap<Long, Entry> entries, LongUnaryOperator lost, List<StateRecord> out) {
     for (long first : changed) {
       Collection<Entry> page = List.copyOf(entries.subMap(first, first + OFFSETS).values());
       Integer slot = page.isEmpty() ? slotsByFirstOffset.remove(first)
@@ -60,7 +65,8 @@ final class Pages {
       if (slot != null) {
         occupied.set(slot, !page.isEmpty());
         slots = Math.max(slots, slot + 1);
-        out.add(new StateRecord(key(slot), QueueRecordFormat.page(generation, first, page)));
+        out.add(new StateRecord(key(slot),
+            QueueRecordFormat.page(generation, first, page, lost.applyAsLong(first + OFFSETS - 1))));
       }
     }
     changed.clear();

@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongBinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -44,8 +45,11 @@ public final class QueuePartition {
   private final NavigableSet<Entry> delayed = new TreeSet<>(BY_END);
   private final NavigableSet<Entry> leased = new TreeSet<>(BY_EXPIRY);
   private final NavigableSet<Entry> dying = new TreeSet<>(BY_OFFSET);
+  private final Losses losses = new Losses();
   private long next;
   private long dead;
+  /** The first offset that compaction cannot have removed before this generation began, or -1 if it is unknown. */
+  private long gapsFrom = -1;
   private boolean headerChanged;
 
   QueuePartition(QueueState queue, int number) {
@@ -80,7 +84,7 @@ public final class QueuePartition {
   /** Returns the counts of this partition, given its high watermark. */
   QueueCounts counts(long endOffset) {
     return new QueueCounts(available.size() + Math.max(0, endOffset - next), leased.size(), delayed.size(), dead,
-        dying.size());
+        dying.size(), losses.total());
   }
 
   /** Returns how many more records may be leased. A dead record counts until it is copied. */
@@ -103,6 +107,13 @@ public final class QueuePartition {
 
   Stream<DeadRecord> dying() {
     return dying.stream().map(entry -> new DeadRecord(leaseOf(entry), entry.deliveries, entry.rejected, entry.reason));
+  }
+
+  /** Returns how old a delayed record will be when it is due, or 0 if it is not delayed or its age is unknown. */
+  long ageWhenDueMs(long offset) {
+    Entry entry = entries.get(offset);
+    return entry == null || entry.state != Entry.State.DELAYED || entry.timestampMs < 0 ? 0
+        : Math.max(0, entry.untilMs - entry.timestampMs);
   }
 
   private Lease leaseOf(Entry entry) {
@@ -136,25 +147,62 @@ public final class QueuePartition {
     queue.changed(this);
   }
 
-  /** Settles the waiting records in a range that no longer has records, and returns their number. */
-  int forget(long from, long to) {
-    List<Entry> gone = entries.subMap(from, Math.max(from, to)).values().stream()
-        .filter(entry -> entry.state == Entry.State.AVAILABLE || entry.state == Entry.State.DELAYED).toList();
-    gone.forEach(this::unlink);
-    return gone.size();
+  /**
+   * Starts to count the records that compaction removes before the queue has read them, from this offset on. A gap
+   * below it may be older than the queue. Only the first call of a generation has an effect.
+   */
+  void countGapsFrom(long endOffset) {
+    if (gapsFrom < 0) {
+      gapsFrom = endOffset;
+      headerChanged = true;
+      queue.changed(this);
+    }
   }
 
-  /** Follows the log start offset, and returns the number of unsettled offsets that retention has removed. */
-  public long trim(long logStartOffset) {
-    long lost = forget(0, logStartOffset) + Math.max(0, logStartOffset - next);
+  /**
+   * Counts the lost records among the offsets from {@link #next} up to this one, which the caller then passes.
+   *
+   * @param admitted whether the caller admits a record at the offset
+   * @param removed returns how many offsets of a range without records once had a record
+   */
+  void countGap(long offset, boolean admitted, LongBinaryOperator removed) {
+    long from = Math.max(next, gapsFrom);
+    if (gapsFrom >= 0 && from < offset) {
+      lose(admitted ? offset : Losses.IN_HEADER, removed.applyAsLong(from, offset));
+    }
+  }
+
+  private void lose(long position, long count) {
+    if (count > 0) {
+      losses.add(position, count);
+      headerChanged = true;
+      queue.countLost(count);
+    }
+  }
+
+  private void lose(Entry entry) {
+    unlink(entry);
+    lose(entry.offset, 1);
+  }
+
+  /** Settles the waiting records in a range that no longer has records, and counts them as lost. */
+  void forget(long from, long to) {
+    List<Entry> gone = entries.subMap(from, Math.max(from, to)).values().stream()
+        .filter(entry -> entry.state == Entry.State.AVAILABLE || entry.state == Entry.State.DELAYED).toList();
+    gone.forEach(this::lose);
+  }
+
+  /** Follows the log start offset, and counts the waiting records and the unread offsets below it as lost. */
+  public void trim(long logStartOffset) {
+    forget(0, logStartOffset);
+    lose(Losses.IN_HEADER, logStartOffset - next);
     advanceTo(logStartOffset);
-    return lost;
   }
 
   /** Follows a log that an unclean election has shortened, so that new records at the lost offsets are delivered. */
   public void truncate(long endOffset) {
     if (endOffset < next) {
-      List.copyOf(entries.tailMap(endOffset).values()).forEach(this::unlink);
+      List.copyOf(entries.tailMap(endOffset).values()).forEach(this::lose);
       moveNext(endOffset);
     }
   }
@@ -180,6 +228,7 @@ public final class QueuePartition {
     unlink(entry);
     entry.deliveries++;
     entry.holder = holder;
+    entry.timestampMs = record.timestamp();
     startLease(entry, leaseMs, now);
     return new Message(leaseOf(entry), record, entry.deliveries, entry.untilMs);
   }
@@ -272,11 +321,12 @@ public final class QueuePartition {
     }
   }
 
-  /** Settles a dead record whose copy is acknowledged. */
-  void copied(long offset, long holder) {
+  /** Settles a dead record whose copy is acknowledged, or that is lost because its original is gone. */
+  void settleDead(long offset, long holder, boolean copied) {
     Entry entry = entries.get(offset);
     if (entry != null && entry.state == Entry.State.DYING && entry.holder == holder) {
       unlink(entry);
+      lose(offset, copied ? 0 : 1);
     }
   }
 
@@ -324,6 +374,7 @@ public final class QueuePartition {
   void reset() {
     List.copyOf(entries.values()).forEach(this::unlink);
     pages.clear();
+    gapsFrom = -1;
     next = queue.definition().startOffset(number);
   }
 
@@ -333,12 +384,17 @@ public final class QueuePartition {
    */
   void writeChanges(List<StateRecord> out) {
     int generation = queue.definition().generation();
-    pages.writeChanged(generation, entries, out);
+    pages.writeChanged(generation, entries, this::lostToStore, out);
     if (headerChanged) {
-      out.add(
-          new StateRecord(headerKey(), QueueRecordFormat.value().number(generation).number(next).number(dead).bytes()));
+      out.add(new StateRecord(headerKey(),
+          QueueRecordFormat.header(generation, next, dead, lostToStore(Losses.IN_HEADER), gapsFrom)));
       headerChanged = false;
     }
+  }
+
+  private long lostToStore(long lastOffset) {
+    long lost = losses.writeUpTo(lastOffset);
+    return queue.storesLosses() ? lost : 0;
   }
 
   void writeTombstones(List<StateRecord> out) {
@@ -355,6 +411,11 @@ public final class QueuePartition {
     long stored = in.number();
     next = current ? stored : next;
     dead = in.number();
+    if (in.hasMore()) {
+      losses.restore(in.number());
+      long storedGapsFrom = in.number();
+      gapsFrom = current ? storedGapsFrom : -1;
+    }
   }
 
   /** Restores a page after the header. If the header's last change was lost, the entries advance the next offset. */
@@ -362,6 +423,7 @@ public final class QueuePartition {
     boolean current = in.natural() == queue.definition().generation();
     long first = in.number();
     List<Entry> stored = QueueRecordFormat.entries(in, first);
+    losses.restore(in.hasMore() ? in.number() : 0);
     pages.restore(slot, first, current && !stored.isEmpty());
     for (Entry entry : current ? stored : List.<Entry>of()) {
       entry.expiryMs = now.monotonicMs() + queue.rules().restoredLeaseMs(entry, now);

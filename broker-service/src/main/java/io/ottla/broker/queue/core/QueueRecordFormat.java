@@ -15,8 +15,8 @@ import java.util.UUID;
  * <pre>
  *  type         key                     value, version 1
  *  -----------  ----------------------  ---------------------------------------------------------------------
- *  1 partition  queue, partition        generation, next offset, dead records
- *  2 page       queue, partition, slot  generation, first offset, list of entries
+ *  1 partition  queue, partition        generation, next offset, dead records, [lost records, gaps from]
+ *  2 page       queue, partition, slot  generation, first offset, list of entries, [lost records]
  *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
  *  4 failure    queue                   time, status or -1, error
  *
@@ -24,6 +24,8 @@ import java.util.UUID;
  *               0 (available) | 1 (delayed), until | 2 (leased), until, length | 3 (dying), rejected, reason
  *  reason       optional text; absent if it equals the page's previous reason
  * </pre>
+ *
+ * <p>The fields in brackets are written only from metadata level 4, and only if they are set.
  */
 public final class QueueRecordFormat {
   static final int PARTITION = 1;
@@ -59,7 +61,13 @@ public final class QueueRecordFormat {
     return in;
   }
 
-  static byte[] page(int generation, long first, Collection<Entry> entries) {
+  /** @param gapsFrom the first offset at which a missing record counts as lost, or -1 */
+  static byte[] header(int generation, long next, long dead, long lost, long gapsFrom) {
+    RecordWriter out = value().number(generation).number(next).number(dead);
+    return (lost > 0 || gapsFrom >= 0 ? out.number(lost).number(gapsFrom) : out).bytes();
+  }
+
+  static byte[] page(int generation, long first, Collection<Entry> entries, long lost) {
     RecordWriter out = value().number(generation).number(first).number(entries.size());
     String reason = "";
     for (Entry entry : entries) {
@@ -74,7 +82,7 @@ public final class QueueRecordFormat {
         }
       }
     }
-    return out.bytes();
+    return (lost > 0 ? out.number(lost) : out).bytes();
   }
 
   /** Reads the entries of a page, which follow its generation and first offset. */

@@ -3,6 +3,7 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ public final class QueueState {
 
   private final QueueMemory memory;
   private final QueueRules rules;
+  private final IntSupplier level;
   private final Map<Integer, QueuePartition> partitions = new TreeMap<>();
   /** The partitions that may have entries. */
   private final NavigableMap<Integer, QueuePartition> active = new TreeMap<>();
@@ -37,12 +40,15 @@ public final class QueueState {
   private @Nullable PushFailure lastFailure;
   private long heapBytes;
   private int dying;
+  private long newLosses;
   private boolean deliverable;
 
-  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules) {
+  /** @param level returns the metadata level, which determines the stored format */
+  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules, IntSupplier level) {
     this.definition = definition;
     this.memory = memory;
     this.rules = rules;
+    this.level = level;
   }
 
   /**
@@ -158,12 +164,32 @@ public final class QueueState {
     return active.values().stream().flatMap(QueuePartition::dying).limit(max).toList();
   }
 
-  /** Settles a dead record whose copy is acknowledged. */
-  public void copied(Lease lease) {
+  /** Settles a dead record whose copy is acknowledged, or that is lost because its original is gone. */
+  public void settleDead(Lease lease, boolean copied) {
     QueuePartition partition = of(lease);
     if (partition != null) {
-      partition.copied(lease.offset(), lease.holder());
+      partition.settleDead(lease.offset(), lease.holder(), copied);
     }
+  }
+
+  /** Returns how old a released record will be when it is due, or 0 if it is not delayed or its age is unknown. */
+  public long ageWhenDueMs(Lease lease) {
+    QueuePartition partition = of(lease);
+    return partition == null ? 0 : partition.ageWhenDueMs(lease.offset());
+  }
+
+  /** Starts to count the unread records that compaction removes from a partition, beginning at its current end. */
+  public void countGapsFrom(int number, long endOffset) {
+    if (storesLosses() && (partitions.containsKey(number) || mayGrow())) {
+      partition(number).countGapsFrom(endOffset);
+    }
+  }
+
+  /** Returns the number of records that were found lost since the last call. */
+  public long takeNewLosses() {
+    long result = newLosses;
+    newLosses = 0;
+    return result;
   }
 
   public RedriveCursor redriveCursor() {
@@ -227,6 +253,18 @@ public final class QueueState {
   }
 
   // ---- for the other classes of this package
+
+  int level() {
+    return level.getAsInt();
+  }
+
+  boolean storesLosses() {
+    return level() >= MetadataLevel.RELEASE_0_3;
+  }
+
+  void countLost(long count) {
+    newLosses += count;
+  }
 
   QueueRules rules() {
     return rules;

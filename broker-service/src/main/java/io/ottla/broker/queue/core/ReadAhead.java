@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.function.LongBinaryOperator;
 
 /**
  * A short-lived cache of a queue's available records, which plans the reads of the topic and leases the cached records.
@@ -158,8 +159,9 @@ public final class ReadAhead {
    * Applies one partition's part of a read, and returns whether the read has made progress.
    *
    * @param found all records from the planned offset up to {@code next}, in offset order
+   * @param removed returns how many offsets of a range without records once had a record that a consumer could read
    */
-  public boolean apply(Plan plan, int number, List<Record> found, long next, Now now) {
+  public boolean apply(Plan plan, int number, List<Record> found, long next, LongBinaryOperator removed, Now now) {
     long from = Objects.requireNonNull(plan.offsets().get(number));
     if (next <= from || plan.generation() != queue.definition().generation()) {
       return false;
@@ -172,14 +174,14 @@ public final class ReadAhead {
     }
     QueuePartition partition = queue.partition(number);
     if (plan.admits()) {
-      admit(partition, found, next, now);
+      admit(partition, found, next, removed, now);
     } else {
       refill(partition, found, from, next);
     }
     return true;
   }
 
-  private void admit(QueuePartition partition, List<Record> found, long next, Now now) {
+  private void admit(QueuePartition partition, List<Record> found, long next, LongBinaryOperator removed, Now now) {
     firstToRead = partition.number() + 1;
     readMs = now.monotonicMs();
     window = Math.min(MAX_RECORDS, window + found.size());
@@ -188,12 +190,14 @@ public final class ReadAhead {
         return;
       }
       if (record.offset() >= partition.next()) {
+        partition.countGap(record.offset(), true, removed);
         Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), now);
         if (entry.state == Entry.State.AVAILABLE) {
           cache(entry, record);
         }
       }
     }
+    partition.countGap(next, false, removed);
     partition.advanceTo(next);
   }
 

@@ -56,6 +56,7 @@ public final class TopicRead {
   /** All partitions, in the order in which they are served. */
   private final List<PartitionRead> reads = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
+  private final HiddenOffsets hidden = new HiddenOffsets();
   private long batchBytes;
 
   private static final class PartitionRead {
@@ -274,6 +275,7 @@ public final class TopicRead {
       firstOmitted[0] = taken ? -1 : record.offset();
       return taken;
     });
+    hidden.add(read.partition, found.batches());
     int added = page.count() - before;
     if (added > 0) {
       runs.add(new Run(read.partition, before, page.count()));
@@ -322,7 +324,7 @@ public final class TopicRead {
         .map(run -> new PartitionRecords(run.partition(), records.subList(run.from(), run.to()))).toList();
     List<Integer> unavailable = reads.stream().filter(read -> read.failure != null).map(read -> read.partition).sorted()
         .toList();
-    return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost);
+    return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost, hidden);
   }
 
   /** Returns the next positions. A partition whose records did not fit comes first, so that no partition starves. */

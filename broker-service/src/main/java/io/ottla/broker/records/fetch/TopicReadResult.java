@@ -17,4 +17,10 @@ import org.jspecify.annotations.Nullable;
  *     moved that position into the log's range
  */
 public record TopicReadResult(UUID topicId, List<PartitionRecords> records, List<ReadPosition> next,
-    List<Integer> unavailable, @Nullable OttlaException lost) {}
+    List<Integer> unavailable, @Nullable OttlaException lost, HiddenOffsets hidden) {
+  /** Creates the result of a read that has skipped no control batches or aborted records. */
+  public TopicReadResult(UUID topicId, List<PartitionRecords> records, List<ReadPosition> next,
+      List<Integer> unavailable, @Nullable OttlaException lost) {
+    this(topicId, records, next, unavailable, lost, new HiddenOffsets());
+  }
+}

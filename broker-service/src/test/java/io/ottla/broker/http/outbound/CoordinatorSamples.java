@@ -120,9 +120,14 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.queue("settle",
         new QueueCall.Settle(queue, List.of(lease),
             new Settlement(Settlement.Action.RELEASE, Settlement.DEFAULT, "timeout")),
-        new QueueCall.Settled(List.of(TIME_MS, QueuePartition.LOST)));
+        new QueueCall.Settled(List.of(TIME_MS, QueuePartition.LOST), 0));
+    exchanges.queue("release with age",
+        new QueueCall.Settle(queue, List.of(lease), new Settlement(Settlement.Action.RELEASE, 500, "timeout")),
+        new QueueCall.Settled(List.of(0L), 1_500));
     exchanges.queue("describe", new QueueCall.Describe(queue), new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5),
-        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable")));
+        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null));
+    exchanges.queue("describe with losses", new QueueCall.Describe(queue),
+        new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6), List.of(6L, 7L), List.of(), null, "No leader."));
     exchanges.queue("redrive", new QueueCall.Redrive(queue, 9, 100), new QueueCall.Redriven(98, 2, true));
   }
 

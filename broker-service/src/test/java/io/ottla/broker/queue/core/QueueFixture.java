@@ -3,6 +3,7 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Header;
@@ -33,6 +34,7 @@ final class QueueFixture {
   /** The lead of the current coordinator's wall clock. */
   long skewMs;
   int reads;
+  int level = MetadataLevel.RELEASE_0_3;
   private long monotonicOriginMs;
   private long holders;
 
@@ -47,7 +49,7 @@ final class QueueFixture {
     state = new QueueState(
         new QueueDefinition("q", new UUID(1, 1), 1, new UUID(2, 2), 0, "earliest", 0, List.of(), settings, null),
         memory,
-        new QueueRules());
+        new QueueRules(), () -> level);
     cache = new ReadAhead(state);
   }
 
@@ -88,7 +90,8 @@ final class QueueFixture {
       List<Record> found = records.tailMap(from.getValue()).values().stream().limit(left).toList();
       left -= found.size();
       Long omitted = records.ceilingKey(found.isEmpty() ? from.getValue() : found.getLast().offset() + 1);
-      progress |= cache.apply(plan, from.getKey(), found, omitted == null ? ends[from.getKey()] : omitted, now());
+      progress |= cache.apply(plan, from.getKey(), found, omitted == null ? ends[from.getKey()] : omitted,
+          (first, end) -> end - first, now());
     }
     return progress;
   }
@@ -117,7 +120,7 @@ final class QueueFixture {
   void load() {
     monotonicOriginMs += 777_777;
     state.close();
-    state = new QueueState(state.definition(), memory, new QueueRules());
+    state = new QueueState(state.definition(), memory, new QueueRules(), () -> level);
     state.restore(compacted(), now());
     cache = new ReadAhead(state);
   }

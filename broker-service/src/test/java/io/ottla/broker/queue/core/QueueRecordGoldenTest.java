@@ -9,6 +9,7 @@ import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.golden.GoldenFile;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
@@ -53,6 +54,13 @@ class QueueRecordGoldenTest {
     failure.accept("failure without status", new PushFailure(TIME_MS, null, "timeout"));
     golden.check("redrive cursor", sample.redriveCursor(), QueueRecordFormat::redrive,
         bytes -> QueueRecordFormat.redrive(QueueRecordFormat.value(bytes)));
+    QueueState losing = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    losing.partition(NUMBER).admit(33, 0, NOW);
+    losing.takeChanges();
+    losing.partition(NUMBER).trim(40);
+    losing.countGapsFrom(NUMBER, 50);
+    assertThat(restore(stored(golden, "lost ", losing.takeChanges()), MetadataLevel.RELEASE_0_3).counts(NUMBER, 40))
+        .isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 7));
     golden.verify();
   }
 
@@ -98,7 +106,11 @@ class QueueRecordGoldenTest {
   }
 
   private static QueueState restore(List<StateRecord> records) {
-    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20), new QueueRules());
+    return restore(records, MetadataLevel.KAFKA_PROTOCOL);
+  }
+
+  private static QueueState restore(List<StateRecord> records, int level) {
+    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20), new QueueRules(), () -> level);
     state.restore(records, NOW);
     return state;
   }

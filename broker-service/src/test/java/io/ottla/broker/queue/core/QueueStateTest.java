@@ -115,7 +115,7 @@ class QueueStateTest {
     assertThat(queue.state.dying(10)).containsExactly(new DeadRecord(rejected.lease(), 1, true, "reason"),
         new DeadRecord(last.lease(), 3, false, "The lease expired."));
     assertThat(queue.state.start(0)).isZero();
-    queue.state.dying(10).forEach(dead -> queue.state.copied(dead.lease()));
+    queue.state.dying(10).forEach(dead -> queue.state.settleDead(dead.lease(), true));
     assertThat(queue.state.start(0)).isEqualTo(2);
     assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 0, 0, 2, 0));
   }
@@ -126,7 +126,7 @@ class QueueStateTest {
     Message rejected = receiveOne();
     queue.settle(rejected, REJECT);
     queue.state.partition(0).reopen(0);
-    queue.state.copied(rejected.lease());
+    queue.state.settleDead(rejected.lease(), true);
     queue.failOver();
 
     assertThat(queue.settle(rejected, ACK)).isEqualTo(LOST);
@@ -200,7 +200,7 @@ class QueueStateTest {
     queue.topic.getFirst().remove(2L);
 
     assertThat(offsets(queue.receive(5))).containsExactly(1L, 3L);
-    assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 2, 0, 0, 0));
+    assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 2, 0, 0, 0, 1));
   }
 
   @Test
@@ -210,7 +210,8 @@ class QueueStateTest {
     receiveOne();
     queue.produceMany(0, 7);
 
-    assertThat(queue.state.partition(0).trim(8)).isEqualTo(6);
+    queue.state.partition(0).trim(8);
+    assertThat(queue.counts().lost()).isEqualTo(6);
     assertThat(offsets(queue.receive(5))).containsExactly(8L, 9L);
   }
 
