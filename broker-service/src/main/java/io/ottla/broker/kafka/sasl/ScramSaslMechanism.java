@@ -34,7 +34,9 @@ record ScramSaslMechanism(ScramMechanism mechanism, Authenticator authenticator)
     return new Exchange(host);
   }
 
-  private record FirstRound(ClientFirstMessage request, ServerFirstMessage response, ScramChallenge challenge) {}
+  /** @param header the GS2 header of the first message, which the final message must repeat */
+  private record FirstRound(String header, ClientFirstMessage request, ServerFirstMessage response,
+      ScramChallenge challenge) {}
 
   private interface Parser<T> {
     T parse(byte[] message) throws SaslException;
@@ -51,11 +53,17 @@ record ScramSaslMechanism(ScramMechanism mechanism, Authenticator authenticator)
     @Override
     public Step evaluate(byte[] message) {
       return first == null
-          ? challenge(parse(message, ClientFirstMessage::new))
+          ? challenge(message)
           : verify(first, parse(message, ClientFinalMessage::new));
     }
 
-    private Step challenge(ClientFirstMessage request) {
+    private Step challenge(byte[] message) {
+      // The flag "y" means that the client supports channel binding, but knows that the server does not.
+      byte[] unbound = message.clone();
+      if (unbound.length > 0 && unbound[0] == 'y') {
+        unbound[0] = 'n';
+      }
+      ClientFirstMessage request = parse(unbound, ClientFirstMessage::new);
       if (request.extensions().tokenAuthenticated()) {
         throw rejected("Delegation tokens are not supported. Use an API key instead.");
       }
@@ -66,7 +74,8 @@ record ScramSaslMechanism(ScramMechanism mechanism, Authenticator authenticator)
       ScramChallenge challenge = authenticator.scramChallenge(mechanism, name, host);
       ServerFirstMessage response = new ServerFirstMessage(request.nonce(), ScramFormatter.secureRandomString(RANDOM),
           challenge.salt(), challenge.iterations());
-      first = new FirstRound(request, response, challenge);
+      String text = new String(message, UTF_8);
+      first = new FirstRound(text.substring(0, text.indexOf(',', 2) + 1), request, response, challenge);
       return Step.challenge(response.toBytes());
     }
 
@@ -74,6 +83,11 @@ record ScramSaslMechanism(ScramMechanism mechanism, Authenticator authenticator)
       // Older versions of librdkafka repeat their own nonce before the combined nonce.
       if (!request.nonce().endsWith(round.response().nonce())) {
         throw rejected("The final SCRAM message does not have the nonce of this exchange.");
+      }
+      // Some clients repeat the header without its authorization ID, which can only be the user name here.
+      String repeated = new String(request.channelBinding(), UTF_8);
+      if (!repeated.equals(round.header()) && !repeated.equals(round.header().charAt(0) + ",,")) {
+        throw rejected("The final SCRAM message does not repeat the header of the first message.");
       }
       String authMessage = ScramFormatter.authMessage(round.request().clientFirstMessageBare(),
           new String(round.response().toBytes(), UTF_8), request.clientFinalMessageWithoutProof());

@@ -24,6 +24,7 @@ import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.security.User;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,7 @@ import java.util.Random;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.apache.kafka.common.utils.Utils;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -149,6 +151,34 @@ class ScramSaslMechanismTest {
     assertThatThrownBy(new Exchange(SCRAM_SHA_256, USER, PASSWORD)::finish).hasMessage(WRONG);
     assertThatThrownBy(new Exchange(SCRAM_SHA_256, "k1", "secret")::finish).hasMessage(WRONG);
     assertThat(meters.get("ottla.auth").tags("mechanism", "scram", "result", "failure").counter().count()).isEqualTo(6);
+  }
+
+  /** Runs an exchange with a valid proof, and with the given GS2 header in each of the two messages. */
+  private @Nullable Authentication authenticateWithHeaders(String first, String repeated) throws Exception {
+    SaslMechanism.Attempt server = start(SCRAM_SHA_256);
+    String bare = "n=k1,r=nonce";
+    String challenge = UTF_8.decode(server.evaluate((first + bare).getBytes(UTF_8)).reply()).toString();
+    String unproved = "c=" + Base64.getEncoder().encodeToString(repeated.getBytes(UTF_8)) + ","
+        + challenge.substring(0, challenge.indexOf(','));
+    ScramFormatter formatter =
+        new ScramFormatter(org.apache.kafka.common.security.scram.internals.ScramMechanism.SCRAM_SHA_256);
+    byte[] key = formatter.clientKey(formatter.saltedPassword("secret", new byte[] {1, 2, 3}, 4096));
+    byte[] signature =
+        formatter.hmac(formatter.storedKey(key), (bare + "," + challenge + "," + unproved).getBytes(UTF_8));
+    String proof = Base64.getEncoder().encodeToString(ScramFormatter.xor(key, signature));
+    return server.evaluate((unproved + ",p=" + proof).getBytes(UTF_8)).authentication();
+  }
+
+  @Test
+  void theFinalMessageMustRepeatTheHeaderOfTheFirst() throws Exception {
+    assertThat(authenticateWithHeaders("n,,", "n,,")).isNotNull();
+    assertThat(authenticateWithHeaders("y,,", "y,,")).isNotNull();
+    assertThat(authenticateWithHeaders("n,a=k1,", "n,a=k1,")).isNotNull();
+    assertThat(authenticateWithHeaders("n,a=k1,", "n,,")).isNotNull();
+    assertThatThrownBy(() -> authenticateWithHeaders("n,,", "other")).hasMessageContaining("repeat the header");
+    assertThatThrownBy(() -> authenticateWithHeaders("n,,", "y,,")).hasMessageContaining("repeat the header");
+    assertThatThrownBy(() -> authenticateWithHeaders("p=tls-unique,,", "p=tls-unique,,"))
+        .hasMessageContaining("channel binding is not supported");
   }
 
   private String challengeFor(String name) {
