@@ -94,6 +94,9 @@ final class ClientServer
           MonotonicClock.system(), request -> REQUEST_THREADS.newThread(request).start(),
           check -> TIMER.schedule(check, ConcurrencyLimiter.CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS));
       port.limit(capacity.connectionsPerListener(), capacity.permitsPerListener(), limiter::execute);
+      if (!security.mechanisms().isEmpty()) {
+        port.limitUnauthenticated();
+      }
       memory.reserveForConnections(() -> port.connections() * ClientCapacity.BYTES_PER_CONNECTION);
       ports.add(port);
     });

@@ -54,7 +54,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     this.api = api;
     this.authentication = authentication;
     this.received = received;
-    this.handlerMemory = services.memory().open(api.key());
+    this.handlerMemory = services.memory().open(api.key()).chargeTo(authentication.caller().limitedPrincipal());
   }
 
   /** Returns the quota on bytes that applies to the API, if any. */

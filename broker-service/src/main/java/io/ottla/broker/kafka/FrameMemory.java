@@ -182,10 +182,15 @@ final class FrameMemory {
     }
   }
 
-  /** Reserves memory for a frame of a valid size. */
+  /** Reserves memory for a frame of a valid size that counts towards no user's share. */
   Reservation reserve(ApiKeys key, int size, Pause pause) throws IOException {
+    return reserve(key, null, size, pause);
+  }
+
+  /** @param user see {@link HeldMemory#chargeTo} */
+  Reservation reserve(ApiKeys key, @Nullable String user, int size, Pause pause) throws IOException {
     long bytes = Math.min(maxReservation, size + decodingAllowance(key, size) + OVERHEAD_BYTES);
-    Reservation reservation = new Reservation(open(key), size, switch (key) {
+    Reservation reservation = new Reservation(open(key).chargeTo(user), size, switch (key) {
       case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> unauthenticated;
       default -> bytes > LARGE_BYTES ? receivingLarge : null;
     });

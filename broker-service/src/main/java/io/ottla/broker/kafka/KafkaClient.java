@@ -27,7 +27,7 @@ final class KafkaClient {
   private final ConnectionState connectionState;
   private final SaslSession sasl;
   private final Map<Class<?>, Object> state = new ConcurrentHashMap<>(2);
-  private @Nullable X509Certificate certificate;
+  private volatile @Nullable X509Certificate certificate;
   private ClientSoftware.Library library = ClientSoftware.Library.UNKNOWN;
   private @Nullable Runnable uncountLibrary;
 
@@ -75,6 +75,11 @@ final class KafkaClient {
 
   void setCertificate(@Nullable X509Certificate certificate) {
     this.certificate = certificate;
+  }
+
+  /** Returns whether the client's first request can authenticate with its certificate. Thread-safe. */
+  boolean hasAcceptedCertificate() {
+    return certificate != null && listener.security().certificates();
   }
 
   void setLibrary(ClientSoftware.Library library) {

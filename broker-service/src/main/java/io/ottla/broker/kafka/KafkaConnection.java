@@ -165,7 +165,7 @@ final class KafkaConnection {
     Authentication authentication = client.sasl().authentication();
     if (listener.tls() != null && responses == null && nowMs - acceptedMs > HANDSHAKE_TIMEOUT_MS) {
       close(CloseReason.TLS_HANDSHAKE.because("the TLS handshake took more than " + HANDSHAKE_TIMEOUT_MS + " ms"));
-    } else if (authentication == null && !listener.security().anonymous()
+    } else if (authentication == null && !listener.security().anonymous() && !client.hasAcceptedCertificate()
         && nowMs - acceptedMs > AUTHENTICATION_TIMEOUT_MS) {
       close(CloseReason.NOT_AUTHENTICATED
           .because("the client did not authenticate within " + AUTHENTICATION_TIMEOUT_MS + " ms"));
@@ -181,6 +181,10 @@ final class KafkaConnection {
         close(CloseReason.IDLE.because("the connection was idle"));
       }
     }
+  }
+
+  boolean isAuthenticated() {
+    return client.sasl().authentication() != null;
   }
 
   private boolean isChangingCredentials() {

@@ -11,6 +11,7 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.http.Tls;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.common.security.access.UnauthenticatedConnections;
 import io.ottla.common.time.MonotonicClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,6 +59,7 @@ public final class KafkaServer {
   private final KafkaServices services;
   private final int maxConnections;
   private final Semaphore permits;
+  private final UnauthenticatedConnections<KafkaConnection> unauthenticated;
   private final Set<KafkaConnection> connections = ConcurrentHashMap.newKeySet();
   private final List<ServerSocket> sockets = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService timer = NodeThreads.timer("ottla-kafka-deadlines");
@@ -72,6 +74,7 @@ public final class KafkaServer {
         .map(address -> KafkaListener.of(config, address, security.tls(), security.mechanisms())).toList();
     this.maxConnections = resources.capacity().kafkaConnections(listeners.stream().anyMatch(one -> one.tls() != null));
     this.permits = new Semaphore(maxConnections);
+    this.unauthenticated = new UnauthenticatedConnections<>(maxConnections, one -> !one.isAuthenticated());
     List<String> names = config.kafkaListeners().stream().map(Listener::name).toList();
     this.services = new KafkaServices(new ApiTable(families, config.kafka().maxVersions()),
         new FrameMemory(resources.memory(), config.http().maxBodyBytes()), new LargeRequests(LargeRequests.MAX_WAIT_MS),
@@ -137,7 +140,11 @@ public final class KafkaServer {
     KafkaConnection connection = new KafkaConnection(services, listener, socket);
     if (!brokerStarted.getAsBoolean()) {
       connection.close(CloseReason.STARTING.because("the broker is starting"));
+    } else if (!listener.security().anonymous() && !unauthenticated.admit(connection, socket.getInetAddress())) {
+      connection.close(CloseReason.CONNECTION_LIMIT.because("this address already has "
+          + unauthenticated.maxPerAddress() + " connections that have not authenticated, which is its limit"));
     } else if (!permits.tryAcquire()) {
+      unauthenticated.remove(connection);
       connection.close(CloseReason.CONNECTION_LIMIT
           .because("the Kafka listeners already have " + maxConnections + " connections, which is their limit"));
     } else {
@@ -151,6 +158,7 @@ public final class KafkaServer {
         try {
           connection.serve();
         } finally {
+          unauthenticated.remove(connection);
           connections.remove(connection);
           open.decrementAndGet();
           permits.release();

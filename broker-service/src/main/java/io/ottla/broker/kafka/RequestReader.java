@@ -18,6 +18,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and dispatches the requests of one connection. A frame is read only after its client is authenticated, its size
@@ -70,7 +71,7 @@ final class RequestReader {
     }
     Authentication authentication = client.authenticate(key);
     awaitQuotas(authentication.caller(), key, size);
-    Received received = receive(key, prefix.version(), size);
+    Received received = receive(key, authentication.caller().limitedPrincipal(), prefix.version(), size);
     Exchange exchange = new Exchange(services, client, api, authentication, received);
     try {
       // The credentials may have been revoked while the frame was waiting or arriving.
@@ -112,8 +113,8 @@ final class RequestReader {
     } while (delayMs > MAX_CHARGED_DELAY_MS);
   }
 
-  private Received receive(ApiKeys key, short version, int size) throws IOException {
-    FrameMemory.Reservation memory = services.memory().reserve(key, size, channel.pause());
+  private Received receive(ApiKeys key, @Nullable String user, short version, int size) throws IOException {
+    FrameMemory.Reservation memory = services.memory().reserve(key, user, size, channel.pause());
     try {
       RequestDecoder.Request request = decode(key, version, channel.in().readFrame(size), memory.decodingAllowance());
       memory.decoded(request.decodedBytes() + request.resultBytes(), channel.pause());
@@ -146,7 +147,7 @@ final class RequestReader {
       write(prefix.correlationId(), services.apis().response(Errors.UNSUPPORTED_VERSION), (short) 0);
       return;
     }
-    Received received = receive(key, prefix.version(), size);
+    Received received = receive(key, null, prefix.version(), size);
     try (var _ = received.memory()) {
       long startNanos = System.nanoTime();
       AbstractResponse response = respond(received.request().body());

@@ -27,11 +27,13 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -100,6 +102,45 @@ class ClientTlsTest {
       assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
           .contains("Limited: true", "Reserved: true");
     } finally {
+      server.stop();
+      server.destroy();
+    }
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void anAddressGetsHalfOfTheConnectionsUntilTheyAuthenticate() throws IOException {
+    ClientSecurity security = NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
+        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "authentication.mechanisms", "basic",
+        "listener.security.protocol.map", "CLIENT:PLAINTEXT")).security();
+    TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(0);
+    factory.setAddress(InetAddress.getLoopbackAddress());
+    new ClientServer(List.of(LISTENER), security, new DefaultSslBundleRegistry(), new ClientCapacity(1L << 30, 200, 1),
+        MemoryBudget.unlimited()).customize(factory);
+    WebServer server = factory.getWebServer(context -> context.addServlet("login", new HttpServlet() {
+      @Override
+      protected void doGet(HttpServletRequest request, HttpServletResponse response) {
+        AnyHostProtocol.authenticated(request);
+      }
+    }).addMapping("/"));
+    server.start();
+    byte[] request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    List<Socket> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < 51; i++) {
+        clients.add(new Socket(InetAddress.getLoopbackAddress(), server.getPort()));
+      }
+      assertThat(clients.getLast().getInputStream().read()).isEqualTo(-1);
+
+      clients.getFirst().getOutputStream().write(request);
+      assertThat(clients.getFirst().getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+      clients.add(new Socket(InetAddress.getLoopbackAddress(), server.getPort()));
+      clients.getLast().getOutputStream().write(request);
+      assertThat(clients.getLast().getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+    } finally {
+      for (Socket client : clients) {
+        client.close();
+      }
       server.stop();
       server.destroy();
     }

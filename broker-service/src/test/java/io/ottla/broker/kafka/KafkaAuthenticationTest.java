@@ -57,6 +57,28 @@ class KafkaAuthenticationTest {
   }
 
   @Test
+  void anAddressGetsHalfOfTheConnectionsUntilTheyAuthenticate() throws IOException {
+    List<TestClient> silent = new ArrayList<>();
+    try {
+      for (int i = 0; i < 50; i++) {
+        silent.add(server.connect());
+      }
+      try (TestClient excess = server.connect()) {
+        assertThat(excess.isClosedByServer()).isTrue();
+      }
+      silent.getFirst().authenticate("alice-key", SECRET);
+      try (TestClient next = server.connect()) {
+        assertThat(next.call(apiVersions("test"), 3).errorCounts()).containsOnlyKeys(Errors.NONE);
+      }
+      assertThat(server.closed(CloseReason.CONNECTION_LIMIT)).isOne();
+    } finally {
+      for (TestClient client : silent) {
+        client.close();
+      }
+    }
+  }
+
+  @Test
   void aClientThatDoesNotAuthenticateInTimeIsDisconnected() throws IOException {
     try (TestClient slow = server.connect(); TestClient alice = server.connect()) {
       alice.authenticate("alice-key", SECRET);

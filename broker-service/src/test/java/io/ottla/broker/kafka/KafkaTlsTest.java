@@ -52,6 +52,21 @@ class KafkaTlsTest {
     }
   }
 
+  @Test
+  void aClientWithACertificateMayStayIdleBeforeItsFirstRequest() throws Exception {
+    TestCertificate broker = TestCertificate.of("broker");
+    TestCertificate carol = TestCertificate.of("carol");
+    DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("web", bundle(broker, carol));
+    try (TestServer server = new TestServer(Map.of("ssl.bundle.client", "web", "authentication.mechanisms", "mtls"),
+        new Tls("ssl.bundle.client", "web", bundles, ClientAuth.WANT), new TestHandlers().apis());
+        TestClient client = connect(server, carol.trusting(broker), "TLSv1.3")) {
+      client.call(TestClient.apiVersions("test"), 3);
+      server.advance(KafkaConnection.AUTHENTICATION_TIMEOUT_MS + 1);
+
+      assertThat(principal(client.metadata())).isEqualTo("User:CN=carol");
+    }
+  }
+
   private static SslBundle bundle(TestCertificate own, TestCertificate trusted) {
     return SslBundle.of(new PemSslStoreBundle(PemSslStore.of(List.of(own.certificate()), (PrivateKey) own.key()),
         PemSslStore.of(List.of(trusted.certificate()), null)));

@@ -2,6 +2,7 @@ package io.ottla.common.memory;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request's reservation in a {@link MemoryBudget}. The owner increases it before allocating memory, decreases it
@@ -20,6 +21,7 @@ public final class HeldMemory implements AutoCloseable {
 
   private final MemoryBudget budget;
   private final MemoryUse use;
+  private @Nullable String user;
   private long held;
   private long reserved;
   private long bytesSinceYield;
@@ -33,6 +35,20 @@ public final class HeldMemory implements AutoCloseable {
   /** Returns a reservation without a limit, for tests and for callers whose memory is limited elsewhere. */
   public static HeldMemory unlimited() {
     return MemoryBudget.unlimited().open(MemoryUse.READ);
+  }
+
+  /**
+   * Counts this reservation towards a user's share of the budget from now on, if it is a read's.
+   *
+   * @param principal null for an anonymous client, which may use the whole budget
+   * @return this reservation
+   */
+  public synchronized HeldMemory chargeTo(@Nullable String principal) {
+    if (use == MemoryUse.READ && user == null) {
+      user = principal;
+      budget.chargeUser(user, taken(held));
+    }
+    return this;
   }
 
   /** Sets the held amount to {@code bytes}. Returns false, changing nothing, if the budget denies the increase. */
@@ -72,7 +88,7 @@ public final class HeldMemory implements AutoCloseable {
       bytesSinceYield += Math.abs(wanted - held);
       shouldYield = bytesSinceYield >= YIELD_BYTES;
       bytesSinceYield = shouldYield ? 0 : bytesSinceYield;
-      granted = closed ? wanted <= held : budget.change(use, taken(held), taken(wanted));
+      granted = closed ? wanted <= held : budget.change(use, user, taken(held), taken(wanted));
       held = granted && !closed ? wanted : held;
     }
     if (shouldYield) {
@@ -89,7 +105,7 @@ public final class HeldMemory implements AutoCloseable {
 
   /** Throws {@link OttlaException} (BUSY) unless {@code more} additional bytes are available now. Reserves nothing. */
   public synchronized void expect(long more) {
-    if (!budget.fits(use, taken(held), taken(held) + more)) {
+    if (!budget.fits(use, user, taken(held), taken(held) + more)) {
       throw busy();
     }
   }
@@ -101,7 +117,7 @@ public final class HeldMemory implements AutoCloseable {
    * @throws OttlaException BUSY if the memory is not available
    */
   public synchronized void reserve(long bytes) {
-    if (closed || !budget.change(use, taken(held), Math.max(held, bytes))) {
+    if (closed || !budget.change(use, user, taken(held), Math.max(held, bytes))) {
       throw busy();
     }
     reserved = bytes;
@@ -110,14 +126,15 @@ public final class HeldMemory implements AutoCloseable {
   /** Sets the held amount even if that exceeds the budget. Used for work that clients must not be able to block. */
   public synchronized void holdAnyway(long bytes) {
     if (!closed) {
-      budget.changeUnchecked(use, taken(held), taken(bytes));
+      budget.changeUnchecked(use, user, taken(held), taken(bytes));
       held = bytes;
     }
   }
 
   /** Returns how many bytes this request could hold right now. Other requests may take the memory first. */
   public synchronized long available() {
-    return closed ? 0 : budget.available(use, taken(held), true);
+    long available = closed ? 0 : budget.available(use, taken(held), true);
+    return user == null ? available : Math.min(available, budget.availableToUser(user, taken(held), true));
   }
 
   /** Returns how many of the wanted bytes to read at once; fewer if the available memory is low. */
@@ -137,7 +154,7 @@ public final class HeldMemory implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (!closed) {
-      budget.changeUnchecked(use, taken(held), 0);
+      budget.changeUnchecked(use, user, taken(held), 0);
       held = 0;
       reserved = 0;
       closed = true;
@@ -147,7 +164,7 @@ public final class HeldMemory implements AutoCloseable {
   /** Returns the error for a request that is rejected for lack of memory. */
   public static OttlaException busy() {
     return new OttlaException(ErrorCode.BUSY,
-        "This broker has no free memory for requests, so the request was not executed. Retry shortly, or send a "
-            + "smaller request.");
+        "This broker has no free memory for requests, or the user's other reads hold their whole share of it, so the "
+            + "request was not executed. Retry shortly, or send a smaller request.");
   }
 }

@@ -1,9 +1,12 @@
 package io.ottla.common.memory;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single limit for all memory that clients can make a broker hold. The budget only counts bytes and allocates
@@ -15,6 +18,9 @@ import java.util.function.LongSupplier;
  *
  * <p>After a write is rejected, large reservations of other uses leave enough memory free for its retry. Otherwise
  * reads, which can proceed with less memory, would always take the memory first.
+ *
+ * <p>The reads of one authenticated user hold at most half of the memory that reads can get. Only a single read that is
+ * too large to ever fit into that share may exceed it.
  */
 @SuppressWarnings("EnumOrdinal") // The arrays have one counter for each use.
 public final class MemoryBudget {
@@ -38,6 +44,8 @@ public final class MemoryBudget {
   /** For each use, the size of its last rejected request, and the time until which that memory is kept free. */
   private final long[] retryReserve = new long[MemoryUse.values().length];
   private final long[] retryReserveUntil = new long[MemoryUse.values().length];
+  /** The bytes that the reads of each user hold. A user without any has no entry. */
+  private final Map<String, Long> usedByUser = new HashMap<>();
 
   public MemoryBudget(long limit) {
     this(limit, System::nanoTime);
@@ -102,6 +110,28 @@ public final class MemoryBudget {
     return Math.max(0, limit - taken - (large ? limit / FOR_SMALL : 0)) + held;
   }
 
+  /** Returns the size to which the user's share lets a reservation that currently holds {@code held} bytes grow. */
+  synchronized long availableToUser(String user, long held, boolean large) {
+    long share = largestHolding() / 2;
+    return Math.max(held, share - (large ? share / FOR_SMALL : 0) - usedByUser.getOrDefault(user, 0L) + held);
+  }
+
+  /** Returns whether the user's share lets a reservation change from one size to another. */
+  synchronized boolean fitsUser(@Nullable String user, long from, long to) {
+    if (user == null || to <= availableToUser(user, from, to > SMALL_BYTES)) {
+      return true;
+    }
+    // A read cannot return less than one batch, so a very large batch would otherwise block its partition's readers.
+    return usedByUser.getOrDefault(user, 0L) - from <= largestHolding() / 8;
+  }
+
+  /** Adds a positive or negative amount to the bytes that a user holds. */
+  synchronized void chargeUser(@Nullable String user, long bytes) {
+    if (user != null && bytes != 0) {
+      usedByUser.merge(user, bytes, (before, more) -> before + more == 0 ? null : before + more);
+    }
+  }
+
   private long retryReserve(int use) {
     return retryReserve[use] > 0 && nanoTime.getAsLong() - retryReserveUntil[use] < 0 ? retryReserve[use] : 0;
   }
@@ -110,8 +140,8 @@ public final class MemoryBudget {
    * Returns whether a reservation can change from one size to another. If it cannot, and the request cannot proceed
    * with less memory ({@link MemoryUse#indivisible}), the memory is kept free for a retry.
    */
-  synchronized boolean fits(MemoryUse use, long from, long to) {
-    if (to <= from || to <= available(use, from, to > SMALL_BYTES)) {
+  synchronized boolean fits(MemoryUse use, @Nullable String user, long from, long to) {
+    if (to <= from || (to <= available(use, from, to > SMALL_BYTES) && fitsUser(user, from, to))) {
       return true;
     }
     refused[use.ordinal()]++;
@@ -123,11 +153,11 @@ public final class MemoryBudget {
   }
 
   /** Resizes a reservation. Returns false, leaving it unchanged, if there is not enough memory for an increase. */
-  synchronized boolean change(MemoryUse use, long from, long to) {
-    if (!fits(use, from, to)) {
+  synchronized boolean change(MemoryUse use, @Nullable String user, long from, long to) {
+    if (!fits(use, user, from, to)) {
       return false;
     }
-    used[use.ordinal()] += to - from;
+    changeUnchecked(use, user, from, to);
     if (to > from && to >= retryReserve[use.ordinal()]) {
       retryReserve[use.ordinal()] = 0;
     }
@@ -135,8 +165,9 @@ public final class MemoryBudget {
   }
 
   /** Resizes a reservation even if that exceeds the limit. */
-  synchronized void changeUnchecked(MemoryUse use, long from, long to) {
+  synchronized void changeUnchecked(MemoryUse use, @Nullable String user, long from, long to) {
     used[use.ordinal()] += to - from;
+    chargeUser(user, to - from);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ottla.common.security;
 
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The principal and address of the client that sends a request.
@@ -24,6 +25,11 @@ public record Caller(String principal, Set<String> groups, String host) {
 
   public static Caller anonymous(String host) {
     return new Caller(ANONYMOUS, Set.of(), host);
+  }
+
+  /** Returns the principal that a per-user limit applies to, or null because anonymous clients are not one user. */
+  public @Nullable String limitedPrincipal() {
+    return principal.equals(ANONYMOUS) ? null : principal;
   }
 
   /** Returns whether the given principal is this caller's user or one of its groups. */

@@ -1,5 +1,8 @@
 package io.ottla.common.tomcat;
 
+import io.ottla.common.security.access.UnauthenticatedConnections;
+import java.net.InetAddress;
+import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -17,6 +20,31 @@ import org.jspecify.annotations.Nullable;
 final class AdmissionEndpoint extends NioEndpoint {
   private final Map<SocketWrapperBase<?>, Object> permits = new ConcurrentHashMap<>();
   private volatile @Nullable BiConsumer<Object, Consumer<Object>> limiter;
+  private volatile @Nullable UnauthenticatedConnections<SocketChannel> unauthenticated;
+
+  void limitUnauthenticated() {
+    unauthenticated = new UnauthenticatedConnections<>(getMaxConnections(), SocketChannel::isOpen);
+  }
+
+  /** Tomcat calls this method for each new connection. */
+  @Override
+  protected boolean setSocketOptions(SocketChannel socket) {
+    UnauthenticatedConnections<SocketChannel> limit = unauthenticated;
+    InetAddress from = socket.socket().getInetAddress();
+    if (limit != null && (from == null || !limit.admit(socket, from))) {
+      destroySocket(socket);
+      return false;
+    }
+    return super.setSocketOptions(socket);
+  }
+
+  void authenticated(@Nullable SocketWrapperBase<?> socket) {
+    UnauthenticatedConnections<SocketChannel> limit = unauthenticated;
+    if (limit != null && socket != null && socket.getSocket() instanceof NioChannel channel
+        && channel.getIOChannel() != null) {
+      limit.remove(channel.getIOChannel());
+    }
+  }
 
   void limitBy(BiConsumer<Object, Consumer<Object>> limiter) {
     this.limiter = limiter;

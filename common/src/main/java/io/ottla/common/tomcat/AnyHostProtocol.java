@@ -86,6 +86,14 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     }
   }
 
+  /** Exempts the request's connection from {@link TomcatListener#limitUnauthenticated}. */
+  public static void authenticated(ServletRequest request) {
+    if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection
+        && connection.http.getEndpoint() instanceof AdmissionEndpoint endpoint) {
+      endpoint.authenticated(connection.socket());
+    }
+  }
+
   /** Sets the idle timeout for the rest of the request's body. */
   public static void setReadTimeout(ServletRequest request, int ms) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {

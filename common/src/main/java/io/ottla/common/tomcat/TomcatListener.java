@@ -78,6 +78,11 @@ public final class TomcatListener {
     http.admission().limitBy(limiter);
   }
 
+  /** Limits one address to half of the {@linkplain #limit connections} until they have authenticated. */
+  public void limitUnauthenticated() {
+    http.admission().limitUnauthenticated();
+  }
+
   /** Enables TLS, or replaces the certificate for new connections. */
   public void useTls(SslBundle bundle, String keyPassword, ClientAuth clients) {
     SSLHostConfig host = new SSLHostConfig();

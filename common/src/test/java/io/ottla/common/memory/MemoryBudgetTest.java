@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("EnumOrdinal") // a counter for each use
@@ -30,6 +31,52 @@ final class MemoryBudgetTest {
         }
       }
     }
+  }
+
+  private List<HeldMemory> takeAll(@Nullable String user, MemoryUse use) {
+    List<HeldMemory> taken = new ArrayList<>();
+    HeldMemory next = budget.open(use).chargeTo(user);
+    while (next.tryHold(MIB)) {
+      taken.add(next);
+      next = budget.open(use).chargeTo(user);
+    }
+    return taken;
+  }
+
+  @Test
+  void theReadsOfOneUserHoldAtMostHalfOfTheMemory() {
+    List<HeldMemory> taken = takeAll("User:alice", MemoryUse.READ);
+    assertThat(budget.used(MemoryUse.READ)).isBetween(budget.largestHolding() * 45 / 100, budget.largestHolding() / 2);
+    HeldMemory more = budget.open(MemoryUse.READ).chargeTo("User:alice");
+    assertThat(more.available()).isLessThan(MIB);
+    assertThat(more.tryHold(64 * 1024)).as("the user's heartbeat").isTrue();
+    assertThat(takeAll("User:bob", MemoryUse.READ)).hasSameSizeAs(taken);
+
+    taken.forEach(HeldMemory::close);
+    assertThat(takeAll("User:alice", MemoryUse.READ)).hasSameSizeAs(taken);
+  }
+
+  @Test
+  void memoryThatWasHeldBeforeTheUserWasKnownCountsAndIsReturned() {
+    HeldMemory early = budget.open(MemoryUse.READ);
+    long share = budget.open(MemoryUse.READ).chargeTo("User:alice").available();
+    early.hold(MIB);
+    early.chargeTo("User:alice");
+    assertThat(budget.open(MemoryUse.READ).chargeTo("User:alice").available()).isEqualTo(share - MIB);
+    early.close();
+    assertThat(budget.open(MemoryUse.READ).chargeTo("User:alice").available()).isEqualTo(share);
+  }
+
+  @Test
+  void anonymousClientsWritesAndASingleLargeBatchCanUseAllMemory() {
+    List<HeldMemory> anonymous = takeAll(null, MemoryUse.READ);
+    assertThat(anonymous).hasSize((int) (budget.largestHolding() / MIB));
+    anonymous.forEach(HeldMemory::close);
+
+    try (HeldMemory batch = budget.open(MemoryUse.READ).chargeTo("User:alice")) {
+      assertThat(batch.tryHold(budget.largestHolding())).isTrue();
+    }
+    assertThat(takeAll("User:alice", MemoryUse.PRODUCE)).hasSameSizeAs(anonymous);
   }
 
   @Test

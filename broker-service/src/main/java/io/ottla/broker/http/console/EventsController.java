@@ -71,7 +71,7 @@ public final class EventsController {
         new ClusterEventStream(new EventFeed(adminFacade.forClient(context), changes, quorum, lastEventId(request)),
             context.authentication(), body, json, ErrorResponseWriter.detached(request), clock);
     limits.acquire(context.caller());
-    HeldMemory memory = budget.open(MemoryUse.READ);
+    HeldMemory memory = budget.open(MemoryUse.READ).chargeTo(context.caller().limitedPrincipal());
     Runnable release = () -> {
       memory.close();
       limits.release(context.caller());

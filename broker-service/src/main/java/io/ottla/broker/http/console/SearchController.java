@@ -1,6 +1,6 @@
 package io.ottla.broker.http.console;
 
-import io.ottla.broker.admission.ThrottledException;
+import io.ottla.broker.admission.SharedLimit;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
@@ -17,12 +17,12 @@ import io.ottla.broker.records.tail.Tails;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.security.Caller;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -34,11 +34,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public final class SearchController {
   private static final int MAX_SEARCHES = 4;
-  private static final long RETRY_MS = 1_000;
   /** With the filter and the headers, a cursor must fit into the 16 KB of a request's head. */
   private static final int MAX_CURSOR_LENGTH = 12_000;
 
-  private final Semaphore permits = new Semaphore(MAX_SEARCHES);
+  private final SharedLimit searches = new SharedLimit(MAX_SEARCHES, "searches", "");
   private final TailFacade tailFacade;
   private final Tails tails;
 
@@ -64,9 +63,10 @@ public final class SearchController {
       release = session::release;
       TopicImage image = session.topics().getFirst();
       SearchScan scan = new SearchScan(SearchStart.of(request, image), filter, maxHits);
-      acquire();
+      Caller caller = context.caller();
+      searches.acquire(caller);
       release = () -> {
-        permits.release();
+        searches.release(caller);
         session.release();
       };
       // The scanned bytes count as part of the response, so that the quota also limits a search without hits.
@@ -82,18 +82,11 @@ public final class SearchController {
         return;
       }
       search.start(new SearchWriter(body, topic, format, scan, ErrorResponseWriter.detached(request)),
-          permits::release);
+          () -> searches.release(caller));
       release = () -> {};
       body.detach(request, response);
     } finally {
       release.run();
-    }
-  }
-
-  private void acquire() {
-    if (!permits.tryAcquire()) {
-      throw new ThrottledException("This broker is already running " + MAX_SEARCHES + " searches, which is its limit.",
-          RETRY_MS);
     }
   }
 }

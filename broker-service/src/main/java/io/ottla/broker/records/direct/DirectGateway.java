@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class DirectGateway {
   private static final long PRODUCER_ID_WAIT_MS = 5_000;
   private static final long PRODUCER_ID_RETRY_MS = 50;
+  /** A waiting fetch holds memory, which a user must not keep after its ACL has been removed. */
+  private static final long RECHECK_MS = 1_000;
 
   private final BrokerView view;
   private final Function<TopicIdPartition, @Nullable DirectPartition> hosted;
@@ -149,7 +151,7 @@ public final class DirectGateway {
   /**
    * Fetches committed batches, and returns the results in the order of the positions.
    *
-   * @param authorize throws {@link OttlaException} to deny access to a topic; it is called again after each wait
+   * @param authorize throws {@link OttlaException} to deny access to a topic; it is called again at least once a second
    * @param cancelled ends the wait when it completes
    */
   public List<FetchResult> fetch(FetchCommand command, Consumer<String> authorize, HeldMemory memory,
@@ -163,7 +165,7 @@ public final class DirectGateway {
       if (leftMs <= 0 || wait.isCancelled() || attempt.isReady(command.minBytes())) {
         return attempt.read(command.maxBytes(), memory);
       }
-      wait.await(attempt, leftMs);
+      wait.await(attempt, Math.min(leftMs, RECHECK_MS));
     }
   }
 

@@ -2,6 +2,7 @@ package io.ottla.broker.records.tail;
 
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.NodeThreads;
@@ -58,7 +59,8 @@ public final class Tails {
    * @throws io.ottla.common.error.OttlaException UNKNOWN_TOPIC
    */
   public TailSession session(List<String> topics, TailOptions options, AuthorizedTail access) {
-    return new TailSession(this, topics, options, access, memory.open(MemoryUse.READ), clock.millis() + maxAgeMs);
+    HeldMemory held = memory.open(MemoryUse.READ).chargeTo(access.context().caller().limitedPrincipal());
+    return new TailSession(this, topics, options, access, held, clock.millis() + maxAgeMs);
   }
 
   BrokerView view() {

@@ -182,12 +182,17 @@ class SearchApiTest {
   }
 
   @Test
-  void aBrokerRunsFourSearchesAndEndsOneWhoseClientDisconnects() throws Exception {
+  void aBrokerRunsFourSearchesOfWhichAUserGetsTwoAndEndsOneWhoseClientDisconnects() throws Exception {
     List<OpenTail> searches = new ArrayList<>();
     try {
-      for (int i = 0; i < 4; i++) {
-        searches.add(open("admin", LEADERLESS));
-      }
+      searches.add(open("admin", LEADERLESS));
+      searches.add(open("admin", LEADERLESS));
+      HttpResponse<String> third = server.send(server.as("admin", SEARCH).header("Accept", TailType.SSE).build());
+      assertThat(third.statusCode()).isEqualTo(429);
+      assertThat(third.body()).contains("the limit for one user");
+      server.cluster.change(List.of(ClosedServer.allow("bob", AclOperation.READ, ResourceType.TOPIC, "orders")));
+      searches.add(open("bob", LEADERLESS));
+      searches.add(open("bob", LEADERLESS));
       HttpResponse<String> fifth = server.send(server.as("alice", SEARCH).header("Accept", TailType.SSE).build());
       assertThat(fifth.statusCode()).isEqualTo(429);
       assertThat(fifth.body()).contains("42901");

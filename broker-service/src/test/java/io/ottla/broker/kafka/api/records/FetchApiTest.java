@@ -195,6 +195,13 @@ class FetchApiTest {
   }
 
   @Test
+  void removingTheAclEndsTheWaitWithoutANewRecord() {
+    CompletableFuture<List<PartitionData>> response = waiting(of(from("a", 0)));
+    broker.acls(TestBroker.acl(Permission.ALLOW, AclOperation.WRITE, PatternType.LITERAL, "a"));
+    assertThat(error(response.join().getFirst())).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+  }
+
+  @Test
   void aConsumerThatHasReadPastTheEndOfAnEpochLearnsWhereTheLogDiverges() {
     write("a", 2);
     broker.change("a", List.of(1), 1, 1);
