@@ -97,7 +97,15 @@ public final class QueueAdmin {
   }
 
   /** @param created whether the request has created the queue */
-  public record Put(boolean created, Described description) {}
+  public record Put(boolean created, Described description, List<String> warnings) {}
+
+  /** Returns the waits of a queue whose settings the caller is about to replace, or none if it does not exist. */
+  public List<Long> retryDelaysMs(String name) {
+    queues.require(AclOperation.READ, name);
+    cluster.requireLatest();
+    QueueDefinition queue = cluster.image().queues().get(name);
+    return queue == null ? List.of() : queue.settings().retryDelaysMs();
+  }
 
   /**
    * Creates a queue, or replaces its settings.
@@ -115,7 +123,8 @@ public final class QueueAdmin {
           topicName);
     });
     return new Put(created[0],
-        withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS));
+        withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS),
+        QueueWarnings.of(stored));
   }
 
   private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable Push push) {

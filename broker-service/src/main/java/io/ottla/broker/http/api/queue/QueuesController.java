@@ -2,9 +2,11 @@ package io.ottla.broker.http.api.queue;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueCall;
@@ -15,6 +17,7 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -40,16 +43,18 @@ public final class QueuesController {
           description = QueueFields.START
               + " The default is `earliest`. It applies only when the queue is created.") Object start,
       @Schema(minimum = "1000", maximum = "43200000", defaultValue = "30000") Long leaseMs,
-      @Schema(minimum = "1", maximum = "1000", defaultValue = "5") Long maxDeliveries,
+      @Schema(minimum = "1", maximum = "1000", defaultValue = "5",
+          description = "If absent, it is raised as far as needed to use all waits of `retry_ms`.") Long maxDeliveries,
       @Schema(minimum = "0", maximum = "604800000", defaultValue = "0",
-          description = "The wait after a release or an expired lease.") Long retryDelayMs,
+          description = "The same wait after each release or expired lease.") Long retryDelayMs,
       @Schema(description = QueueFields.DEAD_LETTER_TOPIC) @Nullable String deadLetterTopic,
       @Schema(minimum = "1", maximum = "100000", defaultValue = "2000",
-          description = "The limit for leased records in each partition.") Long maxInFlight){
-    QueueSettings settings() {
+          description = "The limit for leased records in each partition.") Long maxInFlight,
+      @Schema(description = "Instead of `retry_delay_ms`: up to 20 waits of up to 7 days, for the first, the second "
+          + "and each further failed delivery. The last wait repeats.") List<Long> retryMs){
+    QueueSettings settings(List<Long> waits) {
       return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
-          (int) QueueFields.number("max_deliveries", maxDeliveries, 5, 1, 1000),
-          List.of(QueueFields.number("retry_delay_ms", retryDelayMs, 0, 0, QueueSettings.MAX_DELAY_MS)),
+          (int) QueueFields.number("max_deliveries", maxDeliveries, Math.max(5, waits.size() + 1), 1, 1000), waits,
           deadLetterTopic,
           (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000));
     }
@@ -63,7 +68,10 @@ public final class QueuesController {
       "max_in_flight", "counts"})
   record QueueResource(String name, String topic, @Schema(types = {
       "string", "integer"}) Object start, int leaseMs,
-      int maxDeliveries, long retryDelayMs, @Nullable String deadLetterTopic, int maxInFlight,
+      int maxDeliveries, @Schema(description = "The first wait.") long retryDelayMs,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
+          description = "All waits. Absent if the queue has only one.") List<Long> retryMs,
+      @Nullable String deadLetterTopic, int maxInFlight,
       QueueBodies.@Nullable Counts counts,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "The partitions without a leader, whose new records are not "
@@ -73,7 +81,9 @@ public final class QueuesController {
       QueueSettings settings = queue.settings();
       QueueCall.Status status = described.status();
       return new QueueResource(queue.name(), described.found().topic(), QueueFields.start(queue), settings.leaseMs(),
-          settings.maxDeliveries(), settings.retryDelayMs(1), settings.deadLetterTopic(), settings.maxInFlight(),
+          settings.maxDeliveries(), settings.retryDelayMs(1),
+          settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), settings.deadLetterTopic(),
+          settings.maxInFlight(),
           QueueBodies.Counts.of(status), status == null ? List.of() : status.unavailable());
     }
   }
@@ -92,12 +102,17 @@ public final class QueuesController {
       settings get their defaults. Queues share their names with consumer groups and subscriptions.""")
   @ApiResponse(responseCode = "200", description = "The queue existed.", useReturnTypeSchema = true)
   @ApiResponse(responseCode = "201", description = "The queue was created.", useReturnTypeSchema = true)
-  @ApiDoc(example = "{'topic':'orders','lease_ms':30000,'max_deliveries':5}", errors = ErrorResponse.QUEUE_CONFLICT)
+  @ApiDoc(example = "{'topic':'orders','lease_ms':30000,'retry_ms':[1000,10000,60000,600000]}",
+      headers = ResponseHeader.WARNING, errors = ErrorResponse.QUEUE_CONFLICT)
   @PutMapping("/{queue}")
   ResponseEntity<QueueResource> put(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueRequest body) {
-    QueueAdmin.Put put = queues.put(queue, QueueFields.required("topic", body.topic()),
-        QueueFields.start("start", body.start()), body.settings(), null);
-    return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK)
+    String topic = QueueFields.required("topic", body.topic());
+    List<String> warnings = new ArrayList<>();
+    List<Long> waits =
+        RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue), warnings::add);
+    QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null);
+    warnings.addAll(put.warnings());
+    return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK).headers(Warnings.headers(warnings))
         .body(QueueResource.of(put.description()));
   }
 

@@ -2,9 +2,11 @@ package io.ottla.broker.http.api.queue;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueCall;
@@ -43,7 +45,6 @@ public final class SubscriptionsController {
   private static final List<Long> DEFAULT_RETRY_MS =
       List.of(5_000L, 300_000L, 1_800_000L, 7_200_000L, 18_000_000L, 36_000_000L, 50_400_000L, 72_000_000L,
           86_400_000L);
-  private static final int MAX_RETRIES = 20;
   /** A record's lease outlasts its attempt by this time. */
   private static final int LEASE_MARGIN_MS = 5_000;
 
@@ -74,12 +75,7 @@ public final class SubscriptionsController {
     }
 
     QueueSettings settings() {
-      List<Long> waits = Objects.requireNonNullElse(retryMs, DEFAULT_RETRY_MS);
-      if (waits.size() > MAX_RETRIES) {
-        throw ErrorCode.INCOMPLETE_REQUEST.exception("'retry_ms' may have at most " + MAX_RETRIES + " waits.");
-      }
-      waits.forEach(wait -> QueueFields.number("retry_ms", Objects.requireNonNullElse(wait, 0L), 0, 100,
-          QueueSettings.MAX_DELAY_MS));
+      List<Long> waits = RetryFields.waits(Objects.requireNonNullElse(retryMs, DEFAULT_RETRY_MS), 100);
       return new QueueSettings(push().timeoutMs() + LEASE_MARGIN_MS, waits.size() + 1, waits, deadLetterTopic,
           (int) QueueFields.number("max_in_flight", maxInFlight, 10, 1, 100));
     }
@@ -154,7 +150,7 @@ public final class SubscriptionsController {
   @ApiResponse(responseCode = "200", description = "The subscription existed.", useReturnTypeSchema = true)
   @ApiResponse(responseCode = "201", description = "The subscription was created. Store its secret.",
       useReturnTypeSchema = true)
-  @ApiDoc(example = "{'topic':'orders','url':'http://127.0.0.1:8000/hook'}",
+  @ApiDoc(example = "{'topic':'orders','url':'http://127.0.0.1:8000/hook'}", headers = ResponseHeader.WARNING,
       errors = {ErrorResponse.QUEUE_CONFLICT, ErrorResponse.DESTINATION_DENIED})
   @PutMapping("/{subscription}")
   ResponseEntity<PushResource> put(QueueAdmin queues, @PathVariable String subscription,
@@ -162,7 +158,7 @@ public final class SubscriptionsController {
     QueueAdmin.Put put = queues.put(subscription, QueueFields.required("topic", body.topic()),
         QueueFields.start("start", body.start()), body.settings(), body.push());
     return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK)
-        .body(PushResource.of(put.description(), put.created()));
+        .headers(Warnings.headers(put.warnings())).body(PushResource.of(put.description(), put.created()));
   }
 
   @Operation(operationId = "describeSubscription", summary = "Get a subscription's settings, state and counts")

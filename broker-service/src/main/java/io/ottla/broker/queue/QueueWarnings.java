@@ -1,0 +1,27 @@
+package io.ottla.broker.queue;
+
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The warnings for a queue or a subscription whose settings are valid, but probably not what the client wants. */
+final class QueueWarnings {
+  private QueueWarnings() {
+  }
+
+  static List<String> of(QueueDefinition queue) {
+    List<String> warnings = new ArrayList<>();
+    QueueSettings settings = queue.settings();
+    if (settings.deadLetterTopic() == null) {
+      warnings.add("The " + queue.kind().label() + " has no dead-letter topic, so its dead records are only counted "
+          + "and cannot be redriven. Set 'dead_letter_topic'.");
+    }
+    int waits = settings.retryDelaysMs().size();
+    if (waits > 1 && waits >= settings.maxDeliveries()) {
+      warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + settings.maxDeliveries()
+          + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
+    }
+    return warnings;
+  }
+}

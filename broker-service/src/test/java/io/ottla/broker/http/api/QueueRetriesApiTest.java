@@ -1,0 +1,100 @@
+package io.ottla.broker.http.api;
+
+import static io.ottla.broker.http.api.QueueFixtures.append;
+import static io.ottla.broker.http.api.QueueFixtures.json;
+import static io.ottla.broker.http.api.QueueFixtures.outcome;
+import static io.ottla.broker.http.api.QueueFixtures.prepare;
+import static io.ottla.broker.http.api.QueueFixtures.receipts;
+import static io.ottla.broker.http.api.QueueFixtures.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The retry schedules of queues, and the options of a release. */
+class QueueRetriesApiTest {
+  private static final String QUEUE = "/queues/jobs";
+
+  private final FakeCluster cluster = ApiServer.freshCluster();
+
+  @BeforeEach
+  void createTopics() {
+    prepare(cluster);
+  }
+
+  private static HttpResponse<String> put(String settings) throws Exception {
+    return send("PUT", QUEUE, "{'topic':'work','dead_letter_topic':'dead'," + settings + "}");
+  }
+
+  private static JsonNode receive() throws Exception {
+    return json(send("POST", QUEUE + "/receive", ""));
+  }
+
+  private static HttpResponse<String> release(JsonNode records, String more) throws Exception {
+    return send("POST", QUEUE + "/release", "{" + receipts(records) + more + "}");
+  }
+
+  private static String warnings(HttpResponse<String> response) {
+    return String.join("\n", response.headers().allValues("Warning"));
+  }
+
+  @Test
+  void eachFailedDeliveryHasItsOwnWaitAndTheLastWaitRepeats() throws Exception {
+    put("'retry_ms':[600000,3600000]");
+    append(cluster, 1);
+    JsonNode held = receive();
+    for (long waitMs : List.of(600_000L, 3_600_000L, 3_600_000L)) {
+      json(release(held, ""));
+      cluster.queues.skip(waitMs - 300_000);
+      assertThat(receive()).isEmpty();
+      cluster.queues.skip(300_000);
+      held = receive();
+    }
+    assertThat(held.at("/0/delivery_count").asInt()).isEqualTo(4);
+  }
+
+  /** The queue has the waits 1 and 2 before the request. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      'lease_ms':1000                        | 0 5               | ``
+      'retry_ms':[]                          | 0 5               | ``
+      'retry_ms':[1]                         | 1 5               | ``
+      'retry_ms':[0,2,3,4,5,6]               | 0 7 [0,2,3,4,5,6] | ``
+      'retry_ms':[3,4],'max_deliveries':2    | 3 2 [3,4]         | at least 3
+      'retry_delay_ms':7                     | 7 5               | ``
+      'retry_delay_ms':1,'max_deliveries':9  | 1 9 [1,2]         | keeps its 'retry_ms'
+      'retry_delay_ms':1,'retry_ms':[1,2]    | 1 5 [1,2]         | ``
+      'retry_delay_ms':7,'retry_ms':[1,2]    | 7 5               | replaces
+      'retry_delay_ms':0,'retry_ms':[1,2]    | 1 5 [1,2]         | is ignored
+      """)
+  void aClientMaySendEitherFieldOrADescription(String settings, String stored, String warning) throws Exception {
+    put("'retry_ms':[1,2]");
+    HttpResponse<String> response = put(settings);
+    JsonNode queue = json(ApiServer.get(QUEUE));
+    assertThat(queue.path("retry_delay_ms") + " " + queue.path("max_deliveries") + " " + queue.path("retry_ms"))
+        .isEqualToIgnoringWhitespace(stored);
+    assertThat(warnings(response)).contains(warning).matches(text -> text.isEmpty() == warning.isEmpty());
+  }
+
+  @Test
+  void anInvalidScheduleIsNotStored() throws Exception {
+    for (String settings : List.of("'retry_ms':[-1]", "'retry_ms':[null]", "'retry_ms':[604800001]",
+        "'retry_ms':[1" + ",1".repeat(20) + "]", "'retry_delay_ms':7,'retry_ms':[1,2]")) {
+      assertThat(outcome(put(settings))).as(settings).isEqualTo("422/422");
+    }
+    assertThat(cluster.changes).isEmpty();
+  }
+
+  @Test
+  void aMissingDeadLetterTopicIsReported() throws Exception {
+    String hook = "{'topic':'work','url':'http://127.0.0.1:8000/hook'";
+    assertThat(warnings(send("PUT", QUEUE, "{'topic':'work'}"))).contains("The queue has no dead-letter topic");
+    assertThat(warnings(send("PUT", "/subscriptions/a", hook + "}"))).contains("subscription has no dead-letter topic");
+    assertThat(warnings(send("PUT", "/subscriptions/b", hook + ",'dead_letter_topic':'dead'}"))).isEmpty();
+  }
+}
