@@ -102,6 +102,15 @@ class QueueCommandsTest {
     assertThat(run("queues redrive q --json").out()).isEqualTo("{\"redriven\":7,\"missing\":1,\"more\":false}\n");
   }
 
+  @Test
+  void redriveReportsLostDeadLettersOnStandardErrorAndKeepsItsOutput() {
+    SERVER.stubFor(post("/queues/q/redrive").willReturn(okJson("{\"redriven\":1,\"missing\":3,\"removed\":2}")));
+    Outcome outcome = run("queues redrive q");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.out()).isEqualTo("1 redriven, 3 no longer in the topic\n");
+    assertThat(outcome.err()).contains("3 dead letters were not redriven", "2 dead letters were removed");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"queues delete q", "queues seek q --to latest", "queues alter q", "queues alter q --lease 30",
       "queues alter q --dead-letter-topic d --no-dead-letter-topic", "queues redrive q -n 0", "subscriptions delete s",

@@ -203,17 +203,27 @@ final class SharedCommands {
       long limit = max != null ? max : Math.max(RECORDS_PER_REQUEST, queues.describe(name).at("/counts/dead").asLong());
       long redriven = 0;
       long missing = 0;
+      long removed = 0;
       boolean more = true;
       while (more && redriven + missing < limit) {
-        JsonNode result = next(queues, Math.min(RECORDS_PER_REQUEST, limit - redriven - missing), redriven);
-        redriven += result.path("redriven").asLong();
-        missing += result.path("missing").asLong();
-        more = result.path("more").asBoolean();
+        JsonNode page = next(queues, Math.min(RECORDS_PER_REQUEST, limit - redriven - missing), redriven);
+        redriven += page.path("redriven").asLong();
+        missing += page.path("missing").asLong();
+        removed += page.path("removed").asLong();
+        more = page.path("more").asBoolean();
       }
-      console()
-          .print(json ? Json.compact(Json.object().put("redriven", redriven).put("missing", missing).put("more", more))
-              : redriven + " redriven, " + missing + " no longer in the topic"
-                  + (more ? "; more dead letters may remain" : ""));
+      ObjectNode result = Json.object().put("redriven", redriven).put("missing", missing).put("more", more);
+      console().print(json ? Json.compact(removed == 0 ? result : result.put("removed", removed))
+          : redriven + " redriven, " + missing + " no longer in the topic"
+              + (more ? "; more dead letters may remain" : ""));
+      if (missing > 0) {
+        console().printErr("warning: " + missing + " dead letters were not redriven, because " + subject() + " has "
+            + "neither their originals nor complete copies with its signature; they remain in the dead-letter topic");
+      }
+      if (removed > 0) {
+        console().printErr("warning: " + removed + " dead letters were removed from the dead-letter topic before "
+            + "they were redriven; check its retention and its cleanup.policy");
+      }
       return ExitCode.OK;
     }
 
