@@ -2,6 +2,7 @@ package io.ottla.cli;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.any;
+import static com.github.tomakehurst.wiremock.client.WireMock.containing;
 import static com.github.tomakehurst.wiremock.client.WireMock.delete;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
@@ -123,6 +124,37 @@ class BackupQueuesTest {
           .contains("GET /queues/q/positions", "GET /subscriptions/s/positions");
     }
 
+    private void checkpointPage(String query, String body) {
+      SERVER.stubFor(get("/queues/q/checkpoint" + query).willReturn(okJson(body.replace('\'', '"'))));
+    }
+
+    @Test
+    void allPagesOfACheckpointAreReadBeforeTheRecords() throws IOException {
+      checkpointPage("", "{'next_offsets':[30],'unsettled':[{'partition':0,'offset':8}],'next_page':'0.0.9',"
+          + "'dead_letters':{'signers':[]}}");
+      checkpointPage("?page=0.0.9", "{'unsettled':[{'partition':0,'offset':9}],'copies':[]}");
+      Outcome outcome = backup(ExitCode.OK);
+      assertThat(stored("queues").at("/0/checkpoint").findValuesAsText("offset")).containsExactly("8", "9");
+      assertThat(stored("queues").at("/0/checkpoint/next_offsets/0").asLong()).isEqualTo(30);
+      assertThat(requests().stream().dropWhile(request -> !request.startsWith("GET /topics/t")))
+          .noneMatch(request -> request.endsWith("/checkpoint"));
+      assertThat(outcome.err()).doesNotContain("queue q").contains("unsettled offsets of subscription s");
+    }
+
+    @Test
+    void aCheckpointThatLacksAPageIsNotStored() throws IOException {
+      checkpointPage("", "{'next_offsets':[30],'unsettled':[],'next_page':'0.0.9'}");
+      SERVER.stubFor(get("/queues/q/checkpoint?page=0.0.9").willReturn(error(409, 40903)));
+      assertThat(backup(ExitCode.PARTLY_DONE).err()).contains("unsettled offsets of queue q");
+      assertThat(stored("queues").toString()).isEqualTo("[{\"name\":\"q\"," + QUEUE + ",\"positions\":[8]}]");
+    }
+
+    @Test
+    void withheldSecretsAreReported() {
+      checkpointPage("", "{'next_offsets':[30],'unsettled':[],'dead_letters':{}}");
+      assertThat(backup(ExitCode.OK).err()).contains("queue q cannot be redriven", "lacks WRITE on topic t");
+    }
+
     @Test
     void anOlderClusterIsBackedUpAsBefore() {
       SERVER.stubFor(get(urlPathMatching("/queues|/subscriptions")).willReturn(error(404, 404)));
@@ -224,14 +256,79 @@ class BackupQueuesTest {
       assertThat(outcome.lines()).containsExactly("restored 2 topics", "subscription s has the new secret whsec_new",
           "restored 1 queues and 1 subscriptions");
       assertThat(outcome.err()).contains("`ottla subscriptions resume s`").doesNotContain("whsec_");
+      assertThat(outcome.err()).contains("queue q delivers all 2 records from its first unsettled one");
+      // The last two requests enable retention and compaction, which wait only for existing queues.
       assertThat(changes()).endsWith("PUT /subscriptions/s", "POST /subscriptions/s/pause",
-          "POST /subscriptions/s/seek", "PUT /queues/q", "POST /queues/q/seek");
+          "POST /subscriptions/s/seek", "PUT /queues/q", "POST /queues/q/seek",
+          "POST " + C + "/topics/t/configs:alter", "POST " + C + "/topics/dead/configs:alter");
       SERVER.verify(putRequestedFor(urlPathEqualTo("/subscriptions/s"))
           .withRequestBody(equalToJson("{\"start\":\"latest\"," + SUBSCRIPTION + "}")));
       SERVER.verify(putRequestedFor(urlPathEqualTo("/queues/q"))
           .withRequestBody(equalToJson("{\"start\":\"earliest\"," + QUEUE + "}")));
       verifySeek("/queues/q", "[1,0]");
       verifySeek("/subscriptions/s", "[2,0]");
+    }
+
+    /** The dead-letter topic has the offsets 4 and 5. The unsettled record 8 was deleted during the backup. */
+    private void addCheckpoint() throws IOException {
+      edit("\"positions\":[8]", """
+          "positions":[7],"checkpoint":{"next_offsets":[13],"copies":[{"partition":0,"offset":4}],
+           "unsettled":[{"partition":0,"offset":7,"due_at":99},{"partition":0,"offset":8},{"partition":0,"offset":12}],
+           "dead_letters":{"redrive_offsets":[5],"windows":[{"batch":1}],"signers":[
+             {"secret":"old","end_offsets":[5],"shifts":[100]},{"secret":"own","end_offsets":[],"shifts":[]}]}}""");
+      try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(home.resolve("topics/dead.ndjson.gz")))) {
+        records.write("""
+            {"partition":0,"offset":4,"value":1}
+            {"partition":0,"offset":5,"value":1}
+            """.getBytes(StandardCharsets.UTF_8));
+      }
+      SERVER.answer("/topics/dead/partitions/0/offsets", "{\"end_offset\":2}");
+      SERVER.stubFor(post("/queues/q/checkpoint").willReturn(okJson("{\"accepted\":1}")));
+    }
+
+    private List<String> checkpoints() {
+      return SERVER.findAll(postRequestedFor(urlPathEqualTo("/queues/q/checkpoint"))).stream()
+          .map(request -> request.getBodyAsString().replace("\"", "")).toList();
+    }
+
+    @Test
+    void aCheckpointIsTranslatedAndItsSecretsCoverOnlyTheRestoredLetters() throws IOException {
+      addCheckpoint();
+      SERVER.stubFor(post("/queues/q/checkpoint").withRequestBody(containing("unsettled"))
+          .willReturn(okJson("{\"accepted\":2}")));
+      assertThat(restore(ExitCode.OK, "--only-queues").err()).contains("queue q has lost 1 unsettled records")
+          .doesNotContain("queue q delivers all", "cannot redrive");
+      SERVER.verify(putRequestedFor(urlPathEqualTo("/queues/q"))
+          .withRequestBody(equalToJson("{\"start\":\"restore\"," + QUEUE + "}")));
+      assertThat(checkpoints()).containsExactly("{copies:[{partition:0,offset:0}]}",
+          "{unsettled:[{partition:0,offset:0,due_at:99},{partition:0,offset:2}]}",
+          "{next_offsets:[3,0],dead_letters:{end_offsets:[2],redrive_offsets:[1],windows:[{batch:1}],signers:["
+              + "{secret:old,end_offsets:[1],shifts:[107,0]},{secret:own,end_offsets:[2],shifts:[7,0]}]}}");
+      assertThat(changes()).doesNotContain("POST /queues/q/seek");
+    }
+
+    @Test
+    void unsettledRecordsThatExceedTheQueuesMemoryAreNotSkipped() throws IOException {
+      addCheckpoint();
+      assertThat(restore(ExitCode.OK, "--only-queues").err()).contains("queue q has more unsettled records than");
+      assertThat(checkpoints().getLast()).startsWith("{next_offsets:[2,0],");
+    }
+
+    @Test
+    void aClusterWithoutCheckpointsGetsThePositions() throws IOException {
+      addCheckpoint();
+      SERVER.stubFor(put("/queues/q").withRequestBody(containing("restore")).willReturn(error(422, 422)));
+      assertThat(restore(ExitCode.OK, "--only-queues").err()).contains("queue q delivers all 3 records",
+          "does not deliver its 1 redriven copies", "queue q cannot redrive its restored dead letters");
+      verifySeek("/queues/q", "[0,0]");
+    }
+
+    @Test
+    void aQueueOfAnInterruptedRestoreIsCreatedAgain() throws IOException {
+      addCheckpoint();
+      SERVER.answer("/queues/q", "{\"topic\":\"t\",\"restoring\":true}");
+      restore(ExitCode.OK, "--only-queues");
+      assertThat(changes()).containsSubsequence("DELETE /queues/q", "PUT /queues/q", "POST /queues/q/checkpoint");
     }
 
     @Test

@@ -9,11 +9,13 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * The queues and subscriptions of a backup in progress. Their positions must be read before the records: the backup
- * then contains the dead letter of every record below a position, and no position is beyond the copied records.
+ * The queues and subscriptions of a backup in progress. Their positions and checkpoints must be read before the
+ * records: the backup then contains the dead letter of every settled record, and no offset is beyond the copied
+ * records.
  */
 final class QueueBackup {
   private final Console console;
@@ -50,7 +52,8 @@ final class QueueBackup {
   private void add(QueueKind kind, JsonNode description) {
     String name = description.path("name").asText();
     try {
-      found.add(StoredQueue.of(kind, description, client.get(kind.path(name) + "/positions").path("positions")));
+      found.add(withCheckpoint(
+          StoredQueue.of(kind, description, client.get(kind.path(name) + "/positions").path("positions"))));
     } catch (CommandFailure failure) {
       switch (failure.exitCode()) {
         case ExitCode.NOT_FOUND -> console.printErr(kind.title(name) + " was deleted during the backup");
@@ -64,6 +67,32 @@ final class QueueBackup {
         }
       }
     }
+  }
+
+  private StoredQueue withCheckpoint(StoredQueue queue) {
+    String cause = "the cluster's metadata level is below 4";
+    try {
+      Optional<StoredCheckpoint> checkpoint = StoredCheckpoint.read(client, queue.path());
+      if (checkpoint.filter(StoredCheckpoint::lacksSecrets).isPresent()) {
+        console.printErr("warning: the dead letters of " + queue.title() + " cannot be redriven after a restore, "
+            + "because this user lacks WRITE on topic " + queue.topic());
+      }
+      checkpoint.map(one -> one.json().path("omitted_copies").asLong()).filter(count -> count > 0)
+          .ifPresent(count -> console.printErr("warning: the backup does not include " + count + " redriven copies of "
+              + queue.title() + " from its former dead-letter topic"));
+      if (checkpoint.isPresent()) {
+        return queue.with(checkpoint.get());
+      }
+    } catch (CommandFailure failure) {
+      if (failure.exitCode() == ExitCode.NOT_FOUND) {
+        throw failure;
+      }
+      cause = failure.text();
+      complete = false;
+    }
+    console.printErr("warning: the backup does not include the unsettled offsets of " + queue.title() + ", so a "
+        + "restore delivers all records from the first unsettled one, even if they were acknowledged: " + cause);
+    return queue;
   }
 
   /** Adds the queues and subscriptions whose topics are in {@code cluster.json} to that document, and returns them. */

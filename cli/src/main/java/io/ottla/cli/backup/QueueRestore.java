@@ -15,17 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Restores queues and subscriptions, after the records of their topics. A failure affects only its own queue, and an
- * existing queue is never changed, so the restore can be repeated.
+ * Restores queues and subscriptions, after the records of their topics. A failure affects only its own queue, and a
+ * complete queue is never changed, so the restore can be repeated.
  *
- * <p>The API creates a queue and sets its positions in separate requests. In between, a queue is at {@code earliest},
- * so that an interruption skips no record. A subscription is at {@code latest} until it is paused, so that it posts no
- * restored record before its receiver has the new secret.
+ * <p>The API creates a queue and sets its progress in separate requests. With the start position {@code restore}, it
+ * delivers nothing in between. Otherwise, a queue is at {@code earliest}, so that an interruption skips no record.
+ * A subscription is then at {@code latest} until it is paused, so that it posts nothing before its receiver has the
+ * new secret.
  */
 final class QueueRestore {
-  private static final int QUEUE_NOT_FOUND_CODE = 40_410;
   private static final int CREATED = 201;
 
   private final Console console;
@@ -33,7 +35,7 @@ final class QueueRestore {
   private final Map<String, TopicContents> contents;
   private final Set<String> verifiedTopics = new HashSet<>();
 
-  /** @param contents by name, the topics of all queues that will be restored */
+  /** @param contents by name, the topics of all queues that will be restored, and their dead-letter topics */
   QueueRestore(Console console, ClusterClient client, Map<String, TopicContents> contents) {
     this.console = console;
     this.client = client;
@@ -68,16 +70,21 @@ final class QueueRestore {
 
   private boolean exists(StoredQueue queue) {
     Reply reply = client.read(queue.path(), ClusterClient.JSON);
-    if (reply.errorCode() == QUEUE_NOT_FOUND_CODE) {
+    if (reply.errorCode() == StoredCheckpoint.QUEUE_NOT_FOUND_CODE) {
       return false;
     }
     if (reply.status() == 404) {
       throw new CommandFailure(ExitCode.CONFLICT,
           reply.server() + " does not support " + queue.kind().plural() + "; upgrade the cluster");
     }
-    String topic = ClusterClient.checked(reply).json().path("topic").asText();
+    JsonNode description = ClusterClient.checked(reply).json();
+    String topic = description.path("topic").asText();
     if (!topic.equals(queue.topic())) {
       throw new CommandFailure(ExitCode.CONFLICT, "the name is in use for topic " + topic);
+    }
+    if (description.path("restoring").asBoolean()) { // an interrupted restore has left it, and it has delivered nothing
+      ClusterClient.checked(client.write("DELETE", queue.path(), ""));
+      return false;
     }
     return true;
   }
@@ -86,21 +93,79 @@ final class QueueRestore {
     TopicContents topic = Objects.requireNonNull(contents.get(queue.topic()));
     requireRecords(queue.topic(), topic);
     requireDeadLetterTopic(queue);
+    List<String> warnings = new ArrayList<>();
+    TopicContents letters = restoredLetters(queue, warnings);
+    boolean hasLetters = letters != null
+        && IntStream.range(0, letters.partitionCount()).anyMatch(partition -> letters.records(partition) > 0);
     boolean push = queue.kind() == QueueKind.SUBSCRIPTION;
-    JsonNode created = put(queue, push ? "latest" : "earliest");
-    ObjectNode seek = Json.object();
-    for (int partition = 0; partition < topic.partitionCount(); partition++) {
-      seek.withArrayProperty("positions").add(topic.translate(partition, queue.position(partition)));
-    }
+    Reply reply = queue.checkpoint().isPresent() || hasLetters ? put(queue, "restore") : null;
+    // An older broker rejects the start position with 422. Any other cause of that status fails the second request too.
+    boolean restoring =
+        reply != null && reply.status() != 422 && reply.errorCode() != StoredCheckpoint.UNSUPPORTED_LEVEL_CODE;
+    JsonNode created =
+        created(queue, restoring ? Objects.requireNonNull(reply) : put(queue, push ? "latest" : "earliest"));
     try {
       if (push) {
         ClusterClient.checked(client.write("POST", queue.path() + "/pause", ""));
       }
-      ClusterClient.checked(client.write("POST", queue.path() + "/seek", seek));
+      if (restoring) {
+        new CheckpointRestore(client, queue, topic, letters, warnings::add).run();
+      } else {
+        seek(queue, topic);
+      }
     } catch (CommandFailure failure) {
       throw rollBack(queue, failure);
     }
+    boolean exact = restoring && queue.checkpoint().isPresent();
+    if (!exact) {
+      warnings.add(repeatedRecords(queue, topic));
+    }
+    if (hasLetters && (!exact || queue.checkpoint().lacksSecrets())) {
+      warnings.add("cannot redrive its restored dead letters; to process them, create a queue on topic "
+          + queue.deadLetterTopic());
+    }
     report(queue, created);
+    warnings.forEach(warning -> console.printErr("warning: " + queue.title() + " " + warning));
+  }
+
+  private void seek(StoredQueue queue, TopicContents topic) {
+    ObjectNode seek = Json.object();
+    for (int partition = 0; partition < topic.partitionCount(); partition++) {
+      seek.withArrayProperty("positions").add(topic.translate(partition, queue.position(partition)));
+    }
+    ClusterClient.checked(client.write("POST", queue.path() + "/seek", seek));
+  }
+
+  /** Describes what a queue delivers if only its positions are restored. */
+  private static String repeatedRecords(StoredQueue queue, TopicContents topic) {
+    long records = IntStream.range(0, topic.partitionCount())
+        .mapToLong(partition -> topic.records(partition) - topic.translate(partition, queue.position(partition))).sum();
+    if (queue.positions().isEmpty()) {
+      return "starts at the first record, because the backup does not include its positions";
+    }
+    int copies = queue.checkpoint().json().path(StoredCheckpoint.COPIES).size();
+    return "delivers all " + records + " records from its first unsettled one, even if they were acknowledged, because "
+        + (queue.checkpoint().isPresent() ? "the cluster's metadata level is below 4"
+            : "the backup does not include its unsettled offsets")
+        + (copies == 0 ? "" : "; it does not deliver its " + copies + " redriven copies");
+  }
+
+  /** Returns the queue's dead-letter topic, or null unless the cluster's topic can be the one in the backup. */
+  private @Nullable TopicContents restoredLetters(StoredQueue queue, List<String> warnings) {
+    TopicContents letters = contents.get(queue.deadLetterTopic());
+    try {
+      if (letters != null) {
+        requireRecords(queue.deadLetterTopic(), letters);
+      }
+      return letters;
+    } catch (CommandFailure failure) {
+      if (failure.exitCode() != ExitCode.CONFLICT && failure.exitCode() != ExitCode.NOT_FOUND
+          && failure.exitCode() != ExitCode.DENIED) {
+        throw failure;
+      }
+      warnings.add("cannot redrive the dead letters of the backup: " + failure.text());
+      return null;
+    }
   }
 
   /** Fails unless the cluster's topic can be the restored one. In any other topic, the positions have no meaning. */
@@ -120,20 +185,30 @@ final class QueueRestore {
   }
 
   private void requireDeadLetterTopic(StoredQueue queue) {
-    String name = queue.settings().path("dead_letter_topic").asText("");
+    String name = queue.deadLetterTopic();
     if (!name.isEmpty() && client.read("/topics/" + ClusterClient.segment(name), ClusterClient.V2).status() == 404) {
       throw new CommandFailure(ExitCode.NOT_FOUND,
           "its dead-letter topic " + name + " does not exist; restore or create that topic");
     }
   }
 
-  private JsonNode put(StoredQueue queue, String start) {
-    Reply reply;
+  private Reply put(StoredQueue queue, String start) {
     try {
-      reply = ClusterClient.checked(client.write("PUT", queue.path(),
-          queue.settings().deepCopy().put("topic", queue.topic()).put("start", start)));
+      return client.write("PUT", queue.path(),
+          queue.settings().deepCopy().put("topic", queue.topic()).put("start", start));
     } catch (CommandFailure failure) {
-      throw failure.exitCode() == ExitCode.UNKNOWN_OUTCOME ? rollBack(queue, failure) : failure;
+      throw rollBackIfUnknown(queue, failure);
+    }
+  }
+
+  private CommandFailure rollBackIfUnknown(StoredQueue queue, CommandFailure failure) {
+    return failure.exitCode() == ExitCode.UNKNOWN_OUTCOME ? rollBack(queue, failure) : failure;
+  }
+
+  /** Returns the description of a queue that the request has created. */
+  private JsonNode created(StoredQueue queue, Reply reply) {
+    if (!reply.ok()) {
+      throw rollBackIfUnknown(queue, ClusterClient.failure(reply));
     }
     if (reply.status() != CREATED) {
       throw new CommandFailure(ExitCode.CONFLICT,
@@ -146,7 +221,7 @@ final class QueueRestore {
   private CommandFailure rollBack(StoredQueue queue, CommandFailure cause) {
     try {
       Reply reply = client.write("DELETE", queue.path(), "");
-      if (reply.errorCode() != QUEUE_NOT_FOUND_CODE) {
+      if (reply.errorCode() != StoredCheckpoint.QUEUE_NOT_FOUND_CODE) {
         ClusterClient.checked(reply);
       }
       return cause;
@@ -165,10 +240,6 @@ final class QueueRestore {
           + (queue.state().equals("active") ? "" : ", and was " + queue.state() + " at the time of the backup")
           + "; its secret is not shown again. Install the secret in the receiver, then run `ottla subscriptions resume "
           + queue.name() + "`");
-    }
-    if (queue.positions().isEmpty()) {
-      console.printErr("warning: " + queue.title() + " starts at the first record, because the backup does not "
-          + "include its positions");
     }
   }
 }

@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Restores a backup into a cluster that has none of the backup's topics. Records keep their partition, order and
@@ -84,6 +86,7 @@ public final class Restore {
     for (JsonNode topic : wanted) {
       contents.put(name(topic), scan(directory, topic, groups.offsets(name(topic)), queues));
     }
+    Map<String, TopicContents> queueTopics = queueTopics(directory, cluster, queues, contents);
     boolean whole = options.only().isEmpty();
     boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
     ObjectNode missing = users ? restoreAcls(cluster) : Json.object();
@@ -93,16 +96,30 @@ public final class Restore {
     }
     defaults.putAll(configs(cluster.path(Backup.READ_ONLY_CONFIGS)));
     TopicRestore topicRestore = new TopicRestore(console, client, directory, defaults, options);
-    for (JsonNode topic : wanted) {
-      topicRestore.restore(topic, Objects.requireNonNull(contents.get(name(topic))));
-      if (topic.has(Backup.SCHEMA)) {
-        // The schema comes after the records, because older records need not match it.
-        restoreSchema(schemas, topic);
+    // Retention and compaction wait only for the queues that exist, so the topics of queues get their settings last.
+    List<Runnable> deferred = new ArrayList<>();
+    int exitCode;
+    try {
+      for (JsonNode topic : wanted) {
+        Runnable finish = topicRestore.restore(topic, Objects.requireNonNull(contents.get(name(topic))));
+        if (isUsed(topic, queues)) {
+          deferred.add(finish);
+        } else {
+          finish.run();
+        }
+        if (topic.has(Backup.SCHEMA)) {
+          // The schema comes after the records, because older records need not match it.
+          restoreSchema(schemas, topic);
+        }
       }
+      groups.restore(client, contents);
+      console.print("restored " + wanted.size() + " topics");
+      exitCode = queues.isEmpty() ? ExitCode.OK : new QueueRestore(console, client, queueTopics).restore(queues);
+    } catch (CommandFailure | IOException failure) {
+      finishAfterFailure(deferred);
+      throw failure;
     }
-    groups.restore(client, contents);
-    console.print("restored " + wanted.size() + " topics");
-    int exitCode = queues.isEmpty() ? ExitCode.OK : new QueueRestore(console, client, contents).restore(queues);
+    deferred.forEach(Runnable::run);
     if (users) {
       // Restore users and quotas last, so that no restored user can produce to an incomplete topic and no quota
       // throttles the restore.
@@ -120,15 +137,35 @@ public final class Restore {
   public int readQueues(Path path, List<String> only) throws IOException {
     BackupDirectory directory = new BackupDirectory(path);
     JsonNode cluster = directory.cluster();
-    List<JsonNode> wanted = wanted(cluster.path("topics"), only);
-    List<StoredQueue> queues = queuesOf(cluster, wanted);
-    Map<String, TopicContents> contents = new HashMap<>();
-    for (JsonNode topic : wanted) {
-      if (queues.stream().anyMatch(queue -> queue.topic().equals(name(topic)))) {
-        contents.put(name(topic), scan(directory, topic, Map.of(), queues));
+    List<StoredQueue> queues = queuesOf(cluster, wanted(cluster.path("topics"), only));
+    return new QueueRestore(console, client, queueTopics(directory, cluster, queues, Map.of())).restore(queues);
+  }
+
+  /** Keeps the restore's own failure as the command's result. */
+  private void finishAfterFailure(List<Runnable> deferred) {
+    try {
+      deferred.forEach(Runnable::run);
+    } catch (CommandFailure failure) {
+      console.printErr("warning: restored topics of queues may lack their retention and compaction settings: "
+          + failure.text());
+    }
+  }
+
+  /** Returns the queues' topics and dead-letter topics, of which the given ones are already scanned. */
+  private static Map<String, TopicContents> queueTopics(BackupDirectory directory, JsonNode cluster,
+      List<StoredQueue> queues, Map<String, TopicContents> scanned) {
+    Map<String, TopicContents> contents = new HashMap<>(scanned);
+    for (JsonNode topic : cluster.path("topics")) {
+      if (isUsed(topic, queues)) {
+        contents.computeIfAbsent(name(topic), _ -> scan(directory, topic, Map.of(), queues));
       }
     }
-    return new QueueRestore(console, client, contents).restore(queues);
+    return contents;
+  }
+
+  private static boolean isUsed(JsonNode topic, List<StoredQueue> queues) {
+    return queues.stream()
+        .anyMatch(queue -> queue.topic().equals(name(topic)) || queue.deadLetterTopic().equals(name(topic)));
   }
 
   private static List<StoredQueue> queuesOf(JsonNode cluster, List<JsonNode> topics) {
@@ -230,14 +267,17 @@ public final class Restore {
   private static TopicContents scan(BackupDirectory directory, JsonNode topic, Map<Integer, Set<Long>> groupOffsets,
       List<StoredQueue> queues) {
     int partitions = topic.path("partitions").asInt();
-    List<StoredQueue> own = queues.stream().filter(queue -> queue.topic().equals(name(topic))).toList();
     Map<Integer, Set<Long>> offsets = new HashMap<>();
-    for (int partition = 0; partition < partitions; partition++) {
-      Set<Long> all = new HashSet<>(groupOffsets.getOrDefault(partition, Set.of()));
-      for (StoredQueue queue : own) {
-        all.add(queue.position(partition));
+    BiConsumer<Integer, Long> add =
+        (partition, offset) -> offsets.computeIfAbsent(partition, _ -> new HashSet<>()).add(offset);
+    groupOffsets.forEach((partition, all) -> all.forEach(offset -> add.accept(partition, offset)));
+    for (StoredQueue queue : queues) {
+      if (queue.topic().equals(name(topic))) {
+        IntStream.range(0, partitions).forEach(partition -> add.accept(partition, queue.position(partition)));
+        queue.checkpoint().forEachOffset(add);
+      } else if (queue.deadLetterTopic().equals(name(topic))) {
+        queue.checkpoint().forEachLetterOffset(add);
       }
-      offsets.put(partition, all);
     }
     try (InputStream records = directory.readRecords(name(topic))) {
       return TopicContents.scan(records, partitions, offsets);

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
             + "defaults. ACLs are restored first and users last. Those that already exist are reported and left "
             + "unchanged.",
         "",
-        "Queues and subscriptions resume at their first unsettled record. Each subscription is paused and gets a new "
-            + "secret, which is printed once. Do not produce to its topic until the restore has finished."})
+        "Queues and subscriptions deliver only the records that were unsettled. Each subscription is paused and gets a "
+            + "new secret, which is printed once. Do not produce to its topic until the restore has finished."})
 public final class RestoreCommand extends ClientCommand {
   @Parameters(paramLabel = "DIRECTORY")
   private Path directory = Path.of("");

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  * @param state a subscription's state; empty for a queue
  * @param positions by partition, the lowest offset that was not settled; empty if the backup could not read them
  */
-record StoredQueue(QueueKind kind, String name, String topic, ObjectNode settings, String state, List<Long> positions) {
+record StoredQueue(QueueKind kind, String name, String topic, ObjectNode settings, String state, List<Long> positions,
+    StoredCheckpoint checkpoint) {
+  private static final String CHECKPOINT = "checkpoint";
+
   /** Returns the subscriptions and queues of a backup. Older backups have none. */
   static List<StoredQueue> all(JsonNode cluster) {
     return Stream.of(QueueKind.values())
@@ -25,7 +28,17 @@ record StoredQueue(QueueKind kind, String name, String topic, ObjectNode setting
     ObjectNode settings = Json.object();
     kind.settings().stream().filter(description::has).forEach(name -> settings.set(name, description.get(name)));
     return new StoredQueue(kind, description.path("name").asText(), description.path("topic").asText(), settings,
-        description.path("state").asText(), positions.valueStream().map(JsonNode::asLong).toList());
+        description.path("state").asText(), positions.valueStream().map(JsonNode::asLong).toList(),
+        new StoredCheckpoint(description.path(CHECKPOINT)));
+  }
+
+  StoredQueue with(StoredCheckpoint read) {
+    return new StoredQueue(kind, name, topic, settings, state, positions, read);
+  }
+
+  /** Returns the name of the dead-letter topic, or an empty string. */
+  String deadLetterTopic() {
+    return settings.path("dead_letter_topic").asText("");
   }
 
   void addTo(ObjectNode cluster) {
@@ -35,6 +48,9 @@ record StoredQueue(QueueKind kind, String name, String topic, ObjectNode setting
       entry.put("state", state);
     }
     positions.forEach(entry.putArray("positions")::add);
+    if (checkpoint.isPresent()) {
+      entry.set(CHECKPOINT, checkpoint.json());
+    }
   }
 
   /** Returns the position in a partition. A partition that was added during the backup starts at its first record. */

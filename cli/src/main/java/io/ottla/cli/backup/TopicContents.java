@@ -27,10 +27,11 @@ final class TopicContents {
   private final List<PartitionContents> partitions = new ArrayList<>();
 
   private static final class PartitionContents {
-    /** Maps each group or queue offset to the number of records below it, counted from the next lower key. */
+    /** Maps each group or queue offset to the number of records below it. The scan counts from the next lower key. */
     private final NavigableMap<Long, Long> recordsBefore = new TreeMap<>();
     private long records;
     private long bytes;
+    private long firstOffset;
     private OptionalLong firstTimestamp = OptionalLong.empty();
 
     private void add(Summary summary) {
@@ -38,6 +39,7 @@ final class TopicContents {
       if (records == 0 && timestamp != null) {
         firstTimestamp = OptionalLong.of(timestamp);
       }
+      firstOffset = records == 0 ? summary.offset() : firstOffset;
       records++;
       bytes += summary.bytes() + summary.bytes() / 100 + RECORD_OVERHEAD;
       Long next = recordsBefore.higherKey(summary.offset());
@@ -68,6 +70,13 @@ final class TopicContents {
       }
       contents.partitions.get(summary.partition()).add(summary);
     }
+    for (PartitionContents partition : contents.partitions) {
+      long total = 0;
+      for (Map.Entry<Long, Long> entry : partition.recordsBefore.entrySet()) {
+        total += entry.getValue();
+        entry.setValue(total);
+      }
+    }
     return contents;
   }
 
@@ -81,8 +90,13 @@ final class TopicContents {
 
   /** Converts an original offset to the restored offset, which is the number of earlier records in the backup. */
   long translate(int partition, long offset) {
-    return partitions.get(partition).recordsBefore.headMap(offset, true).values().stream().mapToLong(Long::longValue)
-        .sum();
+    Map.Entry<Long, Long> counted = partitions.get(partition).recordsBefore.floorEntry(offset);
+    return counted == null ? 0 : counted.getValue();
+  }
+
+  /** Returns the original offset of a partition's first record, or 0 if it has none. */
+  long firstOffset(int partition) {
+    return partitions.get(partition).firstOffset;
   }
 
   /**

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Restores one topic at a time: creates it, loads and counts its records, and then applies its final settings. */
+/** Restores one topic at a time: creates it, and then loads and counts its records. */
 final class TopicRestore {
   private static final int IN_FLIGHT = 8;
   private static final int BATCH_RECORDS = 500;
@@ -53,9 +53,11 @@ final class TopicRestore {
   }
 
   /**
+   * Returns the action that applies the topic's final settings, which enable its retention and compaction.
+   *
    * @param topic the topic's entry in {@code cluster.json}
    */
-  void restore(JsonNode topic, TopicContents contents) throws IOException, InterruptedException {
+  Runnable restore(JsonNode topic, TopicContents contents) throws IOException, InterruptedException {
     String name = topic.path("name").asText();
     int factor = options.replicationFactor().orElse(topic.path("replication_factor").asInt());
     console.printErr("restoring " + name);
@@ -73,7 +75,7 @@ final class TopicRestore {
       settings.keepRecords(contents.oldestFirstTimestamp(), contents.largestPartitionBytes(),
           Instant.now().toEpochMilli());
     }
-    maintenance.alterConfigs(name, settings.afterLoading());
+    return () -> maintenance.alterConfigs(name, settings.afterLoading());
   }
 
   private void load(String topic) throws IOException, InterruptedException {

@@ -1,0 +1,168 @@
+package io.ottla.cli.backup;
+
+import static io.ottla.cli.backup.StoredCheckpoint.COPIES;
+import static io.ottla.cli.backup.StoredCheckpoint.DEAD_LETTERS;
+import static io.ottla.cli.backup.StoredCheckpoint.END_OFFSETS;
+import static io.ottla.cli.backup.StoredCheckpoint.NEXT_OFFSETS;
+import static io.ottla.cli.backup.StoredCheckpoint.REDRIVE_OFFSETS;
+import static io.ottla.cli.backup.StoredCheckpoint.SIGNERS;
+import static io.ottla.cli.backup.StoredCheckpoint.UNSETTLED;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Reply;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates a queue's checkpoint to the offsets of the restored topics, and sends it to a queue that was created with
+ * the start position {@code restore}. For a backup without a checkpoint, it sends the queue's positions.
+ */
+final class CheckpointRestore {
+  private static final int PAGE_RECORDS = 5_000;
+  private static final int MAX_SIGNERS = 8;
+
+  private final ClusterClient client;
+  private final StoredQueue queue;
+  private final JsonNode stored;
+  private final TopicContents topic;
+  private final @Nullable TopicContents letters;
+  private final Consumer<String> warnings;
+
+  /** @param letters null unless the queue's dead-letter topic was restored from the backup */
+  CheckpointRestore(ClusterClient client, StoredQueue queue, TopicContents topic, @Nullable TopicContents letters,
+      Consumer<String> warnings) {
+    this.client = client;
+    this.queue = queue;
+    this.stored = queue.checkpoint().json();
+    this.topic = topic;
+    this.letters = letters;
+    this.warnings = warnings;
+  }
+
+  void run() {
+    long[] next = new long[topic.partitionCount()];
+    for (int partition = 0; partition < next.length; partition++) {
+      next[partition] = topic.translate(partition, nextOffset(partition));
+    }
+    // The copies come first, because only records of the topic can be delivered without being listed.
+    List<JsonNode> copies =
+        letters == null ? List.of() : translate(stored.path(COPIES).valueStream().toList(), letters);
+    if (send(COPIES, copies) < copies.size()) {
+      throw new CommandFailure(ExitCode.FAILED, "its " + copies.size() + " redriven copies exceed the coordinator's "
+          + "memory for queues; give the brokers a larger heap");
+    }
+    List<JsonNode> listed = stored.path(UNSETTLED).valueStream()
+        .filter(record -> record.path("offset").asLong() < nextOffset(record.path("partition").asInt())).toList();
+    List<JsonNode> unsettled = translate(listed, topic);
+    int absent = listed.size() - unsettled.size() + stored.path(COPIES).size() - copies.size();
+    if (absent > 0) {
+      warnings.accept("has lost " + absent + " unsettled records, which are not in the restored topics");
+    }
+    List<JsonNode> rest = unsettled.subList(send(UNSETTLED, unsettled), unsettled.size());
+    for (JsonNode record : rest) {
+      int partition = record.path("partition").asInt();
+      next[partition] = Math.min(next[partition], record.path("offset").asLong());
+    }
+    if (!rest.isEmpty()) {
+      warnings.accept("has more unsettled records than the coordinator's memory for queues allows, so it also delivers "
+          + "the settled records after the first " + (unsettled.size() - rest.size()) + " of them again");
+    }
+    complete(next);
+  }
+
+  private long nextOffset(int partition) {
+    return queue.checkpoint().isPresent() ? stored.path(NEXT_OFFSETS).path(partition).asLong()
+        : queue.position(partition);
+  }
+
+  /** Returns the records that are in the backup, with their restored offsets. */
+  private static List<JsonNode> translate(List<JsonNode> records, TopicContents contents) {
+    List<JsonNode> translated = new ArrayList<>();
+    for (JsonNode record : records) {
+      int partition = record.path("partition").asInt();
+      long offset = record.path("offset").asLong();
+      if (partition < contents.partitionCount()
+          && contents.translate(partition, offset + 1) > contents.translate(partition, offset)) {
+        translated.add(record.<ObjectNode>deepCopy().put("offset", contents.translate(partition, offset)));
+      }
+    }
+    return translated;
+  }
+
+  /** Returns the number of leading records that the queue has accepted. */
+  private int send(String field, List<JsonNode> records) {
+    int sent = 0;
+    while (sent < records.size()) {
+      List<JsonNode> page = records.subList(sent, Math.min(records.size(), sent + PAGE_RECORDS));
+      ObjectNode body = Json.object();
+      body.putArray(field).addAll(page);
+      int accepted = ClusterClient.checked(post(body)).json().path("accepted").asInt();
+      sent += accepted;
+      if (accepted < page.size()) {
+        break;
+      }
+    }
+    return sent;
+  }
+
+  private void complete(long[] next) {
+    ObjectNode body = Json.object();
+    body.set(NEXT_OFFSETS, array(next.length, partition -> next[partition]));
+    if (letters != null) {
+      body.set(DEAD_LETTERS, deadLetters(letters));
+    }
+    Reply reply = post(body);
+    if (reply.status() == 403 && !body.path(DEAD_LETTERS).path(SIGNERS).isEmpty()) {
+      body.withObjectProperty(DEAD_LETTERS).remove(SIGNERS);
+      reply = post(body);
+      warnings.accept("cannot redrive its restored dead letters, because this user lacks WRITE on topic "
+          + queue.topic());
+    }
+    ClusterClient.checked(reply);
+  }
+
+  private ObjectNode deadLetters(TopicContents contents) {
+    JsonNode source = stored.path(DEAD_LETTERS);
+    int partitions = contents.partitionCount();
+    ObjectNode result = Json.object();
+    result.set(END_OFFSETS, array(partitions, contents::records));
+    result.set(REDRIVE_OFFSETS, translateAll(source.path(REDRIVE_OFFSETS), contents));
+    source.path("windows").valueStream().limit(partitions).forEach(result.withArrayProperty("windows")::add);
+    int surplus = Math.max(0, source.path(SIGNERS).size() - MAX_SIGNERS);
+    source.path(SIGNERS).valueStream().skip(surplus).forEach(signer -> {
+      ObjectNode restored = signer.deepCopy();
+      restored.set(END_OFFSETS, signer.path(END_OFFSETS).isEmpty() ? array(partitions, contents::records)
+          : translateAll(signer.path(END_OFFSETS), contents));
+      restored.set("shifts", array(topic.partitionCount(),
+          partition -> signer.path("shifts").path(partition).asLong() + topic.firstOffset(partition)));
+      result.withArrayProperty(SIGNERS).add(restored);
+    });
+    return result;
+  }
+
+  private static ArrayNode translateAll(JsonNode offsets, TopicContents contents) {
+    return array(contents.partitionCount(),
+        partition -> contents.translate(partition, offsets.path(partition).asLong()));
+  }
+
+  private static ArrayNode array(int partitions, IntToLongFunction offset) {
+    ArrayNode offsets = Json.array();
+    for (int partition = 0; partition < partitions; partition++) {
+      offsets.add(offset.applyAsLong(partition));
+    }
+    return offsets;
+  }
+
+  private Reply post(JsonNode body) {
+    return client.write("POST", queue.path() + "/checkpoint", body);
+  }
+}
