@@ -162,6 +162,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
 
   private static void describeSuccess(String status, ApiResponse response, ApiDoc doc) {
     Arrays.stream(doc.headers()).forEach(header -> header.addTo(response));
+    ResponseHeader.WARNING.addTo(response);
     if (status.equals("204")) {
       response.setContent(null);
     } else if (doc.records().length > 0) {

@@ -216,6 +216,7 @@ public enum ErrorResponse {
     types.forEach(type -> response.getContent().addMediaType(type,
         new MediaType().schema(new JsonSchema().$ref(schema)).example(example)));
     headers.forEach(header -> header.addTo(response));
+    ResponseHeader.WARNING.addTo(response);
     return response;
   }
 }

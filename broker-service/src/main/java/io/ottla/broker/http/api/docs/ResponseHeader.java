@@ -26,7 +26,7 @@ public enum ResponseHeader {
   POLL_ID("", false, "Identifies this response, for the parameter `last_poll_id` of the next poll. Absent while a "
       + "broker of an earlier release coordinates the group."),
   GROUP_GENERATION("int64", true, "The version of the consumer's assignment. It increases with every change."),
-  WARNING("", false, "One for each given setting that is stored but has no effect, with the reason."),
+  WARNING("", false, "One for each option or setting that has no effect, and for each likely mistake."),
   IDEMPOTENCY_REPLAYED("", false, "`true` if an earlier request wrote the records and this request wrote nothing."),
   IDEMPOTENCY_WINDOW_MS("int64", false, "With an `Idempotency-Key`: the milliseconds for which keys are currently "
       + "remembered. A retry of an older request may be written again. 0 if the window is not known, as below "
@@ -65,7 +65,11 @@ public enum ResponseHeader {
             .types(Set.of(format.startsWith("int") ? "integer" : "string")).format(format.isEmpty() ? null : format)));
   }
 
+  /** Adds this header, unless the response has its own description of it. */
   void addTo(ApiResponse response) {
+    if (this == WARNING && response.getHeaders() != null && response.getHeaders().containsKey("Warning")) {
+      return;
+    }
     response.addHeaderObject(
         this == ETAG ? "ETag" : ApiDescription.capitalized(this == CONSUMER_WARNING ? WARNING : this, "-"),
         new Header().$ref(ApiDescription.capitalized(this, "")));
