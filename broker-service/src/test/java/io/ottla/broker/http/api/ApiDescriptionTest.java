@@ -9,6 +9,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.swagger.v3.oas.annotations.Hidden;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -33,14 +35,6 @@ class ApiDescriptionTest {
   /** Their examples need a reassignment, a decommission or a transaction that the fake cluster does not have. */
   private static final Set<String> ABOUT_CHANGES_UNDER_WAY = Set.of("describeReassignment", "describeDecommission",
       "cancelDecommission", "describeTransaction", "abortTransaction");
-  /** Names of methods in clients that were generated from earlier documents. */
-  private static final String RELEASED_OPERATIONS = """
-      root createTopicShort listBrokers listTopics describeTopic produce listPartitions describePartition produceToPartition partitionOffsets
-      readRecords listClusters describeCluster listBrokerResources listBrokerStates describeBroker unregisterBroker describeDecommission
-      decommissionBroker cancelDecommission describeBrokerState listTopicResources createTopic electLeaders listReassignments
-      reassignPartitions describeTopicResource deleteTopic growTopic listTopicConfigs describeTopicConfig setTopicConfig resetTopicConfig
-      alterTopicConfigs listPartitionResources electTopicLeaders listTopicReassignments describePartitionResource electLeader
-      partitionOffsetResource describeReassignment reassignPartition cancelReassignment listReplicas describeReplica""";
 
   private FakeCluster cluster = ApiServer.freshCluster();
 
@@ -71,8 +65,17 @@ class ApiDescriptionTest {
       assertThat(operation.node().path("summary").asText()).as(operation.toString()).isNotBlank();
       assertThat(tags).as(operation.toString()).contains(operation.node().path("tags").path(0).asText());
     });
+    // Springdoc generates an id for an operation that has none, and appends a number to an id that occurs twice.
     assertThat(document.operations()).extracting(operation -> operation.node().path("operationId").asText())
-        .doesNotHaveDuplicates().contains(RELEASED_OPERATIONS.split("\\s+"));
+        .doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(declaredOperationIds());
+  }
+
+  private static List<String> declaredOperationIds() {
+    return ApiServer.handlers().stream().filter(handler -> !handler.isAnnotationPresent(Hidden.class))
+        .filter(handler -> handler.getDeclaringClass().getName().startsWith("io.ottla.broker.http.api."))
+        .map(handler -> Optional.ofNullable(handler.getAnnotation(io.swagger.v3.oas.annotations.Operation.class))
+            .map(io.swagger.v3.oas.annotations.Operation::operationId).orElse("no id: " + handler))
+        .toList();
   }
 
   /** Users generate clients from the document. Add lines to the file for new operations, and never change one. */

@@ -30,6 +30,7 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,6 +56,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /**
  * The client API as a broker serves it, on a port of its own, above a {@link FakeCluster}. Started once for all tests.
@@ -184,6 +187,12 @@ final class ApiServer {
     TomcatWebServer server = (TomcatWebServer) Objects
         .requireNonNull(((ServletWebServerApplicationContext) CONTEXT).getWebServer());
     return (AnyHostProtocol) server.getTomcat().getConnector().getProtocolHandler();
+  }
+
+  /** Returns the methods that Spring MVC maps to routes. */
+  static List<Method> handlers() {
+    return CONTEXT.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods()
+        .values().stream().map(HandlerMethod::getMethod).toList();
   }
 
   static int managementPort() {

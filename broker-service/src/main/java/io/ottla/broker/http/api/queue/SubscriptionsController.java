@@ -161,7 +161,8 @@ public final class SubscriptionsController {
         .headers(Warnings.headers(put.warnings())).body(PushResource.of(put.description(), put.created()));
   }
 
-  @Operation(operationId = "describeSubscription", summary = "Get a subscription's settings, state and counts")
+  // Generated clients use this id. The id without the suffix belongs to the subscription of a consumer.
+  @Operation(operationId = "describeSubscription_1", summary = "Get a subscription's settings, state and counts")
   @ApiDoc(errors = ErrorResponse.NO_QUEUE)
   @GetMapping("/{subscription}")
   PushResource describe(QueueAdmin queues, @PathVariable String subscription) {
