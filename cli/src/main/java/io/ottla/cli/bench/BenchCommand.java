@@ -80,7 +80,7 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
 
   private void measure(String subject, List<URI> urls, ClientCredentials as, Map<String, String> setting,
       Supplier<Map<String, String>> after) throws InterruptedException {
-    try (HttpTarget target = new HttpTarget(urls, options, as)) {
+    try (HttpTarget target = new HttpTarget(urls, options, as, console()::warnOnce)) {
       target.durability().ifPresent(durability -> setting.put("durability", durability));
       BenchReport report = new Bench(options, target, console()::printErr).run(subject, setting);
       report.with(after.get()).publish(options, console()::print);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /** Benchmarks servers with a Kafka REST Proxy API, on an existing topic or on temporary topics deleted on close. */
 public final class HttpTarget implements BenchTarget, AutoCloseable {
@@ -40,11 +41,11 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   /**
    * @param servers the servers of one cluster; connections are spread evenly over them
    */
-  public HttpTarget(List<URI> servers, BenchOptions options, ClientCredentials credentials)
-      throws InterruptedException {
+  public HttpTarget(List<URI> servers, BenchOptions options, ClientCredentials credentials,
+      Consumer<String> warnings) throws InterruptedException {
     this.options = options;
     this.endpoints = servers.stream().map(server -> Endpoint.of(server, credentials)).toList();
-    this.client = new ClusterClient(servers, REQUEST_TIMEOUT, _ -> {}, credentials);
+    this.client = new ClusterClient(servers, REQUEST_TIMEOUT, warnings, credentials);
     this.topics = new Topics(client);
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
     this.written = options.topic.isEmpty() ? createTopic(name) : options.topic;

@@ -10,6 +10,7 @@ import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ public final class ClusterClient {
   }
 
   /**
-   * @param warnings receives the {@code Warning} headers of responses to list and change requests
+   * @param warnings receives the text of each {@code Warning} header of every response
    */
   public ClusterClient(List<URI> servers, Duration timeout, Consumer<String> warnings, ClientCredentials credentials) {
     this(new HttpTransport(credentials), servers, timeout, warnings);
@@ -128,7 +129,7 @@ public final class ClusterClient {
 
   /** Returns the elements of a v3 collection. The path is relative to the cluster's path. */
   public JsonNode list(String path) {
-    return reportWarnings(checked(read(cluster() + path, "*/*"))).json().path("data");
+    return checked(read(cluster() + path, "*/*")).json().path("data");
   }
 
   /** Changes a v3 resource, whose path is relative to the cluster's path. Throws unless the status is 2xx. */
@@ -149,14 +150,11 @@ public final class ClusterClient {
   /** Sends a request that changes state. It is not retried elsewhere once a server may have received it. */
   public Reply write(String method, String path, Object body) {
     byte[] bytes = body instanceof String text && text.isEmpty() ? new byte[0] : bytes(body);
-    return reportWarnings(call(new Call(method, path, JSON, JSON, bytes), false, timeout));
+    return call(new Call(method, path, JSON, JSON, bytes), false, timeout);
   }
 
-  /** Reports the {@code Warning} headers of a response to the user, and returns the response. */
-  private Reply reportWarnings(Reply reply) {
-    reply.headers().allValues("Warning")
-        .forEach(text -> warnings.accept("warning: " + text.replaceFirst("^299 - ", "")));
-    return reply;
+  private void reportWarnings(HttpHeaders headers) {
+    headers.allValues("Warning").forEach(text -> warnings.accept(text.replaceFirst("^299 - ", "")));
   }
 
   /**
@@ -176,13 +174,18 @@ public final class ClusterClient {
 
   /** Opens a streaming response at one of the {@link #servers}, as {@link HttpTransport#open} does. */
   public LineStream open(URI server, Call call, Duration silenceLimit) throws IOException, InterruptedException {
-    return transport.open(server, call, silenceLimit);
+    LineStream stream = transport.open(server, call, silenceLimit);
+    reportWarnings(stream.headers());
+    return stream;
   }
 
   private Result exchange(Call call, int index, Duration limit) throws InterruptedException {
     Result result = transport.exchange(servers.get(index), call, limit);
-    if (result instanceof Result.Responded(Reply reply) && reply.status() < 500)
-      preferred.set(index);
+    if (result instanceof Result.Responded(Reply reply)) {
+      reportWarnings(reply.headers());
+      if (reply.status() < 500)
+        preferred.set(index);
+    }
     return result;
   }
 

@@ -56,7 +56,7 @@ public final class ServerOptions {
     List<URI> urls = urls(context);
     return new ClusterClient(new HttpTransport(credentialOptions.credentials(context), connectTimeout(urls)), urls,
         timeout(),
-        context.console()::printErr);
+        context.console()::warnOnce);
   }
 
   private Duration connectTimeout(List<URI> urls) {

@@ -7,7 +7,9 @@ import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * for the user go to standard error. Colours and redrawn lines are used only on terminals.
  */
 public final class Console {
+  private static final int REMEMBERED_WARNINGS = 1_000;
+
   private final InputStream in;
   private final PrintStream out;
   private final PrintStream err;
@@ -22,6 +26,8 @@ public final class Console {
   private final boolean colour;
   /** Whether the streams are the real standard streams of this process. */
   private final boolean isProcess;
+  /** The most recent warnings, the oldest first. */
+  private final SequencedSet<String> warnings = new LinkedHashSet<>();
   private @Nullable ReaderWatch watch;
 
   /** Indicates which of the three standard streams are terminals. */
@@ -90,6 +96,17 @@ public final class Console {
     err.print(line);
     err.print('\n');
     err.flush();
+  }
+
+  /** Prints a warning to standard error, unless it was printed before. Thread-safe. */
+  public void warnOnce(String text) {
+    synchronized (warnings) {
+      if (!warnings.add(text))
+        return;
+      if (warnings.size() > REMEMBERED_WARNINGS)
+        warnings.removeFirst();
+    }
+    printErr("warning: " + text);
   }
 
   /** Returns the text wrapped in the colour's ANSI escape codes, or unchanged if colour is disabled. */
