@@ -30,6 +30,7 @@ import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueMetrics;
+import io.ottla.broker.queue.QueueOwners;
 import io.ottla.broker.queue.QueueServices;
 import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.core.QueueRules;
@@ -139,7 +140,8 @@ final class OwnMetrics {
     QueueServices services = new QueueServices(unasked(BrokerView.class), unasked(RecordGateway.class),
         unasked(AdminGateway.class), unasked(WebhookSender.class), new QueueRules(), new QueueMemory(1),
         MemoryBudget.unlimited(), () -> new Now(0, 0), unasked(RandomSource.class), Scheduler.THREADS, new LongAdder(),
-        new AtomicInteger());
+        new AtomicInteger(), new QueueOwners(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
+            "controller.quorum.bootstrap.servers", "127.0.0.1:1")).security()));
     new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0));
     var _ = QueueMetrics.attemptCounter(registry);
   }

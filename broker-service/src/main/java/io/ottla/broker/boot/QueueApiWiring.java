@@ -8,6 +8,7 @@ import io.ottla.broker.http.api.queue.QueuesController;
 import io.ottla.broker.http.api.queue.SubscriptionsController;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueFacade;
+import io.ottla.broker.queue.QueueOwners;
 import io.ottla.broker.queue.webhook.DestinationRules;
 import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.runtime.BrokerView;
@@ -47,9 +48,15 @@ class QueueApiWiring {
   }
 
   @Bean
-  QueueAdmin.Shared queueAdministration(Destinations destinations, BrokerView view, GroupGatewayFactory groups) {
+  QueueOwners queueOwners(NodeConfig config) {
+    return new QueueOwners(config.security());
+  }
+
+  @Bean
+  QueueAdmin.Shared queueAdministration(Destinations destinations, BrokerView view, GroupGatewayFactory groups,
+      QueueOwners owners) {
     return new QueueAdmin.Shared(destinations, name -> isGroup(groups.forBroker(), name),
-        view::recordTimeMs, MonotonicClock.system(), new SecureRandomSource());
+        view::recordTimeMs, MonotonicClock.system(), new SecureRandomSource(), owners);
   }
 
   private static boolean isGroup(GroupGateway groups, String name) {

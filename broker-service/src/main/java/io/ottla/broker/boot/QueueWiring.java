@@ -13,6 +13,7 @@ import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.queue.QueueMetrics;
+import io.ottla.broker.queue.QueueOwners;
 import io.ottla.broker.queue.QueueServices;
 import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.core.QueueRules;
@@ -42,11 +43,12 @@ class QueueWiring {
 
   @Bean
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
-      AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random) {
+      AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random,
+      QueueOwners owners) {
     HostedStateTopic topic = node.stateTopic(InternalTopic.QUEUES);
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
         webhooks, new QueueRules(), new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
-        Scheduler.THREADS, new LongAdder(), new AtomicInteger()), topic, Scheduler.THREADS,
+        Scheduler.THREADS, new LongAdder(), new AtomicInteger(), owners), topic, Scheduler.THREADS,
         () -> node.now().monotonicMs());
     node.addCoordinators(topic, coordinators.runtime(), _ -> {});
     node.addRoutes(QueueCallCodec.routes(coordinators, node.endpointContext()));

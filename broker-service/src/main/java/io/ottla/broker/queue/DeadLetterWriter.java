@@ -133,6 +133,7 @@ final class DeadLetterWriter {
     if (target == null) {
       return true;
     }
+    services.owners().requireMayCopy(queue, services.view().image());
     TopicImage topic = services.topicOf(queue);
     try (HeldMemory held = services.budget().open(MemoryUse.PRODUCE)) {
       Record original = services.read(topic, dead.lease().partition(), dead.lease().offset(), held);

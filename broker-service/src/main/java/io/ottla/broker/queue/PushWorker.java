@@ -73,7 +73,8 @@ final class PushWorker {
 
   private boolean isActive(QueueDefinition subscription) {
     return !store.isClosed() && subscription.revision() != goneRevision
-        && Objects.requireNonNull(subscription.webhook()).state() == Webhook.State.ACTIVE;
+        && Objects.requireNonNull(subscription.webhook()).state() == Webhook.State.ACTIVE
+        && services.owners().mayPost(subscription, services.view().image());
   }
 
   private void start(List<Message> messages) {

@@ -52,7 +52,7 @@ public final class QueueAdmin {
    * @param isGroup returns whether a consumer group has a name, regardless of the caller's permissions
    */
   public record Shared(Destinations destinations, Predicate<String> isGroup, LongSupplier wallClock,
-      MonotonicClock clock, RandomSource random) {}
+      MonotonicClock clock, RandomSource random, QueueOwners owners) {}
 
   /**
    * The webhook that a client has specified.
@@ -108,7 +108,7 @@ public final class QueueAdmin {
   }
 
   /**
-   * Creates a queue, or replaces its settings.
+   * Creates a queue, or replaces its settings. The caller becomes its owner.
    *
    * @param push null for a queue
    */
@@ -118,8 +118,9 @@ public final class QueueAdmin {
     QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
       QueueDefinition current = cluster.image().queues().get(name);
       created[0] = current == null;
-      return new AuthorizedQueues.Found(
-          current == null ? create(name, topic, start, settings, push) : replace(current, topic, settings, push),
+      QueueDefinition next =
+          current == null ? create(name, topic, start, settings, push) : replace(current, topic, settings, push);
+      return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
     });
     return new Put(created[0],
@@ -151,6 +152,9 @@ public final class QueueAdmin {
         && (deadLetters.equals(topicName) || image.topic(deadLetters).map(image::isInternal).orElse(true))) {
       throw ErrorCode.INCOMPLETE_REQUEST
           .exception("'dead_letter_topic' must be an existing topic other than 'topic', and must not be internal.");
+    }
+    if (deadLetters != null && image.topic(deadLetters).orElseThrow().hasSchema()) {
+      cluster.requireOnTopic(AclOperation.ALTER_CONFIGS, deadLetters); // dead letters bypass the schema
     }
     if (push != null) {
       shared.destinations().resolve(WebhookUrl.parse(push.url()), DNS_TIMEOUT_MS);

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueueServices(BrokerView view, RecordGateway records, AdminGateway admin, WebhookSender webhooks,
     QueueRules rules, QueueMemory memory, MemoryBudget budget, Supplier<Now> time, RandomSource random,
-    Scheduler scheduler, LongAdder lostRecords, AtomicInteger subscriptions) {
+    Scheduler scheduler, LongAdder lostRecords, AtomicInteger subscriptions, QueueOwners owners) {
   /** Returns the topic of a queue, or throws QUEUE_NOT_FOUND. */
   TopicImage topicOf(QueueDefinition queue) {
     return view.image().topic(queue.topicId())

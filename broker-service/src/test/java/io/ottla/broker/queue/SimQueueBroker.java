@@ -20,11 +20,13 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.random.RandomSource;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The production queue coordinators and their runtime, on one thread. A test decides when time passes, when a task runs
@@ -47,8 +50,12 @@ public final class SimQueueBroker implements BrokerView {
   public final SimTopics topics = new SimTopics();
   /** The true time. */
   public long timeMs = 1_000_000_000;
+  /** Receives the attempts of subscriptions. */
+  public WebhookSender webhooks = (_, _, _, _) -> new WebhookSender.Result(204, "", 0);
   final QueueMemory memory = new QueueMemory(64 << 20);
   private final QueueRules rules;
+  private final QueueOwners owners;
+  private final Random random = new Random(0);
   private final List<Task> tasks = new ArrayList<>();
   private MetadataImage image = MetadataImage.EMPTY;
   private long monotonicOriginMs;
@@ -57,7 +64,12 @@ public final class SimQueueBroker implements BrokerView {
   private record Task(long dueMs, Runnable action) {}
 
   public SimQueueBroker(QueueRules rules) {
+    this(rules, new QueueOwners(OwnerFixtures.SECURED));
+  }
+
+  public SimQueueBroker(QueueRules rules, QueueOwners owners) {
     this.rules = rules;
+    this.owners = owners;
     UUID directory = new UUID(1, 1);
     PartitionState led = PartitionState.created(List.of(1), List.of(1), List.of(directory));
     change(new MetadataRecord.RegisterBroker(1, new UUID(0, 1), List.of(directory), List.of(), null, new TreeMap<>()),
@@ -76,27 +88,50 @@ public final class SimQueueBroker implements BrokerView {
     long originMs = monotonicOriginMs += 777_777;
     Supplier<Now> time = () -> new Now(timeMs - originMs, timeMs + skewMs);
     Scheduler scheduler = (delayMs, action) -> tasks.add(new Task(timeMs + delayMs, action));
-    QueueServices services = new QueueServices(this, topics, unused(AdminGateway.class), unused(WebhookSender.class),
-        rules, memory, MemoryBudget.unlimited(), time, unused(RandomSource.class), scheduler, new LongAdder(),
-        new AtomicInteger());
+    QueueServices services = new QueueServices(this, topics, unused(AdminGateway.class),
+        (subscription, webhook, topic, message) -> webhooks.send(subscription, webhook, topic, message),
+        rules, memory, MemoryBudget.unlimited(), time, randomSource(), scheduler, new LongAdder(),
+        new AtomicInteger(), owners);
     return new QueueCoordinators(services, new HostedStateTopic(InternalTopic.QUEUES, this, _ -> log.lead()), scheduler,
         () -> time.get().monotonicMs());
   }
 
-  /** Returns a service that only push subscriptions use. */
+  private RandomSource randomSource() {
+    return new RandomSource() {
+      @Override
+      public int nextInt(int bound) {
+        return random.nextInt(bound);
+      }
+
+      @Override
+      public long nextLong() {
+        return random.nextLong();
+      }
+    };
+  }
+
+  /** Returns a service that only disabling a subscription uses. */
   private static <T> T unused(Class<T> type) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
       throw new UnsupportedOperationException(method.getName());
     }));
   }
 
-  void change(MetadataRecord... records) {
+  public void change(MetadataRecord... records) {
     image = MetadataDelta.apply(image, image.index() + 1, 1, List.of(records));
   }
 
   public QueueCall.Target create(String name, QueueSettings settings) {
-    QueueDefinition queue =
-        new QueueDefinition(name, new UUID(9, image.index()), 1, WORK, 0, "earliest", 0, List.of(), settings, null);
+    return put(define(name, settings, null));
+  }
+
+  /** Returns the first revision of a queue, or of a subscription if it has a webhook. */
+  public QueueDefinition define(String name, QueueSettings settings, @Nullable Webhook webhook) {
+    return new QueueDefinition(name, new UUID(9, image.index()), 1, WORK, 0, "earliest", 0, List.of(), settings,
+        webhook);
+  }
+
+  public QueueCall.Target put(QueueDefinition queue) {
     change(new MetadataRecord.QueueRecord(queue));
     return QueueCall.Target.of(queue);
   }

@@ -15,6 +15,7 @@ import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.security.SecurityImage;
 import java.util.HashMap;
 import java.util.Map;
@@ -193,6 +194,8 @@ final class EntryApplication {
 
   private void apply(MetadataRecord.QueueRecord change) {
     require(level >= MetadataLevel.KAFKA_PROTOCOL, "queues are not supported at metadata level " + level, change);
+    require(level >= MetadataLevel.RELEASE_0_3 || change.queue().owner() == null,
+        "owners of queues are not supported at metadata level " + level, change);
     topic(change.queue().topicId(), change);
     queues = queues.plus(change.queue().name(), change.queue());
   }
@@ -220,6 +223,19 @@ final class EntryApplication {
     require(level >= MetadataLevel.KAFKA_PROTOCOL || !(change instanceof ScramRecord),
         "SCRAM records are not supported at metadata level " + level, change);
     security = SecurityRecords.apply(security, change, index);
+    if (change instanceof MetadataRecord.RemoveUser(String name)) {
+      markOwnerDeleted(name);
+    }
+  }
+
+  /** Gives the user's queues a new revision, so that a concurrent change of a queue cannot undo the mark. */
+  private void markOwnerDeleted(String user) {
+    for (QueueDefinition queue : queues.values()) {
+      QueueOwner owner = queue.owner();
+      if (owner != null && owner.account() == QueueOwner.Account.USER && owner.userName().equals(user)) {
+        queues = queues.plus(queue.name(), queue.with(queue.settings(), queue.webhook()).ownedBy(owner.deleted()));
+      }
+    }
   }
 
   private void put(TopicImage topic, int partition, PartitionState state) {

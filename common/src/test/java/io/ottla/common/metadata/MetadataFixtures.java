@@ -13,6 +13,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.security.Acl;
@@ -102,6 +103,8 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.QueueRecord(queue.with(new QueueSettings(20_000, 3, List.of(100L, 5_000L), null, 10),
         new Webhook("https://example.com/hook", 15_000, Webhook.State.PAUSED, "whsec_new", "whsec_old", 7))));
     records.add(new MetadataRecord.RemoveQueue("jobs"));
+    records.add(new MetadataRecord.QueueRecord(queue
+        .ownedBy(new QueueOwner("User:amy", List.of("Group:b", "Group:a"), "10.0.0.1", QueueOwner.Account.DELETED))));
     return records;
   }
 

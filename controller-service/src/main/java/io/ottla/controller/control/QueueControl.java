@@ -1,5 +1,9 @@
 package io.ottla.controller.control;
 
+import static io.ottla.common.metadata.queue.QueueDefinition.MAX_OWNER_CHARACTERS;
+import static io.ottla.common.metadata.queue.QueueDefinition.MAX_QUEUES;
+import static io.ottla.common.metadata.queue.QueueDefinition.MAX_START_OFFSETS;
+
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
@@ -7,17 +11,17 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Generates the records that create, change and delete queues and subscriptions. Brokers validate their settings. */
 final class QueueControl {
-  static final int MAX_QUEUES = 10_000;
   static final int MAX_SUBSCRIPTIONS = 1_000;
-  /** The limit for the start offsets of all queues together, which every node holds in memory. */
-  static final int MAX_START_OFFSETS = 500_000;
 
   private QueueControl() {
   }
@@ -42,10 +46,35 @@ final class QueueControl {
     if (!next.topicId().equals(TopicControl.require(image, request.topic()).id())) {
       throw ErrorCode.UNKNOWN_TOPIC.exception("Topic " + request.topic() + " was deleted.");
     }
+    if (request.action() == AlterQueueRequest.Action.PUT) {
+      requireValidOwner(image, next.owner());
+    } else if (current == null || !hasSameOwnerAndSettings(current, next)) {
+      throw ErrorCode.INVALID_REQUEST.exception("Only PUT can set the owner or the settings of " + next.name() + ".");
+    }
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
     records.add(new MetadataRecord.QueueRecord(next));
     return accept(image, records);
+  }
+
+  private static void requireValidOwner(MetadataImage image, @Nullable QueueOwner owner) {
+    if (owner == null) {
+      return;
+    }
+    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Owners of queues");
+    if (!owner.equals(QueueOwner.of(owner.caller(), image.security()))) {
+      throw ErrorCode.INVALID_UPDATE_VERSION
+          .exception("User " + owner.userName() + " was created or deleted concurrently. Retry the request.");
+    }
+  }
+
+  private static boolean hasSameOwnerAndSettings(QueueDefinition current, QueueDefinition next) {
+    return Objects.equals(current.owner(), next.owner()) && current.settings().equals(next.settings())
+        && Objects.equals(url(current), url(next));
+  }
+
+  private static @Nullable String url(QueueDefinition queue) {
+    return queue.webhook() == null ? null : queue.webhook().url();
   }
 
   private static void requireWithinLimits(MetadataImage image, QueueDefinition next) {
@@ -60,6 +89,12 @@ final class QueueControl {
     if (offsets > MAX_START_OFFSETS) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("All queues together would have start offsets for " + offsets
           + " partitions, and the limit is " + MAX_START_OFFSETS + ". Delete other queues first.");
+    }
+    long characters = others.stream().mapToLong(QueueDefinition::ownerCharacters).sum() + next.ownerCharacters();
+    if (characters > MAX_OWNER_CHARACTERS) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The names and groups of the owners of all queues would have "
+          + characters + " characters, and the limit is " + MAX_OWNER_CHARACTERS
+          + ". Use a token with fewer groups, or delete other queues first.");
     }
   }
 

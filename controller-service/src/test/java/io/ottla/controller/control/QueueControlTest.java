@@ -7,12 +7,17 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import java.io.ByteArrayInputStream;
@@ -21,12 +26,14 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class QueueControlTest {
   private static final QueueSettings SETTINGS = new QueueSettings(30_000, 5, List.of(0L), null, 2000);
+  private static final Caller AMY = Caller.user("amy", "10.0.0.1");
 
   private final TestCluster cluster = TestCluster.withBrokers(1);
   private final UUID topicId = cluster.topic("t", List.of(List.of(cluster.image().brokers().firstKey())));
@@ -105,8 +112,69 @@ class QueueControlTest {
   void theStartOffsetsOfAllQueuesAreLimited() {
     put(queue("a", 1));
     put(queue("b", 2));
-    assertThat(put(queue("a", 1).startingAt(Collections.nCopies(QueueControl.MAX_START_OFFSETS, 1L)))).isEmpty();
+    assertThat(put(queue("a", 1).startingAt(Collections.nCopies(QueueDefinition.MAX_START_OFFSETS, 1L)))).isEmpty();
     assertThat(put(queue("b", 2).startingAt(List.of(1L)))).contains(ErrorCode.INCOMPLETE_REQUEST);
+  }
+
+  private QueueDefinition ownedByAmy(String name) {
+    return queue(name, name.hashCode()).ownedBy(QueueOwner.of(AMY, cluster.image().security()));
+  }
+
+  private QueueDefinition stored(String name) {
+    return Objects.requireNonNull(cluster.image().queues().get(name));
+  }
+
+  private void createAmy() {
+    cluster.append(List.of(new MetadataRecord.UserRecord(new User("amy", "hash", true))));
+  }
+
+  @Test
+  void onlyAPutChangesTheOwnerOrTheSettings() {
+    put(ownedByAmy("a"));
+    QueueDefinition sought = stored("a").startingAt(List.of(1L));
+    assertThat(List.of(sought.ownedBy(null),
+        sought.ownedBy(QueueOwner.of(Caller.user("admin", "10.0.0.1"), SecurityImage.EMPTY)),
+        stored("a").with(new QueueSettings(30_000, 5, List.of(0L), "pay", 2000), null), queue("b", 2)))
+        .allMatch(
+            forged -> alter(AlterQueueRequest.Action.SEEK, forged).equals(Optional.of(ErrorCode.INVALID_REQUEST)));
+    assertThat(alter(AlterQueueRequest.Action.SEEK, sought)).isEmpty();
+    assertThat(stored("a").owner()).isEqualTo(ownedByAmy("a").owner());
+  }
+
+  @Test
+  void deletingAUserMarksItsQueuesAlsoForASuccessorWithTheSameName() throws IOException {
+    put(ownedByAmy("by-token"));
+    createAmy();
+    put(ownedByAmy("by-password"));
+    QueueDefinition concurrentSeek = stored("by-password").startingAt(List.of(1L));
+    QueueDefinition concurrentPut = ownedByAmy("late");
+    cluster.append(List.of(new MetadataRecord.RemoveUser("amy")));
+    assertThat(put(concurrentPut)).contains(ErrorCode.INVALID_UPDATE_VERSION);
+    assertThat(alter(AlterQueueRequest.Action.SEEK, concurrentSeek)).contains(ErrorCode.INVALID_UPDATE_VERSION);
+    createAmy();
+
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    ImageSnapshot.write(cluster.image(), bytes);
+    MetadataImage loaded = ImageSnapshot.read(new ByteArrayInputStream(bytes.toByteArray()), cluster.image().index(),
+        cluster.image().term());
+    assertThat(loaded.digest()).isEqualTo(cluster.image().digest());
+    assertThat(loaded.queues().values()).extracting(queue -> Objects.requireNonNull(queue.owner()).account())
+        .containsExactly(QueueOwner.Account.DELETED, QueueOwner.Account.EXTERNAL);
+  }
+
+  @Test
+  void theGroupsOfAllOwnersAreLimited() {
+    QueueOwner owner = new QueueOwner("User:amy", List.of("Group:" + "g".repeat(QueueDefinition.MAX_OWNER_CHARACTERS)),
+        "10.0.0.1", QueueOwner.Account.EXTERNAL);
+    assertThat(put(queue("a", 1).ownedBy(owner))).contains(ErrorCode.INCOMPLETE_REQUEST);
+  }
+
+  @Test
+  void ownersNeedLevelFour() {
+    assertThatThrownBy(() -> MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+            new MetadataRecord.QueueRecord(ownedByAmy("a")))))
+        .hasMessageContaining("owners of queues are not supported at metadata level 3");
   }
 
   @Test

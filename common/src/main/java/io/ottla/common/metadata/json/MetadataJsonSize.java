@@ -27,6 +27,7 @@ import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
@@ -106,7 +107,13 @@ final class MetadataJsonSize {
     Webhook webhook = queue.webhook();
     return FIXED + text(queue.name()) + text(queue.start()) + text(queue.settings().deadLetterTopic())
         + 2 * (numbers(queue.startOffsets()) + numbers(queue.settings().retryDelaysMs()))
-        + (webhook == null ? 0 : text(webhook.url()) + text(webhook.secret()) + text(webhook.oldSecret()));
+        + (webhook == null ? 0 : text(webhook.url()) + text(webhook.secret()) + text(webhook.oldSecret()))
+        + bound(queue.owner());
+  }
+
+  private static int bound(@Nullable QueueOwner owner) {
+    // The quotes and the comma of a group take less than one escaped character.
+    return owner == null ? 0 : FIXED + (owner.characters() + owner.groups().size()) * CHARACTER;
   }
 
   private static int bound(Acl acl) {

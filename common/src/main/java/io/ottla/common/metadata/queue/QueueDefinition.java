@@ -12,15 +12,34 @@ import org.jspecify.annotations.Nullable;
  * @param start the start position as the client specified it: {@code earliest}, {@code latest} or a time
  * @param generation increases with each seek, which discards the state of all records
  * @param startOffsets by partition, the first offset of this generation; partitions beyond the list start at 0
+ * @param owner null if the settings were last set below metadata level 4, or while authentication was disabled
  */
 public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
-    int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook) {
+    int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
+    @Nullable QueueOwner owner) {
+  /** The maximum number of queues in a cluster, not counting subscriptions. */
+  public static final int MAX_QUEUES = 10_000;
+  /** The limit for the start offsets of all queues together, which every node holds in memory. */
+  public static final int MAX_START_OFFSETS = 500_000;
+  /** The limit for the {@link QueueOwner#characters} of all queues together. */
+  public static final int MAX_OWNER_CHARACTERS = 4_000_000;
+
   public QueueDefinition {
     startOffsets = List.copyOf(startOffsets);
   }
 
+  /** Creates a definition without an owner. */
+  public QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
+      int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook) {
+    this(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings, webhook, null);
+  }
+
   public long startOffset(int partition) {
     return partition < startOffsets.size() ? startOffsets.get(partition) : 0;
+  }
+
+  public int ownerCharacters() {
+    return owner == null ? 0 : owner.characters();
   }
 
   public QueueKind kind() {
@@ -30,13 +49,18 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, with these settings. */
   public QueueDefinition with(QueueSettings newSettings, @Nullable Webhook newWebhook) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        newSettings, newWebhook);
+        newSettings, newWebhook, owner);
   }
 
   /** Returns the next revision, which begins a new generation at these offsets. */
   public QueueDefinition startingAt(List<Long> offsets) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation + 1, offsets,
-        settings,
-        webhook);
+        settings, webhook, owner);
+  }
+
+  /** Returns the same revision, with this owner. */
+  public QueueDefinition ownedBy(@Nullable QueueOwner newOwner) {
+    return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
+        webhook, newOwner);
   }
 }

@@ -10,7 +10,11 @@ import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Authorizer;
@@ -138,6 +142,26 @@ public final class AclEnforcer {
         // Clients never send these requests. A broker sends them for the first consumer group or transaction.
       }
       default -> requireOnCluster(image, client, ALTER);
+    }
+  }
+
+  /** Also applies the rules that depend on metadata other than the ACLs. The active controller calls this method. */
+  public void require(MetadataImage image, Caller client, AdminRequest<?> request) {
+    require(image.security(), client, request);
+    if (isEnabled() && request instanceof AlterQueueRequest alter && alter.action() == AlterQueueRequest.Action.PUT) {
+      QueueDefinition queue = alter.definition();
+      String deadLetters = queue.settings().deadLetterTopic();
+      if (deadLetters != null && image.topic(deadLetters).filter(TopicImage::hasSchema).isPresent()) {
+        require(image.security(), client, ALTER_CONFIGS, ResourceType.TOPIC, deadLetters);
+      }
+      QueueOwner owner = queue.owner();
+      if (owner == null && image.level() >= MetadataLevel.RELEASE_0_3) {
+        // The broker has not applied the new level yet. It catches up and retries.
+        throw ErrorCode.INVALID_UPDATE_VERSION.exception("The metadata level has changed. Retry the request.");
+      }
+      if (owner != null && !owner.caller().equals(client)) {
+        throw ErrorCode.NOT_AUTHORIZED.exception("Not authorized: a client cannot make another principal the owner.");
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.ottla.common.wire.admin;
 
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.Webhook;
 import java.util.Locale;
 
 /**
@@ -27,7 +28,10 @@ public record AlterQueueRequest(Action action, String topic,
   /** Returns the entry for the audit log. */
   @Override
   public String toString() {
+    Webhook webhook = definition.webhook();
+    String destination = webhook == null ? "" : " to " + webhook.origin();
     return action.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + definition.kind().label() + " "
-        + definition.name() + " on topic " + topic + (action == Action.PUT ? " with " + definition.settings() : "");
+        + definition.name() + " on topic " + topic
+        + (action == Action.PUT ? " with " + definition.settings() + destination : "");
   }
 }

@@ -7,9 +7,9 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.http.InternalExchange;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Caller;
-import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.AdminCall;
@@ -71,7 +71,7 @@ final class ClusterEndpoints {
             ? update.with(controllers(controller))
             : request;
         return ControllerRoutes
-            .await(controller.administer(whole, image -> require(clients, image.security(), request)));
+            .await(controller.administer(whole, image -> require(clients, image, request)));
       });
     }
   }
@@ -95,9 +95,9 @@ final class ClusterEndpoints {
     caller.require(own, Role.BROKER, brokerId);
   }
 
-  private void require(@Nullable List<Caller> clients, SecurityImage security, AdminRequest<?> request) {
+  private void require(@Nullable List<Caller> clients, MetadataImage image, AdminRequest<?> request) {
     if (clients != null) {
-      clients.forEach(client -> authorizer.require(security, client, request));
+      clients.forEach(client -> authorizer.require(image, client, request));
     }
   }
 

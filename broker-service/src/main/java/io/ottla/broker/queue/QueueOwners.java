@@ -1,0 +1,123 @@
+package io.ottla.broker.queue;
+
+import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.User;
+import io.ottla.common.security.access.AclEnforcer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes the work that brokers do on behalf of a queue's owner, like a database's definer rights: the owner must
+ * keep the permissions that setting up the work required. A queue without an owner is never blocked. Mutation tests
+ * override this class to inject bugs. Thread-safe.
+ */
+public class QueueOwners {
+  private final boolean isAuthenticationEnabled;
+  private final AclEnforcer acls;
+
+  public QueueOwners(ClientSecurity settings) {
+    this.isAuthenticationEnabled = !settings.mechanisms().isEmpty();
+    this.acls = new AclEnforcer(settings, _ -> {});
+  }
+
+  /** Returns the owner of the settings that a client sets, or null if the cluster stores no owners. */
+  @Nullable
+  QueueOwner ownerFor(Caller client, MetadataImage image) {
+    return isAuthenticationEnabled && image.level() >= MetadataLevel.RELEASE_0_3
+        ? QueueOwner.of(client, image.security())
+        : null;
+  }
+
+  /** Returns whether a queue has no owner although clients authenticate, so that no revocation can stop its work. */
+  boolean needsOwner(QueueDefinition queue) {
+    return isAuthenticationEnabled && queue.owner() == null;
+  }
+
+  /** Returns whether a subscription may post records. */
+  protected boolean mayPost(QueueDefinition subscription, MetadataImage image) {
+    return denial(subscription, image, null) == null;
+  }
+
+  /** Throws NOT_AUTHORIZED unless a queue may copy its dead letters. */
+  protected void requireMayCopy(QueueDefinition queue, MetadataImage image) {
+    String denial = denial(queue, image, queue.settings().deadLetterTopic());
+    if (denial != null) {
+      throw ErrorCode.NOT_AUTHORIZED.exception(sentence("Dead letters are not copied", queue, denial));
+    }
+  }
+
+  /**
+   * Returns which work of a queue is blocked and why, or null if none is. The text names no topic, because its reader
+   * may lack the permission to describe the topic.
+   */
+  @Nullable
+  String blockedReason(QueueDefinition queue, MetadataImage image) {
+    String denial = queue.kind() == QueueKind.SUBSCRIPTION ? denial(queue, image, null) : null;
+    if (denial != null) {
+      return sentence("Records are not posted", queue, denial);
+    }
+    String deadLetters = queue.settings().deadLetterTopic();
+    denial = deadLetters == null ? null : denial(queue, image, deadLetters);
+    return denial == null ? null : sentence("Dead letters are not copied", queue, denial);
+  }
+
+  private static String sentence(String effect, QueueDefinition queue, String denial) {
+    return effect + ", because the owner " + denial + ". To continue, a user with the required permissions can adopt "
+        + "the " + queue.kind().label() + " by saving its settings.";
+  }
+
+  /** @param deadLetters the topic to write to, or null to check only that the owner may take the queue's records */
+  private @Nullable String denial(QueueDefinition queue, MetadataImage image, @Nullable String deadLetters) {
+    QueueOwner owner = queue.owner();
+    if (owner == null || !isAuthenticationEnabled) {
+      return null;
+    }
+    User user = image.security().users().get(owner.userName());
+    // A coordinator's definition can be older than the image, and then lacks the mark of a deletion.
+    if (owner.account() == QueueOwner.Account.DELETED || (owner.account() == QueueOwner.Account.USER && user == null)) {
+      return owner.principal() + " was deleted";
+    }
+    if (user != null && !user.enabled()) {
+      return owner.principal() + " is disabled";
+    }
+    Caller caller = owner.caller();
+    return permissions(queue, image, deadLetters).stream()
+        .filter(one -> !acls.allow(image.security(), caller, one.operation(), one.type(), one.name())).findFirst()
+        .map(one -> owner.principal() + " lacks " + one.operation() + " on " + one.description()).orElse(null);
+  }
+
+  private record Permission(AclOperation operation, ResourceType type, String name, String description) {}
+
+  private static List<Permission> permissions(QueueDefinition queue, MetadataImage image,
+      @Nullable String deadLetters) {
+    List<Permission> needed = new ArrayList<>();
+    needed.add(new Permission(AclOperation.READ, ResourceType.GROUP, queue.name(), "group " + queue.name()));
+    // The queue of a deleted topic has no records to read.
+    image.topic(queue.topicId())
+        .ifPresent(
+            topic -> needed.add(new Permission(AclOperation.READ, ResourceType.TOPIC, topic.name(), "the topic")));
+    if (queue.kind() == QueueKind.SUBSCRIPTION) {
+      needed.add(new Permission(AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME, "the cluster"));
+    }
+    if (deadLetters != null) {
+      needed.add(new Permission(AclOperation.WRITE, ResourceType.TOPIC, deadLetters, "the dead-letter topic"));
+      if (image.topic(deadLetters).filter(TopicImage::hasSchema).isPresent()) {
+        needed.add(new Permission(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, deadLetters,
+            "the dead-letter topic, whose schema the copies bypass"));
+      }
+    }
+    return needed;
+  }
+}

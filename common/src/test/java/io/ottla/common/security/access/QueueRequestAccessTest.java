@@ -1,0 +1,97 @@
+package io.ottla.common.security.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.config.NodeSettings;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataFixtures;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.PatternType;
+import io.ottla.common.security.Permission;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.wire.admin.AlterQueueRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How the active controller authorizes a queue's definition, and how the request is audited. */
+class QueueRequestAccessTest {
+  private static final Caller AMY = new Caller("User:amy", Set.of("Group:shop"), "10.0.0.1");
+  private static final AclEnforcer ACLS = new AclEnforcer(
+      NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
+          "127.0.0.1:1", "authentication.mechanisms", "basic", "authorizer", "acl", "super.users",
+          "User:admin;Group:admins", "listener.security.protocol.map", "CLIENT:PLAINTEXT")).security(),
+      _ -> {});
+
+  private MetadataImage image = MetadataFixtures.next(MetadataFixtures.threeBrokersOneTopic(),
+      new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+      allow(AclOperation.READ, ResourceType.GROUP), allow(AclOperation.READ, ResourceType.TOPIC),
+      allow(AclOperation.WRITE, ResourceType.TOPIC));
+
+  private static MetadataRecord allow(AclOperation operation, ResourceType type) {
+    return new MetadataRecord.AclRecord(
+        new Acl(type, Acl.ANY, PatternType.LITERAL, "Group:shop", Acl.ANY, operation, Permission.ALLOW));
+  }
+
+  private static AlterQueueRequest put(@Nullable Caller owner, @Nullable Webhook webhook) {
+    return new AlterQueueRequest(AlterQueueRequest.Action.PUT, "work",
+        new QueueDefinition("jobs", new UUID(1, 1), 1, new UUID(2, 2), 0, "earliest", 0, List.of(),
+            new QueueSettings(30_000, 5, List.of(0L), "orders", 10), webhook,
+            owner == null ? null : QueueOwner.of(owner, SecurityImage.EMPTY)));
+  }
+
+  private @Nullable ErrorCode errorForOwner(@Nullable Caller owner) {
+    try {
+      ACLS.require(image, AMY, put(owner, null));
+      return null;
+    } catch (OttlaException e) {
+      return e.code();
+    }
+  }
+
+  @Test
+  void theOwnerMustBeTheClientFromLevelFour() {
+    assertThat(errorForOwner(null)).isNull();
+    image = MetadataFixtures.next(image,
+        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    assertThat(errorForOwner(AMY)).isNull();
+    assertThat(errorForOwner(null)).isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
+    assertThat(List.of(new Caller("User:admin", AMY.groups(), AMY.host()),
+        new Caller(AMY.principal(), Set.of("Group:admins"), AMY.host()),
+        new Caller(AMY.principal(), AMY.groups(), "10.0.0.2")))
+        .allMatch(forged -> errorForOwner(forged) == ErrorCode.NOT_AUTHORIZED);
+  }
+
+  @Test
+  void aDeadLetterTopicWithASchemaNeedsAlterConfigs() {
+    image = MetadataFixtures.next(image, new MetadataRecord.SchemaRecord(MetadataFixtures.TOPIC, 1, "{}"));
+    assertThat(errorForOwner(null)).isEqualTo(ErrorCode.NOT_AUTHORIZED);
+    image = MetadataFixtures.next(image, allow(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC));
+    assertThat(errorForOwner(null)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"https://example.com/t0ken?t0ken, https://example.com:443", "HTTP://my_host?t0ken, http://my_host:80",
+      "http://[::1]:8000#t0ken, http://[::1]:8000", "http://10.0.0.1:81, http://10.0.0.1:81",
+      "https://t0ken@example.com/, an invalid URL"})
+  void theAuditEntryHasTheDestinationWithoutPathAndQuery(String url, String destination) {
+    assertThat(Audit.describe(put(AMY, new Webhook(url, 1000, Webhook.State.ACTIVE, "t0ken", null, 0))))
+        .singleElement().asString().endsWith(" to " + destination).doesNotContain("t0ken");
+  }
+}
