@@ -5,7 +5,6 @@ import io.ottla.cli.terminal.ExitCode;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,26 +82,14 @@ final class Program {
   /** Starts the command, which inherits standard output and standard error. Fails if it cannot be started. */
   Process start(Delivery delivery) {
     check();
-    byte[] value = delivery.value();
     ProcessBuilder builder = new ProcessBuilder(Stream.concat(prefix.stream(), command.stream()).toList())
         .redirectOutput(ProcessBuilder.Redirect.INHERIT).redirectError(ProcessBuilder.Redirect.INHERIT);
     restoreLocale(builder.environment());
     describe(delivery, builder.environment());
-    try {
-      Process process = builder.start();
-      // The write blocks for as long as the command does not read a value that exceeds the pipe's buffer.
-      Thread.ofPlatform().daemon().name("input").start(() -> write(process, value));
-      return process;
+    try (InputFile input = InputFile.of(delivery.value())) {
+      return builder.redirectInput(input.path().toFile()).start();
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, "cannot start " + command.getFirst() + ": " + e.getMessage());
-    }
-  }
-
-  private static void write(Process process, byte[] value) {
-    try (OutputStream input = process.getOutputStream()) {
-      input.write(value);
-    } catch (IOException e) {
-      // The command has closed its input. Only its exit code determines the result.
     }
   }
 
