@@ -84,6 +84,10 @@ class WorkCommandTest {
         .filter(request -> request.getUrl().split("\\?", -1)[0].equals("/queues/q" + action)).toList();
   }
 
+  private static List<String> bodies(String action) {
+    return requests(action).stream().map(LoggedRequest::getBodyAsString).toList();
+  }
+
   private Outcome work(String options, String... command) {
     return new Cli(home).environment(Map.of("OTTLA_SERVER", SERVER.baseUrl()))
         .run(Stream.concat(Stream.of(("work q " + options).split(" ")), Stream.of(command)).toArray(String[]::new));
@@ -105,6 +109,52 @@ class WorkCommandTest {
     assertThat(script("-n 1", "exit " + code).exitCode()).isEqualTo(ExitCode.OK);
     assertThat(requests(action)).singleElement().extracting(LoggedRequest::getBodyAsString).asString()
         .contains("[\"r0\"]");
+  }
+
+  /** Each record is in its third delivery. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      "retry_delay_ms":0                      | -n 1               | "delay_ms":9000,
+      "retry_delay_ms":5                      | -n 1               | ''
+      "retry_delay_ms":0,"retry_ms":[0,5]     | -n 1               | ''
+      "retry_delay_ms":0,"max_deliveries":3   | -n 1               | ''
+      "retry_delay_ms":5                      | -n 1 --backoff 1m  | "delay_ms":300000,
+      "retry_delay_ms":0                      | -n 1 --backoff 0s  | "delay_ms":0,
+      """)
+  void aReleaseHasTheExitCodeAndABackoffUnlessTheQueueHasADelay(String settings, String options, String delay) {
+    SERVER.answer("/queues/q", "{\"lease_ms\":600000," + settings + "}");
+    respond("/receive", oneRecord());
+    script(options, "exit 3");
+    assertThat(bodies("/release"))
+        .containsExactly("{\"receipts\":[\"r0\"]," + delay + "\"reason\":\"The command exited with code 3.\"}");
+  }
+
+  @Test
+  void aBrokerThatRejectsTheReasonStillGetsTheBackoff() {
+    respond("/receive", oneRecord());
+    respond("/release", error(40000), okJson("{}"));
+    assertThat(work("-n 1 -- false").err()).contains("the next delivery is in 9s", "1 released");
+    assertThat(bodies("/release")).hasSize(2).endsWith("{\"receipts\":[\"r0\"],\"delay_ms\":9000}");
+  }
+
+  @Test
+  void eachDeadRecordAndTheTotalAreReportedBeforeTheSummary() {
+    SERVER.answer("/queues/q", "{\"lease_ms\":600000,\"max_deliveries\":3,\"dead_letter_topic\":null}");
+    respond("/receive", records(3, SMALL, SMALL));
+    String report = script("-n 3 --concurrency 3", "case $OTTLA_OFFSET in 40) exit 3;; 41) exit 65;; esac").err();
+    assertThat(report.lines().filter(line -> line.endsWith("is dead")))
+        .containsExactlyInAnyOrder("t-2 offset 40: the record is dead", "t-2 offset 41: the record is dead");
+    assertThat(report.lines().toList()).endsWith(
+        "2 dead; the queue has no dead-letter topic, so dead records cannot be redriven",
+        "1 acknowledged, 1 released, 1 rejected");
+  }
+
+  /** A regular file does not depend on the worker, as a pipe does. */
+  @Test
+  void theInputIsACompleteFileWhenTheCommandStarts() {
+    respond("/receive", records(1, SMALL, new byte[500_000]));
+    script("-n 1", "[ -f /dev/stdin ] && wc -c > \"$0\"");
+    assertThat(output()).content().isEqualToIgnoringWhitespace("500000");
   }
 
   @Test
@@ -217,7 +267,16 @@ class WorkCommandTest {
     respond("/receive", oneRecord());
     assertThat(work("--", executable("#!/bin/sh\nrm \"$0\"\n")).exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(requests("/receive")).hasSize(2);
-    assertThat(requests("/release")).hasSize(1);
+    assertThat(bodies("/release")).singleElement().asString().contains("\"count_delivery\":false");
+  }
+
+  @Test
+  void aBrokerThatCannotReturnARecordGetsAnOrdinaryRelease() throws IOException {
+    SERVER.answer("/queues/q", "{\"lease_ms\":600000,\"max_deliveries\":3}");
+    respond("/receive", oneRecord());
+    respond("/release", error(40000), okJson("{}"));
+    assertThat(work("--", executable("#!/bin/sh\nrm \"$0\"\n")).err()).contains("counts delivery 3", "1 dead");
+    assertThat(bodies("/release")).hasSize(2).endsWith("{\"receipts\":[\"r0\"],\"delay_ms\":0}");
   }
 
   private String executable(String text) throws IOException {

@@ -1,26 +1,36 @@
 package io.ottla.cli.work;
 
+import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.CommandFailure;
-import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.work.LeaseClient.Settlement;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Processes one delivery: runs the command, extends the lease meanwhile, and settles the record by the exit code. */
 final class Job {
+  /** How long a terminated command has to exit. */
+  static final Duration EXIT_GRACE = Duration.ofSeconds(3);
   /** {@code EX_DATAERR} of {@code sysexits.h}. */
   private static final int REJECT_CODE = 65;
-  /** The exit code that shells use for a command that cannot be started. */
-  private static final int NOT_STARTED_CODE = 127;
+  /** The exit codes of a command that SIGHUP, SIGINT or SIGTERM has ended. */
+  private static final Set<Integer> SIGNAL_CODES = Set.of(129, 130, 143);
   private static final int EXTENSIONS_PER_LEASE = 3;
   private final LeaseClient leases;
   private final Duration lease;
+  private final @Nullable Duration backoff;
   private final Delivery delivery;
   private final Consumer<String> messages;
+  /** Opens when the command has exited or was terminated. */
+  private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean lost;
+  private volatile boolean stopping;
+  private volatile boolean terminated;
   private @Nullable Process process;
-  private boolean terminated;
+  private boolean dead;
 
   enum Outcome {
     ACKNOWLEDGED,
@@ -30,52 +40,79 @@ final class Job {
     UNKNOWN
   }
 
-  Job(LeaseClient leases, Duration lease, Delivery delivery, Consumer<String> messages) {
+  /** The request that settles the record, which is sent when the lease is no longer being extended. */
+  private interface Ending {
+    Outcome send() throws InterruptedException;
+  }
+
+  /** @param backoff the first wait after a failure, if the user has specified one */
+  Job(LeaseClient leases, Duration lease, @Nullable Duration backoff, Delivery delivery, Consumer<String> messages) {
     this.leases = leases;
     this.lease = lease;
+    this.backoff = backoff;
     this.delivery = delivery;
     this.messages = messages;
   }
 
-  /** @param onFailure receives the failure to start the command, before the record is released */
+  /** @param onFailure receives the failure to start the command, before the record is returned */
   Outcome run(Program program, Consumer<CommandFailure> onFailure) throws InterruptedException {
     Thread extender = Thread.ofVirtual().name("extender").start(this::extendLease);
-    int exitCode;
+    Ending ending;
     try {
-      exitCode = start(program).waitFor();
+      Process started = start(program);
+      ending = started == null ? () -> giveBack(Duration.ZERO) : awaitExit(started);
     } catch (CommandFailure notStarted) {
       onFailure.accept(notStarted);
-      exitCode = NOT_STARTED_CODE;
+      ending = () -> giveBack(Duration.ZERO);
     } finally {
       extender.interrupt();
       extender.join();
     }
-    return lost ? Outcome.LOST : settle(exitCode);
+    return lost ? Outcome.LOST : ending.send();
   }
 
-  private synchronized Process start(Program program) {
-    if (terminated)
-      throw new CommandFailure(ExitCode.FAILED, "interrupted");
-    process = program.start(delivery);
+  /** Returns whether {@link #run} has made the record dead. */
+  boolean isDead() {
+    return dead;
+  }
+
+  /** Returns null if the job was terminated before its command started. */
+  private synchronized @Nullable Process start(Program program) {
+    if (!terminated)
+      process = program.start(delivery);
     return process;
   }
 
-  /** Terminates the command. Its record is released, even if the command handles the signal and exits with 0. */
+  /** Notes that the worker has received a signal. A service manager or a terminal may also send it to the command. */
+  void stopping() {
+    stopping = true;
+  }
+
+  /** Terminates the command. Its record is returned, even if the command handles the signal and exits with 0. */
   synchronized void terminate() {
     if (process == null || process.isAlive())
       terminated = true;
     if (process != null)
       Program.terminate(process);
+    ended.countDown();
   }
 
-  private synchronized Settlement settlement(int exitCode) {
-    if (terminated)
-      return Settlement.RELEASE;
-    return switch (exitCode) {
-      case 0 -> Settlement.ACK;
-      case REJECT_CODE -> Settlement.REJECT;
-      default -> Settlement.RELEASE;
-    };
+  private Ending awaitExit(Process started) throws InterruptedException {
+    var _ = started.onExit().thenRun(ended::countDown);
+    ended.await();
+    if (!started.waitFor(EXIT_GRACE)) {
+      // The command outlives the worker, so other workers wait as they would for the lease.
+      return () -> giveBack(lease);
+    }
+    int exitCode = started.exitValue();
+    if (terminated || (stopping && SIGNAL_CODES.contains(exitCode)))
+      return () -> giveBack(Duration.ZERO);
+    if (exitCode == 0)
+      return () -> settle(Settlement.ACK, exitCode, Optional.empty(), false);
+    if (exitCode == REJECT_CODE)
+      return () -> settle(Settlement.REJECT, exitCode, Optional.empty(), true);
+    Policy policy = leases.refreshPolicy();
+    return () -> settle(Settlement.RELEASE, exitCode, policy.backoff(delivery, backoff), policy.isLast(delivery));
   }
 
   private void extendLease() {
@@ -92,10 +129,10 @@ final class Job {
     }
   }
 
-  private Outcome settle(int exitCode) throws InterruptedException {
-    Settlement how = settlement(exitCode);
+  private Outcome settle(Settlement how, int exitCode, Optional<Duration> delay, boolean kills)
+      throws InterruptedException {
     try {
-      if (!leases.settle(delivery, how, exitCode, lease)) {
+      if (!leases.settle(delivery, how, exitCode, delay, lease)) {
         report("the lease is lost, and another worker may process the record; exit code " + exitCode + " is ignored");
         return Outcome.LOST;
       }
@@ -107,7 +144,33 @@ final class Job {
       return Outcome.ACKNOWLEDGED;
     report((how == Settlement.REJECT ? "rejected" : "released") + " after exit code " + exitCode + " in delivery "
         + delivery.count());
+    delay.filter(Duration::isPositive)
+        .ifPresent(wait -> report("the next delivery is in " + Durations.format(wait.toMillis())));
+    reportIfDead(kills);
     return how == Settlement.REJECT ? Outcome.REJECTED : Outcome.RELEASED;
+  }
+
+  private Outcome giveBack(Duration delay) throws InterruptedException {
+    LeaseClient.Returned result;
+    try {
+      result = leases.giveBack(delivery, delay, lease);
+    } catch (LeaseClient.RetriesExhausted e) {
+      report("the release is not confirmed, so delivery " + delivery.count() + " may count: " + e.text());
+      return Outcome.UNKNOWN;
+    }
+    report(switch (result) {
+      case UNCOUNTED -> "released unprocessed; delivery " + delivery.count() + " does not count";
+      case COUNTED -> "released unprocessed; this version of the broker counts delivery " + delivery.count();
+      case LOST -> "the lease is lost, and another worker may process the record";
+    });
+    reportIfDead(result == LeaseClient.Returned.COUNTED && leases.policy().isLast(delivery));
+    return result == LeaseClient.Returned.LOST ? Outcome.LOST : Outcome.RELEASED;
+  }
+
+  private void reportIfDead(boolean isDead) {
+    dead = isDead;
+    if (isDead)
+      report("the record is dead");
   }
 
   private void report(String message) {

@@ -16,9 +16,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends a worker's requests, and retries them at the other brokers with exponential backoff. Thread-safe. */
 final class LeaseClient {
@@ -26,17 +29,29 @@ final class LeaseClient {
   private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(1);
   private static final long FIRST_BACKOFF_MS = 50;
   private static final int MAX_DOUBLINGS = 4;
+  private static final Duration POLICY_MAX_AGE = Duration.ofSeconds(1);
+  private static final int UNSUPPORTED_LEVEL_CODE = 40_901;
   private final ClusterClient client;
   private final String queue;
   private final Duration retryFor;
   private final Consumer<String> warnings;
   private final AtomicBoolean retrying = new AtomicBoolean();
+  private volatile @Nullable Policy policy;
+  /** Guarded by this object's monitor. */
+  private long policyReadNs;
 
   /** The result of a command, as the action that settles its record. */
   enum Settlement {
     ACK,
     RELEASE,
     REJECT
+  }
+
+  enum Returned {
+    UNCOUNTED,
+    /** The broker's version has only ordinary releases. */
+    COUNTED,
+    LOST
   }
 
   /** @param afterUnknown whether an earlier attempt may have taken effect */
@@ -58,11 +73,29 @@ final class LeaseClient {
     this.warnings = warnings;
   }
 
-  /** Returns the queue's lease duration. Fails immediately if no broker can be reached, as other commands do. */
-  Duration leaseDuration() throws InterruptedException {
+  /** Reads the queue's settings. Fails immediately if no broker can be reached, as other commands do. */
+  synchronized Policy readPolicy() throws InterruptedException {
     Reply reply = client.read(Kind.QUEUE.path(queue), ClusterClient.JSON);
     client.refreshBrokers();
-    return Duration.ofMillis((isRetriable(reply) ? describe() : checked(reply)).path("lease_ms").asLong());
+    policy = Policy.of(isRetriable(reply) ? describe() : checked(reply));
+    policyReadNs = System.nanoTime();
+    return policy();
+  }
+
+  /** Returns the queue's settings, and reads them again at most once a second. A failure keeps the earlier ones. */
+  synchronized Policy refreshPolicy() throws InterruptedException {
+    if (System.nanoTime() - policyReadNs >= POLICY_MAX_AGE.toNanos()) {
+      Result result = client.attempt(Call.get(Kind.QUEUE.path(queue), ClusterClient.JSON), 0, SHORTEST_ATTEMPT);
+      if (result instanceof Result.Responded(Reply reply) && reply.status() == 200)
+        policy = Policy.of(reply.json());
+      policyReadNs = System.nanoTime();
+    }
+    return policy();
+  }
+
+  /** Returns the settings that were read last. */
+  Policy policy() {
+    return Objects.requireNonNull(policy);
   }
 
   /**
@@ -94,15 +127,45 @@ final class LeaseClient {
     return isHeld(send(call, firstAttempt(lease), FOREVER).reply());
   }
 
-  /** Returns false if the lease is lost. */
-  boolean settle(Delivery delivery, Settlement how, int exitCode, Duration lease) throws InterruptedException {
+  /**
+   * Returns false if the lease is lost.
+   *
+   * @param delay the wait after a release, instead of the queue's
+   */
+  boolean settle(Delivery delivery, Settlement how, int exitCode, Optional<Duration> delay, Duration lease)
+      throws InterruptedException {
     ObjectNode body = receipts(delivery);
-    if (how == Settlement.REJECT)
+    delay.ifPresent(wait -> body.put("delay_ms", wait.toMillis()));
+    if (how != Settlement.ACK)
       body.put("reason", "The command exited with code " + exitCode + ".");
-    Response response =
-        send(post(how.name().toLowerCase(Locale.ROOT), Json.compact(body)), firstAttempt(lease), retryFor);
-    // A release invalidates its receipt, so the retry of a successful release also finds the lease lost.
-    return isHeld(response.reply()) || (how == Settlement.RELEASE && response.afterUnknown());
+    Response response = send(how.name().toLowerCase(Locale.ROOT), body, lease, false);
+    if (how != Settlement.RELEASE)
+      return isHeld(response.reply());
+    if (isUnsupported(response))
+      response = send("release", body.remove(List.of("reason")), lease, response.afterUnknown());
+    return isReleased(response);
+  }
+
+  /** Returns a record that was not processed, without using a delivery if the broker supports that. */
+  Returned giveBack(Delivery delivery, Duration delay, Duration lease) throws InterruptedException {
+    ObjectNode uncounted = receipts(delivery).put("count_delivery", false);
+    Response response = send("release", uncounted.deepCopy().put("delay_ms", delay.toMillis()), lease, false);
+    if (response.reply().errorCode() == UNSUPPORTED_LEVEL_CODE)
+      response = send("release", uncounted, lease, response.afterUnknown());
+    if (!isUnsupported(response))
+      return isReleased(response) ? Returned.UNCOUNTED : Returned.LOST;
+    response = send("release", receipts(delivery).put("delay_ms", delay.toMillis()), lease, response.afterUnknown());
+    return isReleased(response) ? Returned.COUNTED : Returned.LOST;
+  }
+
+  /** A broker of an earlier version rejects the fields that it does not know. */
+  private static boolean isUnsupported(Response response) {
+    return response.reply().status() == 400;
+  }
+
+  /** A release invalidates its receipt, so the retry of a successful release also finds the lease lost. */
+  private boolean isReleased(Response response) {
+    return isHeld(response.reply()) || response.afterUnknown();
   }
 
   /** Returns a timeout that leaves time to try another broker before the lease expires. */
@@ -130,6 +193,12 @@ final class LeaseClient {
 
   private JsonNode checked(Reply reply) {
     return new QueueClient(client, Kind.QUEUE).checked(queue, reply).json();
+  }
+
+  private Response send(String action, ObjectNode body, Duration lease, boolean afterUnknown)
+      throws InterruptedException {
+    Response response = send(post(action, Json.compact(body)), firstAttempt(lease), retryFor);
+    return new Response(response.reply(), afterUnknown || response.afterUnknown());
   }
 
   /** @param firstTimeout the timeout of the first attempt, which later attempts double up to the client's timeout */

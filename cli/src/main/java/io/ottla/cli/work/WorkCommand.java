@@ -1,6 +1,7 @@
 package io.ottla.cli.work;
 
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Parameters;
         "The command runs without a shell. Its environment contains OTTLA_QUEUE, OTTLA_TOPIC, OTTLA_PARTITION, "
             + "OTTLA_OFFSET and OTTLA_DELIVERY_COUNT. A key of up to 32 KiB is in OTTLA_KEY_BASE64 and, if it is text, "
             + "in OTTLA_KEY.",
-        "", "Ctrl-C waits for the running commands. A second Ctrl-C terminates them and releases their records."})
+        "", "Ctrl-C waits for the running commands. A second Ctrl-C terminates them and releases their records "
+            + "without using a delivery."})
 public final class WorkCommand extends ClientCommand {
   /** The most records that one receive request returns. */
   private static final int MAX_CONCURRENCY = 1000;
@@ -40,13 +42,17 @@ public final class WorkCommand extends ClientCommand {
       description = "How long to retry a request that has failed (default: ${DEFAULT-VALUE}). Without --max and "
           + "--until-empty, requests for new records are retried indefinitely.")
   private int retrySeconds;
+  @Option(names = "--backoff", paramLabel = "DURATION", converter = Durations.class,
+      description = "The wait after a record's first failed delivery, instead of the queue's. It triples with each "
+          + "further failure, up to 5m. Default: 1s if the queue has no retry delay.")
+  private @Nullable Duration backoff;
 
   @Override
-
   public Integer call() throws InterruptedException {
     check();
     return new WorkRun(console(), client(),
-        new WorkRun.Request(queue, command, concurrency, max, untilEmpty, Duration.ofSeconds(retrySeconds))).run();
+        new WorkRun.Request(queue, command, concurrency, max, untilEmpty, Duration.ofSeconds(retrySeconds), backoff))
+        .run();
   }
 
   private void check() {
@@ -62,5 +68,7 @@ public final class WorkCommand extends ClientCommand {
       throw new CommandFailure(ExitCode.USAGE, "--max must be at least 1");
     if (retrySeconds < 0)
       throw new CommandFailure(ExitCode.USAGE, "--retry-for must not be negative");
+    if (backoff != null && backoff.compareTo(Policy.MAX_BACKOFF) > 0)
+      throw new CommandFailure(ExitCode.USAGE, "--backoff must be at most 5m");
   }
 }

@@ -31,7 +31,7 @@ final class WorkRun {
    */
   private static final Duration RECEIVE_GRACE = Duration.ofMillis(500);
   /** How long terminated commands have to exit, and their records to be released. */
-  private static final Duration TERMINATION_GRACE = Duration.ofSeconds(3);
+  private static final Duration TERMINATION_GRACE = Job.EXIT_GRACE.plusSeconds(2);
   private static final int SIGNAL_EXIT_BASE = 128;
   private final Console console;
   private final Request request;
@@ -40,14 +40,18 @@ final class WorkRun {
   // The following fields are guarded by this object's monitor.
   private final Set<Job> jobs = new HashSet<>();
   private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
+  private long dead;
   private boolean stopped;
   private boolean terminating;
   private int firstSignal;
   private @Nullable RuntimeException failure;
 
-  /** @param max the number of deliveries after which the run ends, or null for no limit */
+  /**
+   * @param max the number of deliveries after which the run ends, or null for no limit
+   * @param backoff the first wait after a failed delivery, or null for the default
+   */
   record Request(String queue, List<String> command, int concurrency, @Nullable Long max, boolean untilEmpty,
-      Duration retryFor) {}
+      Duration retryFor, @Nullable Duration backoff) {}
 
   private interface Task {
     void run() throws InterruptedException;
@@ -63,7 +67,7 @@ final class WorkRun {
   /** Processes records until the run ends, and returns the exit code. */
   int run() throws InterruptedException {
     program.check();
-    Duration lease = leases.leaseDuration();
+    Duration lease = leases.readPolicy().lease();
     Signals signals = new Signals(this::onSignal);
     try (signals) {
       Thread receiver = start("receiver", () -> receive(lease), this::stop);
@@ -79,6 +83,7 @@ final class WorkRun {
   synchronized void onSignal(int number) {
     if (firstSignal == 0) {
       firstSignal = number;
+      jobs.forEach(Job::stopping);
       if (!jobs.isEmpty())
         report("waiting for the running commands (" + jobs.size() + "); press Ctrl-C again to terminate them");
     } else {
@@ -98,7 +103,7 @@ final class WorkRun {
       if (free == 0 || console.readerGone())
         return;
       List<Delivery> deliveries = leases.receive((int) Math.min(free, remaining), lease, wait, retryLimit);
-      deliveries.forEach(delivery -> begin(new Job(leases, lease, delivery, this::report)));
+      deliveries.forEach(delivery -> begin(new Job(leases, lease, request.backoff(), delivery, this::report)));
       remaining -= deliveries.size();
       if (request.untilEmpty()) {
         if (deliveries.isEmpty() && isIdle() && leases.isEmpty())
@@ -122,10 +127,11 @@ final class WorkRun {
 
   private synchronized void begin(Job job) {
     jobs.add(job);
-    start("job", () -> count(job.run(program, this::fail)), () -> end(job));
+    start("job", () -> count(job, job.run(program, this::fail)), () -> end(job));
   }
 
-  private synchronized void count(Outcome outcome) {
+  private synchronized void count(Job job, Outcome outcome) {
+    dead += job.isDead() ? 1 : 0;
     outcomes.merge(outcome, 1L, Long::sum);
   }
 
@@ -175,12 +181,21 @@ final class WorkRun {
     while (!jobs.isEmpty() && deadlineNs - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
     }
+    if (dead > 0)
+      report(deadSummary());
     report(summary());
     if (failure != null)
       throw failure;
     if (firstSignal != 0)
       return SIGNAL_EXIT_BASE + firstSignal;
     return outcomes.containsKey(Outcome.UNKNOWN) ? ExitCode.UNKNOWN_OUTCOME : ExitCode.OK;
+  }
+
+  private String deadSummary() {
+    return dead + " dead; "
+        + (!leases.policy().hasDeadLetterTopic()
+            ? "the queue has no dead-letter topic, so dead records cannot be redriven"
+            : "`ottla queues redrive " + request.queue() + "` delivers dead records again");
   }
 
   private String summary() {

@@ -63,7 +63,27 @@ class WorkCommandIT {
 
     assertExit(start("work", "jobs", "--until-empty", "--concurrency", "2", "--", "sh", "-c", "exit $(cat)"), 0,
         "1 acknowledged, 2 released, 1 rejected");
+    assertThat(output()).contains("the next delivery is in 1s", "2 dead; `ottla queues redrive jobs`");
     assertThat(run("queues describe jobs")).startsWith("jobs: 0 available, 0 leased, 0 delayed, 2 dead");
+  }
+
+  @Test
+  void aSecondSignalReturnsTheRecordOfALastDelivery() throws Exception {
+    run("topics create once --partitions 1 --replication-factor 1");
+    run("queues create once --topic once --max-deliveries 1");
+    Process produce = start("produce", "once");
+    try (Writer input = produce.outputWriter(StandardCharsets.UTF_8)) {
+      input.write("a\n");
+    }
+    assertExit(produce, 0, "acknowledged");
+
+    Process worker = start("work", "once", "--", "sh", "-c", "touch started; exec sleep 120");
+    Waiting.until("the command starts", LIMIT, () -> Files.exists(directory.resolve("started")));
+    NodeProcess.signal(worker.toHandle(), "TERM");
+    Waiting.until("the worker handles the signal", LIMIT, () -> output().contains("waiting for the running commands"));
+    NodeProcess.signal(worker.toHandle(), "TERM");
+    assertExit(worker, 143, "0 acknowledged, 1 released, 0 rejected");
+    assertThat(run("queues describe once")).startsWith("once: 1 available, 0 leased, 0 delayed, 0 dead");
   }
 
   private Map<String, String> server() {
