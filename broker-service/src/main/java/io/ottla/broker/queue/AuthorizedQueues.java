@@ -12,6 +12,7 @@ import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.security.AclOperation;
@@ -101,6 +102,10 @@ public final class AuthorizedQueues {
   }
 
   public List<Long> settle(Found found, List<Lease> leases, Settlement how) {
+    if (how.action() == Settlement.Action.RETURN && how.millis() > 0) {
+      // The coordinator of an earlier version would ignore the delay.
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A delay for a delivery that does not count");
+    }
     return queues.settle(found.queue(), leases, how);
   }
 

@@ -114,7 +114,7 @@ final class ClusterQueueGateway {
                   HeldMemory.unlimited());
             }).results();
     // An earlier attempt may have released the records. Either way, the receipts no longer hold them.
-    return repeated[0] && how.action() == Settlement.Action.RELEASE ? Collections.nCopies(results.size(), 0L) : results;
+    return repeated[0] && how.releases() ? Collections.nCopies(results.size(), 0L) : results;
   }
 
   /** @param check aborts the request by throwing */

@@ -264,7 +264,7 @@ public final class QueuePartition {
       case RELEASE -> fail(entry, Entry.NO_HOLDER, how.millis(), how.reason(), now);
       case RETURN -> {
         entry.deliveries--;
-        retry(entry, Entry.NO_HOLDER, 0, now);
+        retry(entry, Entry.NO_HOLDER, Math.max(0, how.millis()), now);
       }
     }
     return 0;

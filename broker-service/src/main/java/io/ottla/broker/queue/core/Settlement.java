@@ -16,7 +16,12 @@ public record Settlement(Action action, long millis, String reason) {
     RELEASE,
     EXTEND,
     REJECT,
-    /** Releases a record that was never processed, so the delivery does not count. */
+    /** Releases a record that was never processed, so the delivery does not count. The default delay is 0. */
     RETURN
+  }
+
+  /** Returns whether the record goes back to the queue, which invalidates its receipt. */
+  public boolean releases() {
+    return action == Action.RELEASE || action == Action.RETURN;
   }
 }

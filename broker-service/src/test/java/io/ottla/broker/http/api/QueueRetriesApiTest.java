@@ -6,9 +6,13 @@ import static io.ottla.broker.http.api.QueueFixtures.outcome;
 import static io.ottla.broker.http.api.QueueFixtures.prepare;
 import static io.ottla.broker.http.api.QueueFixtures.receipts;
 import static io.ottla.broker.http.api.QueueFixtures.send;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,6 +92,38 @@ class QueueRetriesApiTest {
       assertThat(outcome(put(settings))).as(settings).isEqualTo("422/422");
     }
     assertThat(cluster.changes).isEmpty();
+  }
+
+  @Test
+  void theReasonOfTheLastReleaseIsInTheDeadLetter() throws Exception {
+    put("'max_deliveries':1");
+    append(cluster, 1);
+    JsonNode held = receive();
+    assertThat(outcome(release(held, ",'reason':'" + "a".repeat(1025) + "'"))).isEqualTo("422/422");
+    json(release(held, ",'reason':'Exit code 3.'"));
+    await().until(() -> cluster.deadLetters.size() == 1);
+    assertThat(cluster.deadLetters.getFirst().headers()).filteredOn(one -> one.key().equals("__dlq.errors.message"))
+        .map(one -> new String(one.value(), UTF_8)).containsExactly("Exit code 3.");
+  }
+
+  @Test
+  void aReturnedRecordKeepsItsLastDelivery() throws Exception {
+    put("'max_deliveries':1,'retry_delay_ms':600000");
+    append(cluster, 1);
+    JsonNode first = receive();
+    json(release(first, ",'count_delivery':false"));
+    assertThat(outcome(release(first, ",'count_delivery':false"))).isEqualTo("409/40912");
+    JsonNode second = receive();
+    assertThat(second.at("/0/delivery_count").asInt()).isEqualTo(1);
+
+    String later = ",'count_delivery':false,'delay_ms':600000";
+    assertThat(outcome(release(second, later))).isEqualTo("409/40901");
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    json(release(second, later));
+    cluster.queues.failOver();
+    assertThat(receive()).isEmpty();
+    cluster.queues.skip(600_000);
+    assertThat(receive().at("/0/delivery_count").asInt()).isEqualTo(1);
   }
 
   @Test

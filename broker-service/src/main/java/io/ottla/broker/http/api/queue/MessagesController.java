@@ -84,7 +84,12 @@ public final class MessagesController {
   @Required("receipts")
   record ReleaseRequest(@Schema(description = RECEIPTS) List<String> receipts,
       @Schema(minimum = "0", maximum = "604800000",
-          description = "The default is the queue's `retry_delay_ms`.") Long delayMs) {}
+          description = "The default is the queue's wait for this delivery.") Long delayMs,
+      @Schema(maxLength = MAX_REASON_LENGTH,
+          description = "Stored in the dead letter if this was the last delivery.") String reason,
+      @Schema(defaultValue = "true",
+          description = "False returns records that were not processed: their deliveries do not count, and they are "
+              + "available immediately or after `delay_ms`.") Boolean countDelivery) {}
 
   @Required("receipts")
   record ExtendRequest(@Schema(description = RECEIPTS) List<String> receipts,
@@ -167,8 +172,10 @@ public final class MessagesController {
   ReceiptResults release(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ReleaseRequest body,
       ClientListener listener) {
     long delayMs = QueueFields.number("delay_ms", body.delayMs(), Settlement.DEFAULT, 0, QueueSettings.MAX_DELAY_MS);
+    Settlement.Action action =
+        Boolean.FALSE.equals(body.countDelivery()) ? Settlement.Action.RETURN : Settlement.Action.RELEASE;
     return settle(queues, queue, body.receipts(),
-        new Settlement(Settlement.Action.RELEASE, delayMs, "The last delivery was released."), listener);
+        new Settlement(action, delayMs, reason(body.reason(), "The last delivery was released.")), listener);
   }
 
   @Operation(operationId = "extend", summary = "Extend leases",
@@ -192,10 +199,7 @@ public final class MessagesController {
   @PostMapping("/reject")
   ReceiptResults reject(AuthorizedQueues queues, @PathVariable String queue, @RequestBody RejectRequest body,
       ClientListener listener) {
-    String reason = Objects.requireNonNullElse(body.reason(), "");
-    if (reason.codePointCount(0, reason.length()) > MAX_REASON_LENGTH) {
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("'reason' may have at most " + MAX_REASON_LENGTH + " characters.");
-    }
+    String reason = reason(body.reason(), "");
     return settle(queues, queue, body.receipts(), new Settlement(Settlement.Action.REJECT, Settlement.DEFAULT, reason),
         listener);
   }
@@ -222,6 +226,13 @@ public final class MessagesController {
       throw new OttlaException(first, message(first), Map.of("results", results));
     }
     return new ReceiptResults(results);
+  }
+
+  private static String reason(@Nullable String given, String absent) {
+    if (given != null && given.codePointCount(0, given.length()) > MAX_REASON_LENGTH) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'reason' may have at most " + MAX_REASON_LENGTH + " characters.");
+    }
+    return Objects.requireNonNullElse(given, absent);
   }
 
   private static List<String> validated(@Nullable List<String> given) {
