@@ -42,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupQueuesTest {
   private static final String C = StubbedServer.CLUSTER;
   private static final String QUEUE = """
-      "topic":"t","lease_ms":9000,"max_deliveries":2,"retry_delay_ms":7,"dead_letter_topic":"dead","max_in_flight":3""";
+      "topic":"t","lease_ms":9000,"max_deliveries":2,"retry_delay_ms":7,"retry_ms":[7,8],\
+      "dead_letter_topic":"dead","max_in_flight":3""";
   private static final String SUBSCRIPTION = """
       "topic":"t","url":"https://example.com/h","dead_letter_topic":null,"retry_ms":[100],"timeout_ms":2000,
       "max_in_flight":4""";

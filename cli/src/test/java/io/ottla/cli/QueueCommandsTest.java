@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code queues}, {@code subscriptions} and {@code produce --delay}. */
@@ -87,6 +88,19 @@ class QueueCommandsTest {
         "dead_letter_topic":null,"max_in_flight":9}""");
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      --lease 1s           | "retry_delay_ms":500,"retry_ms":[500,900],"lease_ms":1000
+      --retry-delay 500ms  | "retry_delay_ms":500,"retry_ms":[500]
+      --retry-delays 1s,1m | "retry_ms":[1000,60000]
+      """)
+  void alterKeepsOrReplacesARetrySchedule(String option, String fields) {
+    SERVER.answer("/queues/q", "{\"topic\":\"t\",\"retry_delay_ms\":500,\"retry_ms\":[500,900]}");
+    SERVER.stubFor(put("/queues/q").willReturn(okJson(QUEUE)));
+    assertThat(run("queues alter q " + option).exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(changes()).containsExactly("{\"topic\":\"t\"," + fields + "}");
+  }
+
   @Test
   void incompleteCountsAreMarked() {
     assertThat(run("queues list").lines()).map(line -> line.replaceAll(" +", " "))
@@ -114,7 +128,7 @@ class QueueCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"queues delete q", "queues seek q --to latest", "queues alter q", "queues alter q --lease 30",
       "queues alter q --dead-letter-topic d --no-dead-letter-topic", "queues redrive q -n 0", "subscriptions delete s",
-      "produce t --delay 8d", "produce t --delay -1s"})
+      "queues alter q --retry-delay 1s --retry-delays 1s,2s", "produce t --delay 8d", "produce t --delay -1s"})
   void aUsageErrorSendsNoRequest(String line) {
     assertThat(run(line).exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(SERVER.getAllServeEvents()).isEmpty();

@@ -10,6 +10,8 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +34,10 @@ public final class QueuesCommand extends CommandGroup {
     @Option(names = "--retry-delay", paramLabel = "DURATION", converter = Durations.class,
         description = "The delay after a failed delivery, up to 7d (a new queue: 0s).")
     private @Nullable Duration retryDelay;
+    @Option(names = "--retry-delays", paramLabel = "DURATION", split = ",", converter = Durations.class,
+        description = "Instead of --retry-delay: the delays after the first, the second and each further failed "
+            + "delivery. The last delay repeats.")
+    private List<Duration> retryDelays = new ArrayList<>();
     @Option(names = "--dead-letter-topic", paramLabel = "TOPIC",
         description = "An existing topic that receives a copy of each dead record.")
     private @Nullable String deadLetterTopic;
@@ -41,6 +47,8 @@ public final class QueuesCommand extends CommandGroup {
 
     /** Returns the fields of the options that are given. */
     ObjectNode json() {
+      if (retryDelay != null && !retryDelays.isEmpty())
+        throw new CommandFailure(ExitCode.USAGE, "--retry-delay and --retry-delays cannot be combined");
       ObjectNode json = Json.object();
       if (lease != null)
         json.put("lease_ms", lease.toMillis());
@@ -48,6 +56,7 @@ public final class QueuesCommand extends CommandGroup {
         json.put("max_deliveries", maxDeliveries);
       if (retryDelay != null)
         json.put("retry_delay_ms", retryDelay.toMillis());
+      retryDelays.forEach(delay -> json.withArrayProperty("retry_ms").add(delay.toMillis()));
       if (deadLetterTopic != null)
         json.put("dead_letter_topic", deadLetterTopic);
       if (maxInFlight != null)
@@ -58,7 +67,7 @@ public final class QueuesCommand extends CommandGroup {
 
   @Command(name = "create", description = "Create a queue. Fails if the queue exists.",
       footer = {"", "Examples:", "  ottla queues create jobs --topic orders",
-          "  ottla queues create jobs --topic orders --retry-delay 10s --dead-letter-topic orders-dead"})
+          "  ottla queues create jobs --topic orders --retry-delays 1s,10s,1m,10m --dead-letter-topic orders-dead"})
   static final class Create extends SharedCommands.Create {
     @Mixin
     private Settings settings = new Settings();
@@ -113,7 +122,12 @@ public final class QueuesCommand extends CommandGroup {
       // The request resets every setting that it does not contain.
       JsonNode current = queues.describe(name);
       ObjectNode body = current.<ObjectNode>deepCopy().retain("topic", "start", "lease_ms", "max_deliveries",
-          "retry_delay_ms", "dead_letter_topic", "max_in_flight");
+          "retry_delay_ms", "retry_ms", "dead_letter_topic", "max_in_flight");
+      // The broker would keep a schedule that starts with the new delay.
+      if (changes.has("retry_delay_ms") && body.has("retry_ms"))
+        body.putArray("retry_ms").add(changes.get("retry_delay_ms"));
+      if (changes.has("retry_ms"))
+        body.remove("retry_delay_ms");
       QueueClient.Stored stored = queues.put(name, body.setAll(changes));
       if (stored.created()) {
         throw new CommandFailure(ExitCode.CONFLICT,
