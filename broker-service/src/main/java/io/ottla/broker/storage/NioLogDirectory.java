@@ -6,6 +6,7 @@ import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.common.disk.DirectoryMode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.text.ChecksummedText;
 import java.io.File;
@@ -99,6 +100,7 @@ public final class NioLogDirectory implements LogDirectory {
   public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId, int maxOpenFiles)
       throws IOException {
     Files.createDirectories(root);
+    DirectoryMode.restrictOrWarn(root);
     FileChannel lockChannel = lock(root);
     try {
       Checkpoints checkpoints = new Checkpoints(root);

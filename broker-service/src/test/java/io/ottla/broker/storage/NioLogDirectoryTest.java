@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,16 @@ class NioLogDirectoryTest extends LogDirectoryContract {
   @Override
   protected LogDirectory reopen(LogDirectory closed) throws IOException {
     return NioLogDirectory.open(temp.resolve("data/broker-1"), "cluster", 1, new UUID(8, 8));
+  }
+
+  @Test
+  void aNewOrExistingDirectoryIsClosedToOtherAccounts() throws IOException {
+    Path root = temp.resolve("private");
+    for (int start = 0; start < 2; start++) {
+      NioLogDirectory.open(root, "cluster", 1, DIRECTORY_ID).close();
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root))).isEqualTo("rwx------");
+      Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import io.ottla.formats.security.NodeSecrets;
+import io.ottla.formats.security.PrivateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -72,6 +73,12 @@ public record DataDirectory(Path root) {
 
   public NodeSecrets secrets() {
     return SecretFile.nodeSecrets(secretFiles().values());
+  }
+
+  /** Closes the existing directory to other local accounts. Returns a warning if they may still have access. */
+  public Optional<String> restrict() {
+    return PrivateDirectory.restrict(root)
+        .map(reason -> "warning: other local accounts may be able to read " + root + ", because " + reason);
   }
 
   /** Creates the secret files of a new cluster. Only their owner can read them. */

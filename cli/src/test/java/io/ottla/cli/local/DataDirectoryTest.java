@@ -8,6 +8,7 @@ import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,14 @@ class DataDirectoryTest {
 
   private DataDirectory directory() {
     return new DataDirectory(root.resolve("cluster"));
+  }
+
+  @Test
+  void theDirectoryIsClosedToOtherAccountsOrAWarningNamesIt() throws IOException {
+    assertThat(directory().restrict().orElseThrow()).startsWith("warning: ").contains(directory().root().toString());
+    Path created = Files.createDirectory(directory().root());
+    assertThat(directory().restrict()).isEmpty();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(created))).isEqualTo("rwx------");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.ottla.controller.storage;
 
 import io.ottla.common.config.ConfigException;
+import io.ottla.common.disk.DirectoryMode;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.controller.formation.FormationStore;
 import io.ottla.controller.raft.HardState;
@@ -50,6 +51,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
       int segmentBytes, NodeFaults faults) {
     try {
       createDurably(path.toAbsolutePath().normalize());
+      DirectoryMode.restrictOrWarn(path);
       FileChannel channel = FileChannel.open(path.resolve(LOCK_NAME), StandardOpenOption.CREATE,
           StandardOpenOption.WRITE);
       boolean held = false;

@@ -15,8 +15,10 @@ import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,16 @@ final class ControllerDirectoryTest {
 
   private ControllerDirectory open() {
     return ControllerDirectory.open(path.resolve("deep/metadata"), 1, null, 1 << 26, NodeFaults.OFF);
+  }
+
+  @Test
+  void aNewOrExistingDirectoryIsClosedToOtherAccounts() throws IOException {
+    Path metadata = path.resolve("deep/metadata");
+    for (int start = 0; start < 2; start++) {
+      open().close();
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(metadata))).isEqualTo("rwx------");
+      Files.setPosixFilePermissions(metadata, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
   }
 
   @Test
