@@ -3,7 +3,7 @@ package io.ottla.broker.boot;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClusterInterceptor;
-import io.ottla.broker.http.api.CrossOriginFilter;
+import io.ottla.broker.http.api.CrossSiteFilter;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
@@ -35,10 +35,12 @@ class ClientApiMvc implements WebMvcConfigurer {
       "/v3/**", "/ottla/**");
   private final StartedInterceptor started;
   private final BrokerView view;
+  private final CrossSiteFilter crossSite;
 
-  ClientApiMvc(StartedInterceptor started, BrokerView view) {
+  ClientApiMvc(StartedInterceptor started, BrokerView view, CrossSiteFilter crossSite) {
     this.started = started;
     this.view = view;
+    this.crossSite = crossSite;
   }
 
   @Override
@@ -54,8 +56,7 @@ class ClientApiMvc implements WebMvcConfigurer {
 
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
-    registry.addInterceptor(check(CrossOriginFilter::rejectForeignPage)).addPathPatterns("/queues/**",
-        "/subscriptions/**", "/transactions/**", "/ottla/**");
+    registry.addInterceptor(crossSite);
     registry.addInterceptor(started).addPathPatterns(API);
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)

@@ -108,7 +108,7 @@ public class ClientApiWiring {
     return registration;
   }
 
-  private static IntFunction<ClientListener> listeners(NodeConfig config) {
+  static IntFunction<ClientListener> listeners(NodeConfig config) {
     return byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at), config.namesDialect(at)));
   }
 

@@ -5,6 +5,7 @@ import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.http.api.AllowedHostsFilter;
 import io.ottla.broker.http.api.ClientAddressFilter;
+import io.ottla.broker.http.api.CrossSiteFilter;
 import io.ottla.broker.http.api.RejectionMetricsFilter;
 import io.ottla.broker.metrics.RequestTimers;
 import io.ottla.common.config.Listener;
@@ -63,6 +64,17 @@ class ClientFilterWiring {
         .concat(Stream.of(config.hostName()), config.advertised().stream().map(Listener::host)).toList();
     return early(new AllowedHostsFilter(config.proxies().allowedHosts(), ownNames,
         ClientApiWiring.byPort(config, (at, _) -> config.allowedOrigins(at))), config.security().anonymousAllowed());
+  }
+
+  @Bean
+  CrossSiteFilter crossSiteFilter(NodeConfig config) {
+    return new CrossSiteFilter(ClientApiWiring.byPort(config, (at, _) -> config.allowedOrigins(at)),
+        ClientApiWiring.listeners(config));
+  }
+
+  @Bean
+  FilterRegistrationBean<CrossSiteFilter> crossSiteRegistration(CrossSiteFilter filter) {
+    return early(filter, true);
   }
 
   private static <T extends Filter> FilterRegistrationBean<T> early(T filter, boolean enabled) {

@@ -29,4 +29,16 @@ class InternalServerTest {
       assertThat(served).hasValue(1);
     }
   }
+
+  @Test
+  void aWebPageCannotPostToANodeWithoutSecrets() throws Exception {
+    try (InternalServer server = InternalServer.start("127.0.0.1", 0).route("POST", "/x",
+        (request, response) -> InternalExchange.reply(response, List.of()));
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+      socket.setSoTimeout(10_000);
+      socket.getOutputStream().write("POST /x HTTP/1.1\r\nHost: a\r\nOrigin: null\r\nConnection: close\r\n\r\n"
+          .getBytes(StandardCharsets.US_ASCII));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).startsWith("HTTP/1.1 401");
+    }
+  }
 }

@@ -58,7 +58,7 @@ public final class AllowedHostsFilter extends HttpFilter {
     }
   }
 
-  private static boolean isBrowser(HttpServletRequest request) {
+  static boolean isBrowser(HttpServletRequest request) {
     String agent = request.getHeader("User-Agent");
     return request.getHeader("Origin") != null || request.getHeader("Sec-Fetch-Site") != null
         || (agent != null && agent.startsWith("Mozilla/") && BROWSER.matcher(agent).lookingAt());

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -17,8 +16,8 @@ import org.springframework.web.cors.CorsUtils;
 import org.springframework.web.filter.CorsFilter;
 
 /**
- * A CORS filter for the listeners that have allowed origins. The other listeners reject preflight requests, and mark
- * the requests of foreign web pages for {@link #rejectForeignPage}.
+ * A CORS filter for the listeners that have allowed origins. The other listeners reject preflight requests.
+ * {@link CrossSiteFilter} has already rejected the changes of foreign web pages.
  */
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
@@ -29,11 +28,6 @@ public final class CrossOriginFilter extends CorsFilter {
       "Group-Generation", "Offset-Reset", "Offset-Skip", "Poll-Id", "Idempotency-Replayed", GuardHeaders.WINDOW,
       "Producer-Epoch", "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location",
       "Schema-Version");
-
-  /** Request attribute that is set if a web page of an origin that is not allowed tries to change something. */
-  private static final String FOREIGN = "io.ottla.origin.foreign";
-  /** Request attribute that is set if a web page of an origin that is not allowed sends a GET or HEAD request. */
-  private static final String FOREIGN_READ = "io.ottla.origin.foreign.read";
 
   private final IntFunction<List<String>> origins;
   private final IntFunction<ClientListener> listeners;
@@ -48,37 +42,6 @@ public final class CrossOriginFilter extends CorsFilter {
     this.listeners = listeners;
   }
 
-  /**
-   * Protects an endpoint against cross-site request forgery. Browsers send text and form bodies without a preflight
-   * request, so any web page could otherwise write to a broker that its visitor can reach.
-   *
-   * @throws OttlaException NOT_AUTHORIZED if the method is neither GET nor HEAD, and the {@code Origin} is neither the
-   *     broker's own nor an allowed one
-   */
-  public static void rejectForeignPage(HttpServletRequest request) {
-    if (request.getAttribute(FOREIGN) != null) {
-      throw foreignPage(request);
-    }
-  }
-
-  /**
-   * Like {@link #rejectForeignPage}, for a GET endpoint that changes state. A page can omit the {@code Origin} of a GET
-   * request with the fetch mode {@code no-cors}, in which it cannot read the response.
-   */
-  public static void rejectForeignRead(HttpServletRequest request) {
-    if (request.getAttribute(FOREIGN_READ) != null) {
-      throw foreignPage(request);
-    }
-    if ("no-cors".equals(request.getHeader("Sec-Fetch-Mode"))) {
-      throw ErrorCode.NOT_AUTHORIZED.exception("Web pages may not send this request in the fetch mode no-cors.");
-    }
-  }
-
-  private static OttlaException foreignPage(HttpServletRequest request) {
-    return ErrorCode.NOT_AUTHORIZED.exception("Web pages of the origin '" + request.getHeader("Origin")
-        + "' may not send this request. Add the origin to the setting http.cors.allowed.origins.");
-  }
-
   /** Lets the page of an allowed origin read these response headers, whose names are not known in advance. */
   public static void expose(HttpServletResponse response, Collection<String> names) {
     String exposed = response.getHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS);
@@ -87,7 +50,7 @@ public final class CrossOriginFilter extends CorsFilter {
     }
   }
 
-  private static @Nullable CorsConfiguration configuration(List<String> origins) {
+  static @Nullable CorsConfiguration configuration(List<String> origins) {
     if (origins.isEmpty()) {
       return null;
     }
@@ -123,15 +86,6 @@ public final class CrossOriginFilter extends CorsFilter {
         if (OwnOrigin.matches(request, origin)) {
           chain.doFilter(request, response); // Spring does not recognize the broker's own origin behind a proxy.
           return;
-        }
-        if (!ApiFilter.isRead(request)) {
-          if (allowed != null) {
-            ErrorResponseWriter.write(request, response, foreignPage(request));
-            return;
-          }
-          request.setAttribute(FOREIGN, true);
-        } else {
-          request.setAttribute(FOREIGN_READ, true);
         }
       }
     }

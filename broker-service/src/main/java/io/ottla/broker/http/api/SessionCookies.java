@@ -22,6 +22,8 @@ public final class SessionCookies {
   static final String CSRF_HEADER = "X-Ottla-Csrf";
   private static final String SESSION = "ottla_session";
   private static final String CSRF = "ottla_csrf";
+  /** Request attribute that is set if the session cookie is the request's credential. */
+  private static final String USED = "io.ottla.session";
 
   private final Sessions sessions;
   private final boolean enabled;
@@ -63,11 +65,10 @@ public final class SessionCookies {
     if (token == null) {
       return null;
     }
-    // The poll of a consumer is a GET request that changes the group's state.
-    if (!ApiFilter.isRead(request) || (request.getRequestURI().startsWith("/consumers/")
-        && request.getRequestURI().endsWith("/records"))) {
+    if (!ApiFilter.isRead(request)) {
       requireOwnPage(request);
     }
+    request.setAttribute(USED, true);
     Sessions.Resumed resumed;
     try {
       resumed = sessions.resume(token, request.getRemoteAddr());
@@ -79,6 +80,13 @@ public final class SessionCookies {
       set(request, response, SESSION, resumed.renewal());
     }
     return resumed.authentication();
+  }
+
+  /** Checks a GET request that changes state, which is known only after routing. */
+  static void requireOwnPageIfUsed(HttpServletRequest request) {
+    if (request.getAttribute(USED) != null) {
+      requireOwnPage(request);
+    }
   }
 
   /** Browsers send {@code Sec-Fetch-Site} only to HTTPS and loopback addresses. Elsewhere, {@code Origin} decides. */

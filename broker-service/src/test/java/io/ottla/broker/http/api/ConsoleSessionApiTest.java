@@ -84,7 +84,7 @@ class ConsoleSessionApiTest {
     for (HttpRequest.Builder forged : List.of(produce.get(), produce.get().header("X-Ottla-Csrf", "guess"),
         produce.get().header("X-Ottla-Csrf", csrf).header("Sec-Fetch-Site", "same-site"),
         produce.get().header("X-Ottla-Csrf", csrf).header("Origin", "https://other.example"),
-        with(cookies, "/consumers/ga/records?topic=a-1"))) {
+        with(cookies, "/consumers/ga/records?topic=a-1"), with(cookies, "/consumers/ga/instances/c/%72ecords"))) {
       assertThat(server.send(forged.build()).statusCode()).isEqualTo(403);
     }
     assertThat(server.send(produce.get().header("X-Ottla-Csrf", csrf).header("Sec-Fetch-Site", "same-origin").build())

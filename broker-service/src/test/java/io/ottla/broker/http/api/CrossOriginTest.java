@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,19 +37,6 @@ class CrossOriginTest {
     } else {
       assertThat(answer).doesNotContain("Access-Control-Allow");
     }
-  }
-
-  /** A browser sends this media type to another origin only after a successful preflight request. */
-  @ParameterizedTest
-  @CsvSource({"CONFLUENT, https://other.example, 200", "STRIMZI, https://shop.example, 200", "STRIMZI, OWN, 200",
-      "STRIMZI, https://other.example, 403"})
-  void onlyAListenerWithAllowedOriginsChecksTheOriginOfAnEnvelope(Dialect dialect, String origin, int status)
-      throws Exception {
-    String own = ApiServer.url(dialect);
-    HttpRequest request = HttpRequest.newBuilder(URI.create(own + "/topics/orders"))
-        .headers("Content-Type", "application/vnd.kafka.json.v2+json", "Origin", origin.replace("OWN", own))
-        .POST(HttpRequest.BodyPublishers.ofString("{\"records\":[{\"value\":1}]}")).build();
-    assertThat(ApiServer.send(request).statusCode()).isEqualTo(status);
   }
 
   @Test

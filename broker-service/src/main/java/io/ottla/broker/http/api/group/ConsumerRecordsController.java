@@ -12,6 +12,7 @@ import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.AuthenticationFilter;
+import io.ottla.broker.http.api.ChangesState;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
@@ -90,6 +91,7 @@ public final class ConsumerRecordsController {
           ResponseHeader.POLL_ID,
           ResponseHeader.CONSUMER_WARNING},
       errors = {ErrorResponse.CONSUMER_CONFLICT, ErrorResponse.UNDECODABLE_IN_POLL})
+  @ChangesState
   @GetMapping("/consumers/{group}/instances/{instance}/records")
   void poll(GroupGateway groups, RecordGateway records, @PathVariable String group, @PathVariable String instance,
       HttpServletRequest request,

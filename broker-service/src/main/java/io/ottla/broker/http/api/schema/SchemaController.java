@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.BodyReader;
-import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -99,7 +98,6 @@ public final class SchemaController {
 
   private static void admit(HttpServletRequest request) {
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
-    CrossOriginFilter.rejectForeignPage(request);
     if (!String.valueOf(request.getHeader("Accept")).contains(SCHEMA_TYPE)) {
       Accept.requireJson(request);
     }

@@ -4,7 +4,6 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
@@ -71,7 +70,6 @@ public final class BodyProduceController {
 
   private static void admit(RecordGateway records, HttpServletRequest request) {
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
-    CrossOriginFilter.rejectForeignPage(request);
     records.admitProduce();
   }
 

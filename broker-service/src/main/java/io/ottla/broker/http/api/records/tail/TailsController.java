@@ -3,7 +3,7 @@ package io.ottla.broker.http.api.records.tail;
 import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.GroupTail;
 import io.ottla.broker.http.api.Accept;
-import io.ottla.broker.http.api.CrossOriginFilter;
+import io.ottla.broker.http.api.ChangesState;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -104,6 +104,7 @@ public final class TailsController {
   @TailParameters.Described
   @ReadParameters.Isolated
   @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
+  @ChangesState
   @GetMapping("/consumers/{group}/records")
   void group(@Parameter(example = "dashboards") @PathVariable String group, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
@@ -112,7 +113,6 @@ public final class TailsController {
       throw ErrorCode.METHOD_NOT_ALLOWED.exception("Method HEAD is not allowed on this path, because a request joins "
           + "the group.");
     }
-    CrossOriginFilter.rejectForeignRead(request);
     TailType type = Accept.namedTail(request);
     if (type == null) {
       throw ErrorCode.NOT_ACCEPTABLE.exception("This endpoint returns " + TailType.SSE + " or " + TailType.LINES
