@@ -2,8 +2,8 @@ package io.ottla.common.http;
 
 import io.ottla.common.config.Role;
 import io.ottla.common.random.SecureRandomSource;
-import io.ottla.common.security.node.NodeAuthFailure;
 import io.ottla.common.security.node.NodeAuthException;
+import io.ottla.common.security.node.NodeAuthFailure;
 import io.ottla.common.security.node.ServedSessions;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.ServletOutputStream;
@@ -16,6 +16,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,9 @@ final class CallerCheck {
       request.setAttribute(CHECK, this);
       if (!AnyHostProtocol.isEncrypted(request)) {
         credentials.warnOfPlain(request.getRemoteAddr());
+      } else if (expiryCheck(request).getAsBoolean()) {
+        logCertificate(request.getRemoteAddr(), "renew the peer's certificate chain, which has expired");
+        throw new NodeAuthException(NodeAuthFailure.CERTIFICATE);
       }
     }
     String shown = request.getHeader(NodeCredentials.HEADER);
@@ -114,23 +118,31 @@ final class CallerCheck {
     }
   }
 
+  /** Returns a check of whether the caller's certificate has expired, which stays usable after the request. */
+  static BooleanSupplier expiryCheck(HttpServletRequest request) {
+    Tls tls = request.getAttribute(CHECK) instanceof CallerCheck check ? check.credentials.tls() : null;
+    return tls == null ? () -> false : tls.expiryCheck(Tls.peerChain(request));
+  }
+
   /** Returns the caller's identity according to its certificate. */
   static CertifiedNode certified(HttpServletRequest request) {
     return request.getAttribute(CHECK) instanceof CallerCheck check
-        && request.getAttribute("jakarta.servlet.request.X509Certificate") instanceof X509Certificate[] chain
-            ? check.certified(chain[0], request.getRemoteAddr())
-            : CertifiedNode.ANY;
+        ? Tls.peerChain(request).stream().findFirst().map(leaf -> check.certified(leaf, request.getRemoteAddr()))
+            .orElse(CertifiedNode.ANY)
+        : CertifiedNode.ANY;
   }
 
   private CertifiedNode certified(X509Certificate certificate, String peer) {
     return CertifiedNode.of(certificate, why -> {
       Objects.requireNonNull(refused.get(NodeAuthFailure.CERTIFICATE)).increment();
-      if (credentials.shouldLog("certificate " + peer)) {
-        LOG.warn("event=node_auth_refused peer={} reason={} remedy=\"give each node its own certificate: {}\"",
-            peer,
-            NodeAuthFailure.CERTIFICATE, why);
-      }
+      logCertificate(peer, "give each node its own certificate: " + why);
     });
+  }
+
+  private void logCertificate(String peer, String remedy) {
+    if (credentials.shouldLog("certificate " + peer)) {
+      LOG.warn("event=node_auth_refused peer={} reason={} remedy=\"{}\"", peer, NodeAuthFailure.CERTIFICATE, remedy);
+    }
   }
 
   void reject(HttpServletRequest request, HttpServletResponse response, NodeAuthFailure reason) {
@@ -139,6 +151,9 @@ final class CallerCheck {
         reason == NodeAuthFailure.ROLE ? HttpServletResponse.SC_FORBIDDEN : HttpServletResponse.SC_UNAUTHORIZED);
     response.setHeader("WWW-Authenticate", NodeCredentials.HEADER);
     response.setContentLength(0);
+    if (reason == NodeAuthFailure.CERTIFICATE) {
+      response.setHeader("Connection", "close"); // Only a new connection can present a renewed certificate.
+    }
     LongAdder counter = refused.get(reason);
     if (counter == null) {
       return;

@@ -12,6 +12,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Helpers for reading request bodies and writing responses on the internal server. */
@@ -27,6 +28,11 @@ public final class InternalExchange {
   /** Returns the caller's identity according to its certificate. */
   public static CertifiedNode certified(HttpServletRequest request) {
     return CallerCheck.certified(request);
+  }
+
+  /** Returns a check of whether the caller's certificate has expired, for a connection that outlives the request. */
+  public static BooleanSupplier expiryCheck(HttpServletRequest request) {
+    return CallerCheck.expiryCheck(request);
   }
 
   /** Reads the whole body without charging the memory budget. For small bodies, or those that are limited elsewhere. */

@@ -101,8 +101,8 @@ public final class InternalServer implements AutoCloseable {
     for (NodeAuthFailure reason : NodeAuthFailure.COUNTED) {
       FunctionCounter.builder("ottla.node.auth.refused", this, from -> from.refused(reason))
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
-          .description("Requests between nodes that were rejected because of a missing or wrong secret, or another "
-              + "node's certificate")
+          .description("Requests between nodes that were rejected because of a missing or wrong secret, or an expired "
+              + "or another node's certificate")
           .register(registry);
     }
     Tls tls = credentials.tls();

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -99,14 +100,17 @@ public final class NodeCredentials implements AutoCloseable {
 
   /** Loads the configured secrets and certificate. Throws {@link ConfigException} if they are unreadable or invalid. */
   public static NodeCredentials of(NodeConfig config, SslBundles bundles) {
+    return load(config, bundle -> new Tls("ssl.bundle.internal", bundle, bundles, ClientAuth.NEED));
+  }
+
+  static NodeCredentials load(NodeConfig config, Function<String, Tls> tlsOfBundle) {
     NodeConfig.Secrets settings = config.secrets();
     if (settings.brokerFile() == null) {
       return NONE;
     }
     NodeCredentials credentials = new NodeCredentials(settings.controllerFile(), settings.brokerFile(),
         Objects.requireNonNullElse(config.clusterId(), ""), !settings.optional(),
-        settings.sslBundle() == null ? null
-            : new Tls("ssl.bundle.internal", settings.sslBundle(), bundles, ClientAuth.NEED),
+        settings.sslBundle() == null ? null : tlsOfBundle.apply(settings.sslBundle()),
         !settings.sslOptional());
     NodeThreads.start("ottla-secrets", credentials::follow);
     return credentials;

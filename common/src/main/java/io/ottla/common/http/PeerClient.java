@@ -95,8 +95,7 @@ public final class PeerClient implements AutoCloseable {
     this.baseUrl = "http://" + peer;
     this.faults = faults;
     this.encrypted = credentials.tls() != null;
-    this.connections = ConnectionProvider.builder(trafficClass + "-" + host + "-" + port).maxConnections(maxConnections)
-        .pendingAcquireMaxCount(4_096).pendingAcquireTimeout(ACQUIRE_TIMEOUT).maxIdleTime(IDLE).lifo().build();
+    this.connections = pool(trafficClass + "-" + host + "-" + port, maxConnections, credentials.tls());
     HttpClient http = HttpClient.create(connections).protocol(HttpProtocol.HTTP11).runOn(loops)
         .resolver(HostNames.RESOLVER).disableRetry(true)
         .keepAlive(true).followRedirect(false).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
@@ -104,6 +103,17 @@ public final class PeerClient implements AutoCloseable {
     this.client = WebClient.builder().clientConnector(new PeerConnector(http, peer, credentials)).baseUrl(baseUrl)
         .build();
     this.session = new PeerSession(credentials, client, peer, betweenControllers);
+  }
+
+  /** Creates a pool that drops a connection when the peer's certificate expires. The peer may have a new one. */
+  private static ConnectionProvider pool(String name, int maxConnections, @Nullable Tls tls) {
+    ConnectionProvider.Builder pool = ConnectionProvider.builder(name).maxConnections(maxConnections)
+        .pendingAcquireMaxCount(4_096).pendingAcquireTimeout(ACQUIRE_TIMEOUT).maxIdleTime(IDLE).lifo();
+    if (tls != null) { // A predicate replaces all of the pool's own conditions.
+      pool.evictionPredicate((connection, use) -> !connection.channel().isActive() || !connection.isPersistent()
+          || use.idleTime() >= IDLE.toMillis() || PeerConnector.hasExpired(connection, tls));
+    }
+    return pool.build();
   }
 
   /** Returns the peer's address, for log messages. */

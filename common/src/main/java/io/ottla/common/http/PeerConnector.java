@@ -1,7 +1,9 @@
 package io.ottla.common.http;
 
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.net.URI;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -12,6 +14,7 @@ import org.springframework.http.client.reactive.ClientHttpRequest;
 import org.springframework.http.client.reactive.ClientHttpResponse;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import reactor.core.publisher.Mono;
+import reactor.netty.Connection;
 import reactor.netty.http.client.HttpClient;
 
 /** Connects to one peer, with TLS if this node has a certificate. URLs always use {@code http}. Thread-safe. */
@@ -42,6 +45,11 @@ final class PeerConnector implements ClientHttpConnector {
     URI secure = URI.create(uri.toString().replaceFirst("^http:", "https:"));
     AtomicBoolean sent = new AtomicBoolean();
     return with(certificate).connect(method, secure, toPeer -> {
+      Connection connection = toPeer.getNativeRequest();
+      if (hasExpired(connection, Objects.requireNonNull(credentials.tls()))) {
+        var _ = connection.channel().close();
+        return Mono.error(Tls.peerExpired());
+      }
       sent.set(true);
       return request.apply(toPeer);
     }).onErrorResume(failure -> {
@@ -50,6 +58,12 @@ final class PeerConnector implements ClientHttpConnector {
           ? plain.connect(method, uri, request)
           : Mono.error(failure);
     });
+  }
+
+  /** Returns whether the certificate that the peer has presented on this connection has expired. */
+  static boolean hasExpired(Connection connection, Tls tls) {
+    SslHandler secured = connection.channel().pipeline().get(SslHandler.class);
+    return secured != null && tls.expiryCheck(Tls.peerChain(secured.engine().getSession())).getAsBoolean();
   }
 
   private ClientHttpConnector with(SslContext certificate) {

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.tomcat.TomcatListener;
+import jakarta.servlet.ServletRequest;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -30,11 +31,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -42,8 +47,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.util.function.SingletonSupplier;
 import org.springframework.boot.web.server.Ssl.ClientAuth;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The TLS configuration from one Spring Boot SSL bundle, with hot reloading. When the certificate files are renewed,
@@ -70,7 +75,7 @@ public final class Tls implements MeterBinder {
 
   /** The bundle in use, with its certificate chain (leaf first) and its SSL contexts. */
   private record Current(SslBundle bundle, List<X509Certificate> chain, Supplier<SSLContext> serverContext,
-      SslContext clientContext) {}
+      SslContext clientContext, ChainExpiry peers) {}
 
   /**
    * Loads the bundle.
@@ -136,6 +141,38 @@ public final class Tls implements MeterBinder {
    */
   SslContext clientContext() {
     return current.clientContext();
+  }
+
+  /** Returns when a peer's verified chain, leaf first, expires, in milliseconds since the epoch. */
+  public long expiresMs(List<X509Certificate> chain) {
+    return current.peers().of(chain);
+  }
+
+  /** Returns the certificates that the peer has sent, leaf first, or an empty list. */
+  public static List<X509Certificate> peerChain(SSLSession session) {
+    try {
+      return Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+    } catch (SSLPeerUnverifiedException e) {
+      return List.of();
+    }
+  }
+
+  /** Returns the certificates that the client has sent, leaf first, or an empty list. */
+  public static List<X509Certificate> peerChain(ServletRequest request) {
+    return request.getAttribute("jakarta.servlet.request.X509Certificate") instanceof X509Certificate[] chain
+        ? List.of(chain)
+        : List.of();
+  }
+
+  /** Returns a cheap check of whether a peer's chain has expired. An empty chain never expires. */
+  public BooleanSupplier expiryCheck(List<X509Certificate> chain) {
+    long expiresMs = chain.isEmpty() ? Long.MAX_VALUE : expiresMs(chain);
+    return () -> clock.millis() >= expiresMs;
+  }
+
+  /** Returns the failure for a server that has resumed a session although its chain has expired. */
+  public static SSLHandshakeException peerExpired() {
+    return new SSLHandshakeException("the peer's certificate chain has expired");
   }
 
   private long expiry() {
@@ -230,7 +267,8 @@ public final class Tls implements MeterBinder {
         new OffLoopSslContext(SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
             .protocols(TomcatListener.TLS_PROTOCOLS).endpointIdentificationAlgorithm("HTTPS")
             .keyManager(bundle.getManagers().getKeyManagerFactory())
-            .trustManager(bundle.getManagers().getTrustManagerFactory()).build()));
+            .trustManager(bundle.getManagers().getTrustManagerFactory()).build()),
+        ChainExpiry.trusting(bundle.getStores().getTrustStore()));
   }
 
   private static boolean belongTogether(PrivateKey key, PublicKey certified) throws GeneralSecurityException {

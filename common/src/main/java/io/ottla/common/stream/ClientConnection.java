@@ -4,6 +4,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerResponse;
+import io.ottla.common.http.Tls;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.formats.security.CallerSession;
 import java.io.EOFException;
@@ -21,8 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
   private volatile @Nullable ByteChannel channel;
   private volatile @Nullable SelectionKey key;
   private volatile long retireMs = Long.MAX_VALUE;
+  private volatile BooleanSupplier certificateExpired = () -> false;
   private volatile long openedByMs;
   private volatile boolean acceptsBinary;
 
@@ -106,7 +110,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
       if (tls != null) {
         try {
           openedByMs = loop.nowMs() + HANDSHAKE_TIMEOUT_MS;
-          channel = new TlsChannel(opened, tls.newEngine(UnpooledByteBufAllocator.DEFAULT, host, port));
+          channel = handshake(opened, tls.newEngine(UnpooledByteBufAllocator.DEFAULT, host, port));
         } catch (SSLException e) {
           opened.close();
           if (!credentials.handshakeFailed(peer, e)) {
@@ -131,6 +135,15 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     } catch (IOException e) {
       close(e);
     }
+  }
+
+  private TlsChannel handshake(SocketChannel opened, SSLEngine engine) throws IOException {
+    TlsChannel secured = new TlsChannel(opened, engine);
+    certificateExpired = Objects.requireNonNull(credentials.tls()).expiryCheck(Tls.peerChain(engine.getSession()));
+    if (certificateExpired.getAsBoolean()) {
+      throw Tls.peerExpired();
+    }
+    return secured;
   }
 
   private SocketChannel connect() throws IOException {
@@ -259,7 +272,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     }
     calls.expire(nowMs);
     calls.closeIfIdleSince(idleSinceMs);
-    if (nowMs > retireMs) {
+    if (nowMs > retireMs || certificateExpired.getAsBoolean()) {
       calls.retire();
     }
     if (calls.isDrained()) {

@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ public final class ServerConnection extends UpgradedSocket
   private volatile long heardMs = nowMs();
   private volatile long stuckSinceMs;
   private volatile long endMs = Long.MAX_VALUE;
+  private volatile BooleanSupplier certificateExpired = () -> false;
   private volatile boolean closed;
 
   /** The servlet container calls this constructor. */
@@ -53,7 +55,8 @@ public final class ServerConnection extends UpgradedSocket
    * @param signed whether the caller authenticated with a secret; if so, the connection has a limited lifetime, so that
    *     the caller must authenticate again
    */
-  void serve(StreamServer by, CertifiedNode caller, boolean signed) {
+  void serve(StreamServer by, CertifiedNode caller, boolean signed, BooleanSupplier certificateExpired) {
+    this.certificateExpired = certificateExpired;
     server = by;
     this.caller = caller;
     endMs = signed ? nowMs() + 2 * ClientConnection.SIGNED_LIFE_MS : Long.MAX_VALUE;
@@ -186,7 +189,8 @@ public final class ServerConnection extends UpgradedSocket
   @Override
   public boolean expire(long nowMs, long idleSinceMs) {
     long stuck = stuckSinceMs;
-    if ((stuck != 0 && stuck < nowMs - STUCK_MS) || heardMs < nowMs - IDLE_MS || nowMs > endMs) {
+    if ((stuck != 0 && stuck < nowMs - STUCK_MS) || heardMs < nowMs - IDLE_MS || nowMs > endMs
+        || certificateExpired.getAsBoolean()) {
       closeSocket();
     }
     return closed;

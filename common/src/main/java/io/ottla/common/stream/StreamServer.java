@@ -91,7 +91,8 @@ public final class StreamServer implements InternalHandler {
     response.setHeader("Connection", "Upgrade");
     response.setHeader(HEADERS, BINARY);
     try {
-      request.upgrade(ServerConnection.class).serve(this, caller, InternalExchange.isSigned(request));
+      request.upgrade(ServerConnection.class).serve(this, caller, InternalExchange.isSigned(request),
+          InternalExchange.expiryCheck(request));
     } catch (jakarta.servlet.ServletException e) {
       throw new IOException(e);
     }

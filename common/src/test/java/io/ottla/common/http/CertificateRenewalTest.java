@@ -5,27 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.common.config.ConfigException;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +52,8 @@ class CertificateRenewalTest {
   @BeforeEach
   void configure() throws Exception {
     key = KeyPairGenerator.getInstance("EC").generateKeyPair();
-    Files.writeString(directory.resolve("tls.key"), pem("PRIVATE KEY", key.getPrivate().getEncoded()));
+    Files.writeString(directory.resolve("tls.key"),
+        DatedCertificates.pem("PRIVATE KEY", key.getPrivate().getEncoded()));
     StandardEnvironment environment = new StandardEnvironment();
     String prefix = "spring.ssl.bundle.pem.web.";
     environment.getPropertySources().addFirst(new MapPropertySource("test",
@@ -150,42 +145,7 @@ class CertificateRenewalTest {
         .hasMessageContainingAll("tls.crt", "incomplete");
   }
 
-  /** An X.509 version 1 certificate that is valid from the start of one year to the start of another. */
   private String certificate(String subject, String issuer, int fromYear, int toYear) throws GeneralSecurityException {
-    byte[] ecdsaWithSha256 = HexFormat.of().parseHex("300a06082a8648ce3d040302");
-    byte[] content = der(0x30, der(0x02, new byte[] {1}), ecdsaWithSha256, name(issuer),
-        der(0x30, startOf(fromYear), startOf(toYear)), name(subject), key.getPublic().getEncoded());
-    Signature signature = Signature.getInstance("SHA256withECDSA");
-    signature.initSign(key.getPrivate());
-    signature.update(content);
-    return pem("CERTIFICATE", der(0x30, content, ecdsaWithSha256, der(0x03, new byte[1], signature.sign())));
-  }
-
-  private static byte[] name(String commonName) {
-    return new X500Principal("CN=" + commonName).getEncoded();
-  }
-
-  private static byte[] startOf(int year) {
-    return der(0x17, (year % 100 + "0101000000Z").getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static byte[] der(int tag, byte[]... parts) {
-    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (length > 255) {
-      out.write(0x82);
-      out.write(length >> 8);
-    } else if (length > 127) {
-      out.write(0x81);
-    }
-    out.write(length);
-    Arrays.stream(parts).forEach(out::writeBytes);
-    return out.toByteArray();
-  }
-
-  private static String pem(String type, byte[] content) {
-    return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + type
-        + "-----\n";
+    return DatedCertificates.certificate(key, subject, issuer, fromYear, toYear);
   }
 }

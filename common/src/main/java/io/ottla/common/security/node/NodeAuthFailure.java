@@ -14,7 +14,7 @@ public enum NodeAuthFailure {
   CLUSTER_ID,
   /** The same request was received before. */
   REPLAY,
-  /** The caller's certificate names a different node. */
+  /** The caller's certificate names a different node, or has expired. */
   CERTIFICATE,
   /** A broker has sent a request that only controllers may send. */
   ROLE,
