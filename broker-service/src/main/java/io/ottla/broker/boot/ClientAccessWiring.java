@@ -92,8 +92,8 @@ class ClientAccessWiring {
 
   @Bean
   RequestFilter authenticationFilter(NodeConfig config, Authenticator authenticator, SessionCookies sessions,
-      Admission admission, StartedInterceptor started) {
-    return new AuthenticationFilter(config.security().mechanisms(), authenticator, sessions, admission,
+      Admission admission, ClientServer server, StartedInterceptor started) {
+    return new AuthenticationFilter(config.security().mechanisms(), server.tls(), authenticator, sessions, admission,
         started::requireStarted, ClientApiWiring.byPort(config, (at, _) -> at.name()));
   }
 

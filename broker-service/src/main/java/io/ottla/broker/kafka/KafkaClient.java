@@ -7,7 +7,6 @@ import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.Credentials;
 import io.ottla.common.config.KafkaSecurity;
 import io.ottla.common.error.OttlaException;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +26,7 @@ final class KafkaClient {
   private final ConnectionState connectionState;
   private final SaslSession sasl;
   private final Map<Class<?>, Object> state = new ConcurrentHashMap<>(2);
-  private volatile @Nullable X509Certificate certificate;
+  private volatile Credentials.@Nullable Certificate certificate;
   private ClientSoftware.Library library = ClientSoftware.Library.UNKNOWN;
   private @Nullable Runnable uncountLibrary;
 
@@ -73,7 +72,7 @@ final class KafkaClient {
     return type.cast(state.computeIfAbsent(type, _ -> factory.get()));
   }
 
-  void setCertificate(@Nullable X509Certificate certificate) {
+  void setCertificate(Credentials.@Nullable Certificate certificate) {
     this.certificate = certificate;
   }
 
@@ -93,8 +92,7 @@ final class KafkaClient {
    */
   Authentication authenticate(ApiKeys key) throws CloseException {
     KafkaSecurity security = listener.security();
-    Credentials credentials =
-        certificate != null && security.certificates() ? new Credentials.Certificate(certificate) : null;
+    Credentials credentials = security.certificates() ? certificate : null;
     Authentication authentication = sasl.authentication();
     if (sasl.isInProgress() || (authentication == null && credentials == null && !security.anonymous())) {
       throw CloseReason.NOT_AUTHENTICATED.because("the client sent a " + key.name

@@ -1,17 +1,18 @@
 package io.ottla.broker.kafka;
 
 import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.Credentials;
+import io.ottla.common.http.Tls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.security.cert.X509Certificate;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,8 @@ final class KafkaConnection {
   private SSLSocket handshake() throws IOException {
     try {
       SSLSocket secured = listener.handshake(socket);
-      client.setCertificate(certificate(secured));
+      client.setCertificate(
+          Credentials.Certificate.of(Tls.peerChain(secured.getSession()), Objects.requireNonNull(listener.tls())));
       return secured;
     } catch (SSLException e) {
       // An I/O error as the cause means that the client has disconnected, as a TCP health check does.
@@ -88,14 +90,6 @@ final class KafkaConnection {
           ? disconnect
           : CloseReason.TLS_HANDSHAKE.because("the TLS handshake failed: " + e.getMessage() + "; this listener uses "
               + listener.security().protocol());
-    }
-  }
-
-  private static @Nullable X509Certificate certificate(SSLSocket secured) {
-    try {
-      return (X509Certificate) secured.getSession().getPeerCertificates()[0];
-    } catch (SSLPeerUnverifiedException e) {
-      return null;
     }
   }
 

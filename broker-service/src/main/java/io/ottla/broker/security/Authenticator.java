@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -59,8 +60,9 @@ public final class Authenticator implements AutoCloseable {
       return switch (credentials) {
         case Password(String name, String secret) -> new Claim(BASIC, name, secret);
         case Bearer(String token) -> new Claim(BEARER, "", token);
-        case Certificate(X509Certificate certificate) ->
-            new Claim(MTLS, certificate.getSubjectX500Principal().getName(), certificate.getSerialNumber().toString());
+        case Certificate(X509Certificate certificate, long expiresMs) ->
+            new Claim(MTLS, certificate.getSubjectX500Principal().getName(),
+                certificate.getSerialNumber() + " " + expiresMs);
         case Malformed malformed -> new Claim(malformed.mechanism(), "", "");
       };
     }
@@ -181,7 +183,7 @@ public final class Authenticator implements AutoCloseable {
     identity = recorded(claim.mechanism(), claim.name(), host, () -> switch (credentials) {
       case Password password -> password(password, fingerprint, host, connection);
       case Bearer bearer -> bearer(bearer.token());
-      case Certificate _ -> certificate(claim.name());
+      case Certificate certificate -> certificate(claim.name(), certificate.expiresMs());
       case Malformed malformed -> throw new RejectedCredentials(malformed.reason());
     });
     cache.put(fingerprint, identity);
@@ -224,10 +226,14 @@ public final class Authenticator implements AutoCloseable {
     }
   }
 
-  private VerifiedIdentity certificate(String subject) {
+  private VerifiedIdentity certificate(String subject, long expiresMs) {
+    if (wallClock.getAsLong() >= expiresMs) {
+      throw new RejectedCredentials("The client certificate or its issuer expired at " + Instant.ofEpochMilli(expiresMs)
+          + ". Connect with a renewed certificate, without resuming the TLS session.");
+    }
     String user = certificateNames.user(subject).orElseThrow(() -> new RejectedCredentials(
         "No rule in ssl.principal.mapping.rules matches the subject of this certificate."));
-    return enabled(VerifiedIdentity.external(user, Set.of(), Long.MAX_VALUE));
+    return enabled(VerifiedIdentity.external(user, Set.of(), expiresMs));
   }
 
   private VerifiedIdentity password(Password given, ByteBuffer fingerprint, String host, Object connection) {

@@ -1,6 +1,9 @@
 package io.ottla.broker.security;
 
+import io.ottla.common.http.Tls;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The credentials that a protocol adapter has parsed from a request or a handshake. */
 public sealed interface Credentials {
@@ -20,8 +23,17 @@ public sealed interface Credentials {
     }
   }
 
-  /** A client certificate that the TLS handshake has verified. */
-  record Certificate(X509Certificate certificate) implements Credentials {}
+  /**
+   * A client certificate that a TLS handshake has verified, possibly long ago.
+   *
+   * @param expiresMs when the first certificate of its chain expires, in milliseconds since the epoch
+   */
+  record Certificate(X509Certificate certificate, long expiresMs) implements Credentials {
+    /** Returns the credentials of a client that has sent this chain, or null if the chain is empty. */
+    public static @Nullable Certificate of(List<X509Certificate> chain, Tls tls) {
+      return chain.isEmpty() ? null : new Certificate(chain.getFirst(), tls.expiresMs(chain));
+    }
+  }
 
   /**
    * Credentials that the adapter could not parse. They are rejected, counted and audited like wrong ones.

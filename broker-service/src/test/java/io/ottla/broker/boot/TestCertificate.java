@@ -26,11 +26,22 @@ public record TestCertificate(Key key, X509Certificate certificate) {
   /** Made anew, with {@code CN=name} and further names that are URIs. */
   public static TestCertificate of(String name, String... uris)
       throws IOException, GeneralSecurityException, InterruptedException {
+    return create(name, "-1M", uris);
+  }
+
+  /** Returns a certificate that has expired. The JDK still accepts it if it is in the trust store itself. */
+  public static TestCertificate expired(String name)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    return create(name, "-1y");
+  }
+
+  private static TestCertificate create(String name, String start, String... uris)
+      throws IOException, GeneralSecurityException, InterruptedException {
     Path store = Files.createTempDirectory("certificate").resolve("store.p12");
     Process keytool = new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
         "-genkeypair", "-keyalg", "EC", "-alias", "one", "-dname", "CN=" + name, "-ext",
         "san=dns:localhost,ip:127.0.0.1" + Stream.of(uris).map(",uri:"::concat).collect(Collectors.joining()),
-        "-storetype", "PKCS12", "-keystore", store.toString(), "-storepass",
+        "-startdate", start, "-storetype", "PKCS12", "-keystore", store.toString(), "-storepass",
         PASSWORD)).inheritIO().start();
     if (keytool.waitFor() != 0) {
       throw new IOException("keytool failed");

@@ -53,6 +53,23 @@ class KafkaTlsTest {
   }
 
   @Test
+  void anIdentityEndsWithItsCertificateOnOpenAndResumedConnections() throws Exception {
+    TestCertificate carol = TestCertificate.of("carol");
+    SSLContext client = carol.trusting(carol);
+    try (TestServer server = new TestServer(Map.of("ssl.bundle.client", "web", "authentication.mechanisms", "mtls"),
+        new Tls("ssl.bundle.client", "web", new DefaultSslBundleRegistry("web", bundle(carol, carol)), ClientAuth.WANT),
+        new TestHandlers().apis()); TestClient open = connect(server, client, "TLSv1.3")) {
+      assertThat(principal(open.metadata())).isEqualTo("User:CN=carol");
+      server.advance(carol.certificate().getNotAfter().toInstant().toEpochMilli());
+      assertThat(open.isClosedByServer()).isTrue();
+      assertThat(server.closed(CloseReason.CREDENTIALS_INVALID)).isOne();
+      try (TestClient resumed = connect(server, client, "TLSv1.3")) {
+        assertThatThrownBy(resumed::metadata).isInstanceOf(IOException.class);
+      }
+    }
+  }
+
+  @Test
   void aClientWithACertificateMayStayIdleBeforeItsFirstRequest() throws Exception {
     TestCertificate broker = TestCertificate.of("broker");
     TestCertificate carol = TestCertificate.of("carol");

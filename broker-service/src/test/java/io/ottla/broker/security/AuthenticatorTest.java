@@ -162,25 +162,36 @@ class AuthenticatorTest {
   }
 
   @Test
-  void aCertificateIsAuditedOnceAndRejectedWhileItsUserIsDisabled() throws Exception {
+  void aCertificateIsAuditedOnceAndRejectedWhileItsUserIsDisabledAndAfterItsExpiry() throws Exception {
     X509Certificate certificate = TestCertificate.of("alice").certificate();
+    Credentials presented = new Credentials.Certificate(certificate, 60_000);
     try (AuditLines audit = new AuditLines()) {
-      Authentication request = authenticator.authenticate(new Credentials.Certificate(certificate), HOST, new Object());
+      Authentication request = authenticator.authenticate(presented, HOST, new Object());
       nowMs += 5_000;
-      authenticator.authenticate(new Credentials.Certificate(certificate), "127.0.0.3", new Object());
+      authenticator.authenticate(presented, "127.0.0.3", new Object());
       assertThat(audit.of("login")).containsExactly(
           "event=login principal=\"User:alice\" source=127.0.0.2 mechanism=mtls");
       assertThatThrownBy(
-          () -> authenticator.authenticate(basic("CN=alice", certificate.getSerialNumber().toString()), HOST, this))
+          () -> authenticator.authenticate(basic("CN=alice", certificate.getSerialNumber() + " 60000"), HOST, this))
           .as("a password does not match the cached certificate").hasMessageContaining("not valid");
 
       put(alice(PASSWORD, false));
       assertThatThrownBy(request::revalidate).isInstanceOf(OttlaException.class);
-      assertThatThrownBy(() -> authenticator.authenticate(new Credentials.Certificate(certificate), HOST, new Object()))
+      assertThatThrownBy(() -> authenticator.authenticate(presented, HOST, new Object()))
           .hasMessage("User alice is disabled.");
       put(alice(PASSWORD, true));
-      assertThat(authenticator.authenticate(new Credentials.Certificate(certificate), HOST, new Object()).byPassword())
+      assertThat(authenticator.authenticate(presented, HOST, new Object()).byPassword())
           .isFalse();
+
+      Credentials renewedChain = new Credentials.Certificate(certificate, 120_000);
+      authenticator.authenticate(renewedChain, HOST, new Object());
+      nowMs = 59_999;
+      request.revalidate();
+      nowMs = 60_000;
+      assertThatThrownBy(request::revalidate).isInstanceOf(OttlaException.class);
+      assertThatThrownBy(() -> authenticator.authenticate(presented, HOST, new Object()))
+          .hasMessageContaining("expired at 1970-01-01T00:01:00Z");
+      authenticator.authenticate(renewedChain, HOST, new Object()).revalidate();
     }
   }
 

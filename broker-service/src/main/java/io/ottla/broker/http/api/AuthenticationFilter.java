@@ -10,12 +10,12 @@ import io.ottla.broker.security.RequestUsage;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.Tls;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Locale;
@@ -30,6 +30,7 @@ public final class AuthenticationFilter implements RequestFilter {
   private static final String CONTEXT = "io.ottla.context";
 
   private final Set<Mechanism> mechanisms;
+  private final @Nullable Tls tls;
   private final Authenticator authenticator;
   private final SessionCookies sessions;
   private final Admission admission;
@@ -37,14 +38,17 @@ public final class AuthenticationFilter implements RequestFilter {
   private final IntFunction<String> listeners;
 
   /**
+   * @param tls null if TLS is disabled
    * @param requireStarted throws while the broker is still loading its metadata
    * @param listeners returns the name of the listener on a port
    */
-  public AuthenticationFilter(Set<Mechanism> mechanisms, Authenticator authenticator, SessionCookies sessions,
+  public AuthenticationFilter(Set<Mechanism> mechanisms, @Nullable Tls tls, Authenticator authenticator,
+      SessionCookies sessions,
       Admission admission, Runnable requireStarted, IntFunction<String> listeners) {
     this.requireStarted = requireStarted;
     this.listeners = listeners;
     this.mechanisms = mechanisms;
+    this.tls = tls;
     this.authenticator = authenticator;
     this.sessions = sessions;
     this.admission = admission;
@@ -90,10 +94,9 @@ public final class AuthenticationFilter implements RequestFilter {
   private @Nullable Credentials credentials(HttpServletRequest request) {
     String header = request.getHeader("Authorization");
     if (header == null || mechanisms.isEmpty()) {
-      return mechanisms.contains(Mechanism.MTLS)
-          && request.getAttribute("jakarta.servlet.request.X509Certificate") instanceof X509Certificate[] chain
-              ? new Credentials.Certificate(chain[0])
-              : null;
+      return mechanisms.contains(Mechanism.MTLS) && tls != null
+          ? Credentials.Certificate.of(Tls.peerChain(request), tls)
+          : null;
     }
     if (Collections.list(request.getHeaders("Authorization")).size() > 1) {
       throw ErrorCode.INVALID_REQUEST.exception("The request has more than one Authorization header.");
@@ -138,10 +141,16 @@ public final class AuthenticationFilter implements RequestFilter {
           .forEach(mechanism -> response
               .addHeader("WWW-Authenticate", challenge(mechanism, request.getHeader("Authorization"))));
     }
-    if (rejection instanceof TooManyConnectionsException) {
+    if (rejection instanceof TooManyConnectionsException || isRejectedCertificate(request, rejection)) {
       response.setHeader("Connection", "close");
     }
     ErrorResponseWriter.write(request, response, rejection);
+  }
+
+  /** Only a new connection can present a renewed certificate. */
+  private static boolean isRejectedCertificate(HttpServletRequest request, OttlaException rejection) {
+    return rejection.code() == ErrorCode.AUTHENTICATION_FAILED && request.getHeader("Authorization") == null
+        && !Tls.peerChain(request).isEmpty();
   }
 
   private static String challenge(Mechanism mechanism, @Nullable String given) {

@@ -30,7 +30,7 @@ class AuthenticationFilterTest {
         new Authentication(Caller.user("alice", "127.0.0.1"), true, () -> true), "CLIENT", HttpTransport.of(request),
         usage));
     AuthenticationFilter authenticationFilter =
-        new AuthenticationFilter(Set.of(), mock(Authenticator.class), mock(SessionCookies.class), admission,
+        new AuthenticationFilter(Set.of(), null, mock(Authenticator.class), mock(SessionCookies.class), admission,
             () -> {}, _ -> "CLIENT");
 
     assertThatThrownBy(() -> authenticationFilter.enter(request, new MockHttpServletResponse(), () -> {

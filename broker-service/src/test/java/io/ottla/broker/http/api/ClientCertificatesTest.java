@@ -43,6 +43,19 @@ class ClientCertificatesTest {
     }
   }
 
+  @Test
+  void anExpiredCertificateIsRejectedAlthoughTheHandshakeSucceeds(@TempDir Path directory) throws Exception {
+    TestCertificate alice = TestCertificate.expired("alice");
+    alice.writeTo(directory);
+    try (ClosedServer server = new ClosedServer(Map.of("authentication.mechanisms", "mtls"),
+        "--spring.ssl.bundle.pem.web.truststore.certificate=" + directory.resolve("tls.crt"))) {
+      HttpResponse<String> response = get(server, alice);
+      assertThat(response.statusCode()).isEqualTo(401);
+      assertThat(response.body()).contains("expired at");
+      assertThat(response.headers().firstValue("Connection")).contains("close");
+    }
+  }
+
   private static HttpResponse<String> get(ClosedServer server, TestCertificate own) throws Exception {
     try (HttpClient client = HttpClient.newBuilder().sslContext(own.trusting(server.certificate)).build()) {
       return client.send(HttpRequest.newBuilder(server.uri("/topics")).build(), HttpResponse.BodyHandlers.ofString());
