@@ -31,7 +31,7 @@ final class DeadLetter {
         new ArrayList<>(original.headers().stream().filter(header -> !header.key().startsWith(PREFIX)).toList());
     headers.addAll(List.of(header("topic", topic), header("partition", lease.partition()),
         header("offset", lease.offset()), header("group", queue.name()), header("delivery.count", dead.deliveryCount()),
-        header("cause", dead.rejected() ? "rejected" : "max_deliveries")));
+        header("cause", dead.cause())));
     if (!dead.reason().isEmpty()) {
       headers.add(header("message", dead.reason()));
     }

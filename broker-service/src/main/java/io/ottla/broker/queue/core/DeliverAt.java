@@ -1,33 +1,53 @@
 package io.ottla.broker.queue.core;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Header;
+import io.ottla.formats.Timestamps;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/** The record header that delays a record for queues and subscriptions: milliseconds since the epoch, as text. */
+/** The record header that delays a record for queues and subscriptions: a time in a format of {@link Timestamps}. */
 public final class DeliverAt {
   public static final String HEADER = "ottla-deliver-at";
+  /** The reason in the dead letter of a record whose time is after {@link #latest}. */
+  static final String TOO_LATE = "The time in " + HEADER + " is more than 7 days ahead.";
+  /** Microseconds, nanoseconds and larger numbers, which {@link Timestamps} rejects. */
+  private static final Pattern HUGE_NUMBER = Pattern.compile("[1-9]\\d{15,}+(\\.\\d*+)?");
 
   private DeliverAt() {
   }
 
   public static Header header(long epochMs) {
-    return new Header(HEADER, Long.toString(epochMs).getBytes(US_ASCII));
+    return new Header(HEADER, Long.toString(epochMs).getBytes(UTF_8));
   }
 
-  /** Returns the time in the record's last such header, or 0 if there is none or it is not a number. */
+  /** Returns the time in the record's last such header, or 0 if there is none or it is not a time. */
   public static long of(List<Header> headers) {
     for (int i = headers.size() - 1; i >= 0; i--) {
       byte[] value = headers.get(i).value();
       if (value != null && headers.get(i).key().equals(HEADER)) {
-        try {
-          return Math.max(0, Long.parseLong(new String(value, US_ASCII).strip()));
-        } catch (NumberFormatException e) {
-          return 0;
-        }
+        return parse(new String(value, UTF_8).strip());
       }
     }
     return 0;
+  }
+
+  private static long parse(String text) {
+    try {
+      return Math.max(0, Long.parseLong(text));
+    } catch (NumberFormatException notMillis) {
+      try {
+        return Timestamps.parse(text);
+      } catch (IllegalArgumentException notATime) {
+        return HUGE_NUMBER.matcher(text).matches() ? Long.MAX_VALUE : 0;
+      }
+    }
+  }
+
+  /** Returns the latest time that a record may wait for. The clock of the broker that accepted it may be ahead. */
+  static long latest(long nowMs) {
+    return nowMs + QueueSettings.MAX_DELAY_MS + QueueRules.CLOCK_TOLERANCE_MS;
   }
 }

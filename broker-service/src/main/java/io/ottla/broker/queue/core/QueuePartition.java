@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  *               ^                 ^                 |  |
  *               +-----------------+-release, expiry-+  +--reject, last delivery--> DYING --copied--> settled
  * </pre>
+ *
+ * <p>A record whose delivery time is too far ahead dies without a delivery.
  */
 public final class QueuePartition {
   /** The result of {@link #settle} for a holder that no longer holds the record. */
@@ -31,6 +33,8 @@ public final class QueuePartition {
   /** With this many waiting records, the partition stops admitting more. */
   public static final int MAX_WAITING = 100_000;
 
+  /** Limits the size of one change of the state. */
+  private static final int MAX_DEATHS_AT_ONCE = 4096;
   private static final Comparator<Entry> BY_OFFSET = Comparator.comparingLong(entry -> entry.offset);
   private static final Comparator<Entry> BY_END =
       Comparator.<Entry>comparingLong(entry -> entry.untilMs).thenComparing(BY_OFFSET);
@@ -46,6 +50,8 @@ public final class QueuePartition {
   private final NavigableSet<Entry> leased = new TreeSet<>(BY_EXPIRY);
   private final NavigableSet<Entry> dying = new TreeSet<>(BY_OFFSET);
   private final Losses losses = new Losses();
+  /** The dying records that were never delivered. They count as waiting, so that they take no lease from others. */
+  private int dyingUndelivered;
   private long next;
   private long dead;
   /** The first offset that compaction cannot have removed before this generation began, or -1 if it is unknown. */
@@ -89,11 +95,11 @@ public final class QueuePartition {
 
   /** Returns how many more records may be leased. A dead record counts until it is copied. */
   int freeLeases() {
-    return Math.max(0, queue.definition().settings().maxInFlight() - leased.size() - dying.size());
+    return Math.max(0, queue.definition().settings().maxInFlight() - leased.size() - dying.size() + dyingUndelivered);
   }
 
   boolean canAdmit() {
-    return available.size() + delayed.size() < MAX_WAITING && queue.mayGrow();
+    return available.size() + delayed.size() + dyingUndelivered < MAX_WAITING && queue.mayGrow();
   }
 
   boolean hasEntries() {
@@ -130,7 +136,11 @@ public final class QueuePartition {
     advanceTo(offset + 1);
     Entry entry = new Entry(offset);
     entry.untilMs = deliverAtMs;
-    link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
+    if (deliverAtMs > DeliverAt.latest(now.epochMs())) {
+      dieUndelivered(entry, now);
+    } else {
+      link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
+    }
     return entry;
   }
 
@@ -290,6 +300,26 @@ public final class QueuePartition {
       available.add(entry);
       queue.markDeliverable();
     }
+    endExcessiveDelays(now);
+  }
+
+  /** Applies the limit of {@link #admit} to the records that an earlier version has admitted. */
+  private void endExcessiveDelays(Now now) {
+    long latestMs = DeliverAt.latest(now.epochMs());
+    if (!delayed.isEmpty() && delayed.last().untilMs > latestMs) {
+      // Jitter can lengthen the wait of a retry beyond the limit.
+      for (Entry entry : delayed.descendingSet().stream().takeWhile(one -> one.untilMs > latestMs)
+          .filter(one -> one.deliveries == 0).limit(MAX_DEATHS_AT_ONCE).toList()) {
+        unlink(entry);
+        dieUndelivered(entry, now);
+      }
+    }
+  }
+
+  private void dieUndelivered(Entry entry, Now now) {
+    entry.state = Entry.State.DYING;
+    entry.holder = now.epochMs(); // distinguishes this death from a later one after a seek
+    die(entry, false, DeliverAt.TOO_LATE);
   }
 
   private void fail(Entry entry, long remainingHolder, long delayMs, String reason, Now now) {
@@ -344,19 +374,24 @@ public final class QueuePartition {
       throw new IllegalStateException("offset " + entry.offset + " of partition " + number + " has two entries");
     }
     index(entry.state).add(entry);
-    queue.account(entry, 1);
+    account(entry, 1);
   }
 
   private void unlink(Entry entry) {
     boolean wasFull = freeLeases() == 0;
     entries.remove(entry.offset);
     index(entry.state).remove(entry);
-    queue.account(entry, -1);
+    account(entry, -1);
     pages.markChanged(entry.offset);
     queue.changed(this);
     if (wasFull) {
       queue.markDeliverable();
     }
+  }
+
+  private void account(Entry entry, int sign) {
+    dyingUndelivered += entry.state == Entry.State.DYING && entry.deliveries == 0 ? sign : 0;
+    queue.account(entry, sign);
   }
 
   private NavigableSet<Entry> index(Entry.State state) {
