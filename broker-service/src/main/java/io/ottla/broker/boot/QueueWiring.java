@@ -7,6 +7,7 @@ import io.ottla.broker.coordinator.CoordinatorClient;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.metrics.RefreshLoop;
 import io.ottla.broker.queue.QueueCallCodec;
@@ -45,9 +46,11 @@ class QueueWiring {
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
       AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random,
       QueueOwners owners) {
+    HeapAccount account = node.heap().account(HeapShare.QUEUES);
+    QueueMemory memory = owners.areEnforced() ? new QueueMemory(account) : QueueMemory.ignoringOwners(account);
     HostedStateTopic topic = node.stateTopic(InternalTopic.QUEUES);
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
-        webhooks, new QueueRules(), new QueueMemory(node.heap().account(HeapShare.QUEUES)), budget, node::now, random,
+        webhooks, new QueueRules(), memory, budget, node::now, random,
         Scheduler.THREADS, new LongAdder(), new AtomicInteger(), owners), topic, Scheduler.THREADS,
         () -> node.now().monotonicMs());
     node.addCoordinators(topic, coordinators.runtime(), _ -> {});

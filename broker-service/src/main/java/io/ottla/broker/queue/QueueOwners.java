@@ -32,6 +32,11 @@ public class QueueOwners {
     this.acls = new AclEnforcer(settings, _ -> {});
   }
 
+  /** Returns whether owners have any effect. Without authentication, all clients are the same principal. */
+  public boolean areEnforced() {
+    return isAuthenticationEnabled;
+  }
+
   /** Returns the owner of the settings that a client sets, or null if the cluster stores no owners. */
   @Nullable
   QueueOwner ownerFor(Caller client, MetadataImage image) {

@@ -1,10 +1,15 @@
 package io.ottla.broker.queue.core;
 
 import io.ottla.broker.heap.HeapAccount;
+import io.ottla.common.metadata.queue.QueueOwner;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory budget for the unsettled records of all queues that one broker coordinates. When it is exhausted, queues
- * stop reading new records; stored state is loaded regardless of the budget. Thread-safe.
+ * stop reading new records; stored state is loaded regardless of the budget. The queues of one owner stop at half of
+ * each limit. Thread-safe.
  */
 public final class QueueMemory {
   /** A queue with less state than this may use a reserve, so that a few large queues cannot stop all the others. */
@@ -13,9 +18,21 @@ public final class QueueMemory {
   private static final int MAX_LOADED_ACCOUNTS = 6;
 
   private final HeapAccount account;
+  private final boolean limitsOwners;
+  private final Map<String, Long> usedByOwner = new ConcurrentHashMap<>();
+
+  private QueueMemory(HeapAccount account, boolean limitsOwners) {
+    this.account = account;
+    this.limitsOwners = limitsOwners;
+  }
 
   public QueueMemory(HeapAccount account) {
-    this.account = account;
+    this(account, true);
+  }
+
+  /** Creates the budget of a cluster without authentication, in which any queue may use all of it. */
+  public static QueueMemory ignoringOwners(HeapAccount account) {
+    return new QueueMemory(account, false);
   }
 
   /** Creates a budget outside the heap plan, with the given {@link #limit}. */
@@ -32,6 +49,11 @@ public final class QueueMemory {
     return account.used();
   }
 
+  /** Returns the memory of the owner whose queues use the most. */
+  public long usedByLargestOwner() {
+    return usedByOwner.values().stream().mapToLong(Long::longValue).max().orElse(0);
+  }
+
   /** Returns the account, which a load also charges for the records that it holds. */
   public HeapAccount account() {
     return account;
@@ -46,11 +68,24 @@ public final class QueueMemory {
     return Math.ceilDiv(used() + moreBytes, MAX_LOADED_ACCOUNTS) <= account.maximum();
   }
 
-  void add(long bytes) {
+  void add(@Nullable QueueOwner owner, long bytes) {
     account.add(bytes);
+    if (limitsOwners && owner != null && bytes != 0) {
+      usedByOwner.merge(owner.principal(), bytes, (before, more) -> before + more == 0 ? null : before + more);
+    }
   }
 
-  boolean allowsGrowth(long queueBytes) {
-    return used() < (queueBytes < SMALL_QUEUE_BYTES ? account.limit() : limit());
+  boolean allowsGrowth(@Nullable QueueOwner owner, long queueBytes) {
+    long limit = queueBytes < SMALL_QUEUE_BYTES ? account.limit() : limit();
+    return used() < limit && isBelowHalf(owner, limit);
+  }
+
+  /** Returns whether an owner's half of the account, including the reserve, is used. */
+  boolean isExhaustedFor(@Nullable QueueOwner owner) {
+    return !isBelowHalf(owner, account.limit());
+  }
+
+  private boolean isBelowHalf(@Nullable QueueOwner owner, long limit) {
+    return owner == null || usedByOwner.getOrDefault(owner.principal(), 0L) < limit / 2;
   }
 }

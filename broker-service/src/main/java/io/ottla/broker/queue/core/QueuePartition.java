@@ -346,7 +346,7 @@ public final class QueuePartition {
     headerChanged = true;
     if (queue.definition().settings().deadLetterTopic() != null) {
       entry.rejected = rejected;
-      entry.reason = reason;
+      entry.reason = queue.affordable(reason);
       link(entry, Entry.State.DYING);
     }
   }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueState {
   private static final int PARTITION_HEAP_BYTES = 600;
+  private static final String OMITTED_REASON = "(Omitted: memory limit.)";
 
   private final QueueMemory memory;
   private final QueueRules rules;
@@ -83,7 +84,9 @@ public final class QueueState {
   public void update(QueueDefinition next) {
     if (next.revision() > definition.revision()) {
       boolean sought = next.generation() != definition.generation();
+      memory.add(definition.owner(), -heapBytes);
       definition = next;
+      memory.add(definition.owner(), heapBytes);
       if (sought) {
         partitions.values().forEach(QueuePartition::reset);
       }
@@ -275,7 +278,13 @@ public final class QueueState {
   }
 
   boolean mayGrow() {
-    return memory.allowsGrowth(heapBytes);
+    return memory.allowsGrowth(definition.owner(), heapBytes);
+  }
+
+  /** Returns the reason to keep for a dead record. Long reasons must not take an owner beyond its share of memory. */
+  String affordable(String reason) {
+    return reason.length() > OMITTED_REASON.length() && memory.isExhaustedFor(definition.owner()) ? OMITTED_REASON
+        : reason;
   }
 
   void changed(QueuePartition partition) {
@@ -295,6 +304,6 @@ public final class QueueState {
 
   private void charge(long bytes) {
     heapBytes += bytes;
-    memory.add(bytes);
+    memory.add(definition.owner(), bytes);
   }
 }
