@@ -66,10 +66,10 @@
     <lit.version>3.3.3</lit.version>
     <uplot.version>1.6.30</uplot.version>
     <jmh.version>1.37</jmh.version>
-    <!-- These are the libraries and versions that kafka-clients depends on. -->
-    <zstd.version>1.5.7-17</zstd.version>
-    <lz4.version>1.11.2</lz4.version>
-    <snappy.version>1.1.10.7</snappy.version>
+    <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
+    <zstd.version>1.5.7-28</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <kafka.version>4.4.0</kafka.version>
     <jopt-simple.version>5.0.4</jopt-simple.version>
     <archunit.version>1.5.0</archunit.version>

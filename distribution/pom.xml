@@ -75,4 +75,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- `mvn package -Psbom` lists the archive's libraries in target/ottla-VERSION.cdx.json. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <!-- This replaces the execution that Spring Boot's parent defines, which covers the test modules too. -->
+              <execution><id>default</id><phase>none</phase></execution>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <outputName>ottla-${project.version}.cdx</outputName>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

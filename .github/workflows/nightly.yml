@@ -1,4 +1,5 @@
 # Runs `.ci/run --all`: every rotating group, fresh seeds, the rolling upgrade and the tests of the container image.
+# Also reports the libraries of the archive that have a known vulnerability.
 name: Nightly
 
 on:
@@ -14,3 +15,20 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       all: true
+
+  # This job fails for each advisory that SECURITY.md has not assessed. It does not block a release.
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - run: mvn -B package -Psbom -DskipTests -pl distribution -am
+      - run: |
+          go run github.com/google/osv-scanner/v2/cmd/osv-scanner@latest scan source \
+            --config build-config/osv-scanner.toml --lockfile distribution/target/ottla-*.cdx.json

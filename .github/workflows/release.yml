@@ -1,5 +1,5 @@
-# Publishes a release when a tag such as v1.2.3 is pushed: the archive and the Maven artifacts as a GitHub release, and
-# the image for amd64 and arm64 in the repository's container registry.
+# Publishes a release when a tag such as v1.2.3 is pushed: the archive, its SBOM and the Maven artifacts as a GitHub
+# release, and the image for amd64 and arm64 in the repository's container registry.
 name: Release
 
 on:
@@ -52,17 +52,17 @@ jobs:
           fi
           echo "version=$version" >> "$GITHUB_OUTPUT"
           echo "image=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_OUTPUT"
-      - run: mvn -B install
+      - run: mvn -B install -Psbom
       # The archive holds no platform-specific files outside its jars, so it serves both architectures.
       - name: Collect the release's files
         env:
           VERSION: ${{ steps.names.outputs.version }}
         run: |
           mkdir release && cd release
-          cp "../distribution/target/ottla-$VERSION.tar.gz" .
+          cp "../distribution/target/ottla-$VERSION".{tar.gz,cdx.json} .
           tar --create --gzip --file "ottla-$VERSION-maven.tar.gz" --directory ~/.m2/repository \
             --exclude _remote.repositories io/ottla/{ottla,ottla-server,ottla-test}/"$VERSION"
-          sha256sum ottla-*.tar.gz > SHA256SUMS
+          sha256sum ottla-* > SHA256SUMS
       - uses: actions/upload-artifact@v4
         with:
           name: archive
@@ -131,4 +131,4 @@ jobs:
           changelog=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "Ottla $VERSION" \
             --notes "See the [changelog]($changelog). The container image is \`$IMAGE\`." \
-            ottla-*.tar.gz SHA256SUMS
+            ottla-* SHA256SUMS

@@ -161,7 +161,7 @@ class CompressionTest {
         .isInstanceOf(RecordsTooLargeException.class);
     byte[] liar = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07, 0, 0};
     assertThatThrownBy(() -> RecordCodec.decompress(Compression.SNAPPY, ByteBuffer.wrap(liar), 1_000_000))
-        .isInstanceOf(RecordsTooLargeException.class);
+        .as("seven bytes cannot hold 2 GB").isInstanceOf(MalformedBatchException.class);
   }
 
   @Test
