@@ -196,6 +196,8 @@ final class EntryApplication {
     require(level >= MetadataLevel.KAFKA_PROTOCOL, "queues are not supported at metadata level " + level, change);
     require(level >= MetadataLevel.RELEASE_0_3 || change.queue().owner() == null,
         "owners of queues are not supported at metadata level " + level, change);
+    require(level >= MetadataLevel.RELEASE_0_3 || change.queue().deadLetterSecret() == null,
+        "signed dead letters are not supported at metadata level " + level, change);
     topic(change.queue().topicId(), change);
     queues = queues.plus(change.queue().name(), change.queue());
   }

@@ -12,6 +12,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -105,6 +106,7 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.RemoveQueue("jobs"));
     records.add(new MetadataRecord.QueueRecord(queue
         .ownedBy(new QueueOwner("User:amy", List.of("Group:b", "Group:a"), "10.0.0.1", QueueOwner.Account.DELETED))));
+    records.add(new MetadataRecord.QueueRecord(queue.signingWith(new DeadLetterSecret("0123abcd", true))));
     return records;
   }
 

@@ -51,6 +51,9 @@ final class QueueControl {
     } else if (current == null || !hasSameOwnerAndSettings(current, next)) {
       throw ErrorCode.INVALID_REQUEST.exception("Only PUT can set the owner or the settings of " + next.name() + ".");
     }
+    if (next.deadLetterSecret() != null) {
+      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Signed dead letters");
+    }
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
     records.add(new MetadataRecord.QueueRecord(next));

@@ -9,29 +9,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queueId a random id, which distinguishes queues that have had the same name
  * @param revision increases by one with each change, starting at 1
- * @param start the start position as the client specified it: {@code earliest}, {@code latest} or a time
+ * @param start the start position as the client specified it: {@code earliest}, {@code latest}, {@link #RESTORE} or
+ *     a time
  * @param generation increases with each seek, which discards the state of all records
  * @param startOffsets by partition, the first offset of this generation; partitions beyond the list start at 0
  * @param owner null if the settings were last set below metadata level 4, or while authentication was disabled
+ * @param deadLetterSecret null for a queue from before metadata level 4, until its next dead letter at that level
  */
 public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
     int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
-    @Nullable QueueOwner owner) {
+    @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret) {
   /** The maximum number of queues in a cluster, not counting subscriptions. */
   public static final int MAX_QUEUES = 10_000;
   /** The limit for the start offsets of all queues together, which every node holds in memory. */
   public static final int MAX_START_OFFSETS = 500_000;
   /** The limit for the {@link QueueOwner#characters} of all queues together. */
   public static final int MAX_OWNER_CHARACTERS = 4_000_000;
+  /** The start position of a queue that delivers nothing until a restore has set its progress. */
+  public static final String RESTORE = "restore";
 
   public QueueDefinition {
     startOffsets = List.copyOf(startOffsets);
   }
 
-  /** Creates a definition without an owner. */
+  /** Creates a definition without an owner and a secret. */
   public QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
       int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook) {
-    this(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings, webhook, null);
+    this(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings, webhook, null, null);
   }
 
   public long startOffset(int partition) {
@@ -49,18 +53,24 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, with these settings. */
   public QueueDefinition with(QueueSettings newSettings, @Nullable Webhook newWebhook) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        newSettings, newWebhook, owner);
+        newSettings, newWebhook, owner, deadLetterSecret);
   }
 
   /** Returns the next revision, which begins a new generation at these offsets. */
   public QueueDefinition startingAt(List<Long> offsets) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation + 1, offsets,
-        settings, webhook, owner);
+        settings, webhook, owner, deadLetterSecret);
   }
 
   /** Returns the same revision, with this owner. */
   public QueueDefinition ownedBy(@Nullable QueueOwner newOwner) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, newOwner);
+        webhook, newOwner, deadLetterSecret);
+  }
+
+  /** Returns the same revision, with this secret. */
+  public QueueDefinition signingWith(DeadLetterSecret secret) {
+    return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
+        webhook, owner, secret);
   }
 }

@@ -22,6 +22,8 @@ public record AlterQueueRequest(Action action, String topic,
     RESUME,
     DISABLE,
     ROTATE_SECRET,
+    /** A coordinator gives a queue its secret for dead letters. Requires metadata level 4. */
+    ADD_SECRET,
     DELETE
   }
 
