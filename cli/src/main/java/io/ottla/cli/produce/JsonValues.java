@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.async.ByteArrayFeeder;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.ottla.formats.json.FieldPath;
 import io.ottla.formats.json.JsonLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class JsonValues implements RecordSource {
   static InputRecord value(long line, byte[] text, List<String> keyPath, KeyBytes keys) throws IOException, BadLine {
     try (JsonParser parser = PARSERS.createParser(text)) {
       parser.nextToken();
-      byte[] key = keyPath.isEmpty() ? null : key(line, parser, keyPath, 0, keys);
+      byte[] key = keyPath.isEmpty() ? null : key(line, parser, new FieldPath(String.join(".", keyPath)), keys);
       if (keyPath.isEmpty()) {
         parser.skipChildren();
         parser.finishToken();
@@ -93,30 +94,15 @@ final class JsonValues implements RecordSource {
   }
 
   /** Extracts the key from the JSON value at the parser's current token, and advances to that value's last token. */
-  private static byte @Nullable [] key(long line, JsonParser parser, List<String> path, int depth, KeyBytes keys)
+  private static byte @Nullable [] key(long line, JsonParser parser, FieldPath path, KeyBytes keys)
       throws IOException, BadLine {
-    if (depth == path.size())
-      return parser.currentToken() == JsonToken.VALUE_NULL ? null : keys.of(parser);
-    if (depth == 0 && parser.currentToken() == JsonToken.START_ARRAY)
-      throw new BadLine(line, "it is a JSON array, which has no field " + String.join(".", path),
+    if (parser.currentToken() == JsonToken.START_ARRAY)
+      throw new BadLine(line, "it is a JSON array, which has no field " + path.dotted(),
           "--input array creates a record from each element");
-    boolean found = false;
-    byte[] key = null;
-    if (parser.currentToken() == JsonToken.START_OBJECT) {
-      while (parser.nextToken() == JsonToken.FIELD_NAME) {
-        boolean wanted = path.get(depth).equals(parser.currentName());
-        parser.nextToken();
-        if (wanted) {
-          key = key(line, parser, path, depth + 1, keys);
-          found = true;
-        } else {
-          parser.skipChildren();
-        }
-      }
-    }
-    if (!found)
-      throw new BadLine(line, "it has no field " + String.join(".", path));
-    return key;
+    FieldPath.Match match = path.find(parser, keys::of);
+    if (match == null)
+      throw new BadLine(line, "it has no field " + path.dotted());
+    return match.key();
   }
 
   /**

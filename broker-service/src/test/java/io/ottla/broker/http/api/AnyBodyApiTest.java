@@ -110,7 +110,8 @@ class AnyBodyApiTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {NDJSON, "application/jsonl", "Application/JSONLines"})
+  @ValueSource(strings = {NDJSON, "application/jsonl", "Application/JSONLines", "application/ndjson",
+      "application/x-jsonlines"})
   void jsonLinesGiveTheSameRecordsInEveryEncoding(String type) throws Exception {
     String lines = "{\"name\":\"Zoë\"}\r\n \r\n[1]\r\n";
     post("", type, lines);
@@ -237,6 +238,13 @@ class AnyBodyApiTest {
 
     assertThat(keys()).containsExactly("\"é\"", "{\"a\":2,\"b\":1}", "(none)", "é");
     assertThat(values()).endsWith("{\"customer\": {\"id\": \"é\"}}");
+  }
+
+  @Test
+  void keyFieldMatchesANameThatContainsADot() throws Exception {
+    post("?key_field=service.name&text_keys=true", NDJSON, "{\"service.name\":\"a\"}");
+
+    assertThat(keys()).containsExactly("a");
   }
 
   @ParameterizedTest

@@ -20,7 +20,9 @@ public record BodyFormat(Split split, String storedType) {
   static final String NDJSON = "application/x-ndjson";
   static final String EVENT = "application/cloudevents+json";
   static final String EVENT_BATCH = "application/cloudevents-batch+json";
-  private static final Set<String> JSON_LINES = Set.of(NDJSON, "application/jsonl", "application/jsonlines");
+  private static final Set<String> JSON_LINES = Set.of(NDJSON, "application/ndjson", "application/jsonl",
+      "application/x-jsonl", "application/jsonlines", "application/x-jsonlines", "application/json-lines",
+      "application/x-json-stream", "application/stream+json");
   private static final Pattern CHARSET = Pattern.compile("(?i)(;[ \\t]*charset=)[^;]*");
 
   /** The parts of a body that become records. */
