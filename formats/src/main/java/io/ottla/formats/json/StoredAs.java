@@ -8,7 +8,7 @@ import java.io.IOException;
 
 /** The lossless representation in which a stored key or value is displayed: as JSON, as text or as Base64. */
 public enum StoredAs {
-  /** A single JSON value on one line, which is displayed unchanged. */
+  /** A single JSON value, which is displayed unchanged. */
   JSON,
   /** Any other UTF-8 text, which is displayed as a string and marked as text. */
   TEXT,
@@ -26,6 +26,18 @@ public enum StoredAs {
       return BASE64;
     }
     return isOneLineOfJson(stored, from, to) ? JSON : TEXT;
+  }
+
+  /** Like {@link #of}, but JSON may have any white space. For readers that need the value, not its exact bytes. */
+  public static StoredAs ignoringWhiteSpace(byte[] stored, int from, int to) {
+    if (Utf8.invalidAt(stored, from, to) >= 0) {
+      return BASE64;
+    }
+    int start = from;
+    while (start < to && isBlank(stored[start])) {
+      start++;
+    }
+    return start < to && isJson(stored, start, to) ? JSON : TEXT;
   }
 
   /** Returns the value for {@code key_encoding} or {@code value_encoding}. Callers omit these fields for JSON. */
@@ -46,6 +58,11 @@ public enum StoredAs {
         return false;
       }
     }
+    return isJson(stored, from, to);
+  }
+
+  /** Returns whether the bytes, which do not start with white space, are one JSON value other than null. */
+  private static boolean isJson(byte[] stored, int from, int to) {
     StrictCheck strict = new StrictCheck();
     JsonSyntax syntax = JsonSyntax.of(stored, from, to, strict);
     if (syntax == JsonSyntax.OTHER || stored[from] == 'n') {

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -39,6 +40,7 @@ import reactor.netty.resources.LoopResources;
  * no redirects, and discards the body of a response. Thread-safe.
  */
 public final class WebhookClient implements WebhookSender, AutoCloseable {
+  private static final String JSON = "application/json";
   private static final int MAX_RESPONSE_BYTES = 64 * 1024;
   private static final int MAX_HEADER_BYTES = 32 * 1024;
   /** Above the broker's limit for attempts, so that an attempt never waits for another subscription's connection. */
@@ -121,12 +123,18 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
     String id = "msg_" + subscription.queueId() + "_" + lease.partition() + "_" + lease.offset();
     long nowMs = wallClock.getAsLong();
     long seconds = nowMs / 1000;
-    headers.set("Content-Type", stored.contentTypeOr(
-        () -> StoredJson.isJson(body, 0, body.length) ? "application/json" : "application/octet-stream"))
+    headers.set("Content-Type", contentType(stored, body))
         .set("Content-Length", body.length).set("User-Agent", "Ottla/" + MetadataLevel.VERSION).set("webhook-id", id)
         .set("webhook-timestamp", seconds)
         .set("webhook-signature", WebhookSignature.of(webhook.secretsAt(nowMs), id, seconds, body))
         .set("Delivery-Count", message.deliveryCount());
+  }
+
+  /** Returns the stored media type. JSON that curl has labelled with its default, a form, is sent as JSON. */
+  private static String contentType(RawRecordHeaders stored, byte[] body) {
+    Supplier<String> detected = () -> StoredJson.isJson(body, 0, body.length) ? JSON : "application/octet-stream";
+    String type = stored.contentTypeOr(detected);
+    return type.equals("application/x-www-form-urlencoded") && detected.get().equals(JSON) ? JSON : type;
   }
 
   /** Returns the result, or null if no connection could be opened, so that another address may be tried. */

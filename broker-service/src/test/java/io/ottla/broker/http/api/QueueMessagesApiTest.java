@@ -253,6 +253,19 @@ class QueueMessagesApiTest {
   }
 
   @Test
+  void aWorkerGetsJsonWithWhiteSpaceAsJsonAndAReadKeepsItsBytes() throws Exception {
+    String indented = " {\n  \"amount\": 5\n}\n";
+    cluster.log.add(new Record(0, FakeCluster.ARRIVAL, "1\n".getBytes(UTF_8), indented.getBytes(UTF_8), List.of()));
+    JsonNode record = receive("format=auto").get(0);
+
+    assertThat(record.path("value").path("amount").asInt()).isEqualTo(5);
+    assertThat(record.has("value_encoding")).isFalse();
+    assertThat(record.path("key").asText()).isEqualTo("1\n");
+    assertThat(ApiServer.get("/topics/orders/partitions/0/records/0?format=auto").body())
+        .contains("\"value\":\" {\\n  \\\"amount\\\": 5\\n}\\n\",\"value_encoding\":\"text\"");
+  }
+
+  @Test
   void aRecordThatTheFormatCannotRepresentDoesNotBlockTheQueue() throws Exception {
     cluster.log.add(new Record(0, FakeCluster.ARRIVAL, null, new byte[] {-1}, List.of()));
     JsonNode record = receive("format=json").get(0);

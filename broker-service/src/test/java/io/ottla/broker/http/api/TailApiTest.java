@@ -86,6 +86,14 @@ class TailApiTest {
   }
 
   @Test
+  void theAutoFormatSendsJsonWithWhiteSpaceAsJsonOnOneLine() throws Exception {
+    store("{\"a\":5}\n", "{\r\n \"a\": 6\r\n}", "null\n", " ");
+    assertThat(OpenTail.ndjson(TOPIC + "?offset=earliest&follow=false&format=auto").rest()).containsExactly(
+        record(0, "{\"a\":5}"), record(1, "{ \"a\": 6}"), record(2, "\"null\\n\",\"value_encoding\":\"text\""),
+        record(3, "\" \",\"value_encoding\":\"text\""));
+  }
+
+  @Test
   void ndjsonHasOnlyRecordsUnlessControlIsRequested() throws Exception {
     store("1");
     assertThat(OpenTail.ndjson(TOPIC + "?offset=earliest&follow=false").rest()).containsExactly(record(0, "1"));

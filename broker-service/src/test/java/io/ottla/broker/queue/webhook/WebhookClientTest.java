@@ -172,6 +172,17 @@ class WebhookClientTest {
   }
 
   @Test
+  void jsonThatWasProducedAsAFormIsDeclaredAsJsonAndKeepsItsBytes() {
+    String form = "application/x-www-form-urlencoded";
+    Map.of("{\"a\": 1}\n", "application/json", "a=1", form).forEach((value, type) -> {
+      Request request =
+          delivered(new Record(7, 1234, null, value.getBytes(UTF_8), List.of(header("content-type", form))));
+      assertThat(request.header("content-type")).isEqualTo(type);
+      assertThat(request.text()).isEqualTo(value);
+    });
+  }
+
+  @Test
   void aTombstoneHasAnEmptySignedBody() throws Exception {
     Request request = delivered(new Record(7, 1234, new byte[1], null, List.of()));
     assertThat(request.body()).isEmpty();

@@ -57,10 +57,12 @@ final class MessagesJson {
   private void add(String topic, int partition, PackedRecords records, EmbeddedFormat format) {
     for (int at = 0; at < records.size();) {
       PartitionJson json =
-          new PartitionJson(topic, new PartitionRecords(partition, records.subList(at, records.size())), format);
+          PartitionJson.forProcessing(topic, new PartitionRecords(partition, records.subList(at, records.size())),
+              format);
       if (json.shown() == 0) {
         json =
-            new PartitionJson(topic, new PartitionRecords(partition, records.subList(at, at + 1)), EmbeddedFormat.AUTO);
+            PartitionJson.forProcessing(topic, new PartitionRecords(partition, records.subList(at, at + 1)),
+                EmbeddedFormat.AUTO);
       }
       runs.add(new Run(json, json.shown()));
       length += json.length();

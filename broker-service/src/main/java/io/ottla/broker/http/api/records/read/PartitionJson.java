@@ -35,11 +35,17 @@ public final class PartitionJson {
   private final byte[] beforeOffset;
   /** The encoding (JSON, text or base64) chosen for each key and value. Used only with {@link EmbeddedFormat#AUTO}. */
   private final StoredAs[] forms;
+  private final boolean exactValues;
   private int shown;
   private long length;
   private @Nullable String problem;
 
   public PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format) {
+    this(topic, part, format, true);
+  }
+
+  private PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format, boolean exactValues) {
+    this.exactValues = exactValues;
     this.records = part.records();
     this.format = format;
     this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
@@ -48,6 +54,14 @@ public final class PartitionJson {
     while (shown < records.size() && measure(shown)) {
       shown++;
     }
+  }
+
+  /**
+   * Encodes records for workers and tails. The format {@code auto} then returns a JSON value as JSON even if the client
+   * cannot restore its white space. Keys stay exact, because their white space determines the partition.
+   */
+  public static PartitionJson forProcessing(String topic, PartitionRecords part, EmbeddedFormat format) {
+    return new PartitionJson(topic, part, format, false);
   }
 
   /** Returns the number of leading records that can be encoded in the requested format. */
@@ -95,7 +109,8 @@ public final class PartitionJson {
       case JSON -> StoredJson.isJson(bytes, at, end) ? size : -1;
       case TEXT -> Utf8.invalidAt(bytes, at, end) < 0 ? JsonBytes.stringLength(bytes, at, end) : -1;
       case AUTO -> {
-        StoredAs form = StoredAs.of(bytes, at, end);
+        boolean exact = exactValues || field % 2 == 0;
+        StoredAs form = exact ? StoredAs.of(bytes, at, end) : StoredAs.ignoringWhiteSpace(bytes, at, end);
         forms[field] = form;
         yield form == StoredAs.JSON ? size
             : (form == StoredAs.TEXT ? JsonBytes.stringLength(bytes, at, end) : JsonBytes.base64Length(size))

@@ -77,7 +77,7 @@ final class TailWriter extends EventWriter implements TailOutput {
 
   @Override
   public Records encode(String topic, PartitionRecords part) {
-    PartitionJson json = new PartitionJson(topic, part, format);
+    PartitionJson json = PartitionJson.forProcessing(topic, part, format);
     long eventBytes = json.length() / Math.max(1, json.shown()) + FRAME_BYTES;
     return new Records() {
       @Override
