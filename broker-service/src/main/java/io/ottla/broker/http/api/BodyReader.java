@@ -8,12 +8,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.zip.ZipException;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads request bodies into memory, and decompresses gzip bodies. Memory is acquired from the budget as the bytes
+ * Reads request bodies into memory, and decompresses them. Memory is acquired from the budget as the bytes
  * arrive, and never beyond the size limit.
  */
 public final class BodyReader {
@@ -83,7 +81,7 @@ public final class BodyReader {
 
   /** Counts bytes toward the user's produce quota that the request writes in addition to its body. */
   public static void countExtraBytes(HttpServletRequest request, long bytes) {
-    HttpTransport.of(request).setExtraBytes(bytes);
+    HttpTransport.of(request).addExtraBytes(bytes);
   }
 
   private int limit(HeldMemory memory, int heapFactor) {
@@ -109,57 +107,32 @@ public final class BodyReader {
     if (declaredLength > limit) {
       throw tooLarge(limit);
     }
-    boolean gzip = isGzip(request.getHeader("Content-Encoding"));
+    ContentCoding coding = ContentCoding.of(request.getHeader("Content-Encoding"));
     memory.expect((1L + heapFactor) * declaredLength);
     request.setAttribute(STARTED, true);
-    if (!gzip) {
+    if (coding == null) {
       byte[] body = readAll(request.getInputStream(), memory, declaredLength, limit, heapFactor);
       if (body.length < declaredLength) {
         throw ErrorCode.MALFORMED_BODY.exception("The request body is shorter than its Content-Length.");
       }
       return body;
     }
-    try (InputStream inflated = HttpTransport.of(request).inflate(FIRST_CHUNK)) {
+    try (InputStream inflated = HttpTransport.of(request).inflate(coding, memory)) {
       return readAll(inflated, memory, -1, limit, heapFactor);
     } catch (ZipException | EOFException e) {
-      throw ErrorCode.MALFORMED_BODY.exception("The request has Content-Encoding gzip, but its body is truncated or "
-          + "not valid gzip.");
+      throw coding.malformed();
     }
   }
 
-  /** Opens the body as a stream, decompressing gzip. The caller must limit how much it buffers. */
-  public static InputStream open(HttpServletRequest request) throws IOException {
-    boolean gzip = isGzip(request.getHeader("Content-Encoding"));
+  /** Opens the decompressed body as a stream. The caller must limit how much it buffers, and close the stream. */
+  public static InputStream open(HttpServletRequest request, HeldMemory memory) throws IOException {
+    ContentCoding coding = ContentCoding.of(request.getHeader("Content-Encoding"));
     request.setAttribute(STARTED, true);
-    return gzip ? HttpTransport.of(request).inflate(FIRST_CHUNK) : request.getInputStream();
+    return HttpTransport.of(request).inflate(coding, memory);
   }
 
   static OttlaException tooLarge(long maxBodyBytes) {
     return ErrorCode.REQUEST_TOO_LARGE.exception("The request body is larger than " + maxBodyBytes + " bytes.");
-  }
-
-  private static boolean isGzip(@Nullable String header) {
-    boolean gzip = false;
-    for (String encoding : header == null ? new String[0] : header.split(",", -1)) {
-      switch (encoding.strip().toLowerCase(Locale.ROOT)) {
-        case "", "identity" -> {
-          // no decoding is needed
-        }
-        case "gzip", "x-gzip" -> {
-          if (gzip) {
-            throw unsupported(header);
-          }
-          gzip = true;
-        }
-        default -> throw unsupported(header);
-      }
-    }
-    return gzip;
-  }
-
-  private static OttlaException unsupported(@Nullable String header) {
-    return ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
-        "Content-Encoding '" + header + "' is not supported; send the body as gzip or uncompressed.");
   }
 
   private static byte[] readAll(InputStream in, HeldMemory memory, long declaredLength, int limit, int heapFactor)

@@ -2,6 +2,7 @@ package io.ottla.broker.http.api;
 
 import io.ottla.broker.admission.UserLimits.Connection;
 import io.ottla.broker.security.ClientTransport;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.FilterInputStream;
@@ -9,7 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StreamUtils;
 
 /** Exposes an HTTP request's connection and body sizes for the enforcement of quotas and limits. */
 final class HttpTransport implements ClientTransport {
@@ -17,7 +19,7 @@ final class HttpTransport implements ClientTransport {
 
   private final HttpServletRequest request;
   private final AtomicLong inflatedBytes = new AtomicLong();
-  private volatile long extraBytes;
+  private final AtomicLong extraBytes = new AtomicLong();
 
   /** Identifies an HTTP connection by its {@code open} check, which is equal for all requests on the same socket. */
   private record HttpConnection(BooleanSupplier open) implements Connection {
@@ -41,9 +43,10 @@ final class HttpTransport implements ClientTransport {
     return transport;
   }
 
-  /** Opens a gzip body and counts its inflated bytes. */
-  InputStream inflate(int bufferBytes) throws IOException {
-    return new FilterInputStream(new GZIPInputStream(request.getInputStream(), bufferBytes)) {
+  /** Opens the body and counts its decompressed bytes. Closing the stream leaves the request's own stream open. */
+  InputStream inflate(@Nullable ContentCoding coding, HeldMemory memory) throws IOException {
+    InputStream body = StreamUtils.nonClosing(request.getInputStream());
+    return new FilterInputStream(coding == null ? body : coding.open(body, memory)) {
       @Override
       public int read() throws IOException {
         int next = in.read();
@@ -60,9 +63,9 @@ final class HttpTransport implements ClientTransport {
     };
   }
 
-  /** Sets the bytes that {@link #requestBytes} reports in addition to the body. */
-  void setExtraBytes(long bytes) {
-    extraBytes = bytes;
+  /** Adds to the bytes that {@link #requestBytes} reports in addition to the body. */
+  void addExtraBytes(long bytes) {
+    extraBytes.addAndGet(bytes);
   }
 
   @Override
@@ -77,7 +80,7 @@ final class HttpTransport implements ClientTransport {
 
   @Override
   public long requestBytes() {
-    return extraBytes
+    return extraBytes.get()
         + Math.max(inflatedBytes.get(), Math.max(request.getContentLengthLong(), AnyHostProtocol.bytesRead(request)));
   }
 

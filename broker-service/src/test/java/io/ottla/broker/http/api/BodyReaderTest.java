@@ -43,7 +43,7 @@ class BodyReaderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"br", "zstd", "deflate", "gzip, gzip"})
+  @ValueSource(strings = {"br", "gzip, gzip", "zstd, gzip"})
   void anotherEncodingIsRefusedByName(String encoding) throws Exception {
     HttpResponse<String> answer = post(encoding, ONE_RECORD.getBytes(StandardCharsets.UTF_8));
 

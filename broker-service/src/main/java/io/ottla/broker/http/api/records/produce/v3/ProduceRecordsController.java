@@ -105,13 +105,14 @@ public final class ProduceRecordsController {
       return;
     }
     AccessCheck check = chunked ? records.openStream(topic) : AccessCheck.NONE;
-    InputStream body = chunked ? BodyReader.open(request) : whole(request);
-    response.setContentType(MediaTypes.JSON);
-    if (chunked && request.getHeader("Expect") == null) {
-      response.flushBuffer(); // the client may wait for the response headers before it sends a record
+    try (InputStream body = chunked ? BodyReader.open(request, memory) : whole(request)) {
+      response.setContentType(MediaTypes.JSON);
+      if (chunked && request.getHeader("Expect") == null) {
+        response.flushBuffer(); // the client may wait for the response headers before it sends a record
+      }
+      new RecordStream(request, response.getOutputStream(), producer(records, topic), check, services, memory)
+          .run(new DocumentReader(body, limits.maxBodyBytes(), memory));
     }
-    new RecordStream(request, response.getOutputStream(), producer(records, topic), check, services, memory)
-        .run(new DocumentReader(body, limits.maxBodyBytes(), memory));
   }
 
   /** Produces all records of the body as one request, because the key identifies them together. */

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.records.produce.v3;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.security.AccessCheck;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
@@ -21,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,6 +123,9 @@ final class RecordStream {
       }
     } catch (OttlaException e) {
       arrivals.add(Arrival.of(RecordDocument.rejected(null, e)));
+    } catch (ZipException e) {
+      arrivals.add(Arrival.of(RecordDocument.rejected(null,
+          ErrorCode.MALFORMED_BODY.exception("The body does not match its Content-Encoding."))));
     } catch (IOException e) {
       LOG.debug("event=record_stream_broke_off", e);
     }
