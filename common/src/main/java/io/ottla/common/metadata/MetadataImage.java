@@ -1,6 +1,7 @@
 package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueuesByTopic;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -44,6 +45,7 @@ public final class MetadataImage {
   private final SecurityImage security;
   private final TreePMap<String, QueueDefinition> queues;
   private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
+  private volatile @Nullable QueuesByTopic queuesByTopic;
 
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
       HashPMap<UUID, TopicImage> topicsById, TreePMap<String, UUID> topicIdsByName,
@@ -157,6 +159,16 @@ public final class MetadataImage {
   }
 
   /** Returns whether a topic is internal. Clients may read an internal topic, but may not write to it or delete it. */
+  /** Returns the index of {@link #queues} by topic, which is built on first use. */
+  public QueuesByTopic queuesByTopic() {
+    QueuesByTopic known = queuesByTopic;
+    if (known == null) {
+      known = new QueuesByTopic(queues.values());
+      queuesByTopic = known;
+    }
+    return known;
+  }
+
   public boolean isInternal(TopicImage topic) {
     return internalTopicIds.containsValue(topic.id());
   }

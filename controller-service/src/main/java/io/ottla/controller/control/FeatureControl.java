@@ -3,11 +3,13 @@ package io.ottla.controller.control;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
@@ -61,8 +63,17 @@ final class FeatureControl {
     check(image.level(), wanted, nodes);
     return request.validateOnly()
         ? Decision.accept(List.of(), new UpdateFeaturesResponse(wanted, newest, nodes, 0), image.index())
-        : Decision.accept(List.of(new FeatureLevel(MetadataLevel.FEATURE, wanted)),
+        : Decision.accept(upgradeRecords(image.level(), wanted),
             new UpdateFeaturesResponse(wanted, newest, nodes, image.index() + 1), image.index());
+  }
+
+  /** Returns the records that raise the level, and that keep the former behavior where a new default differs. */
+  private static List<MetadataRecord> upgradeRecords(int level, int wanted) {
+    FeatureLevel raised = new FeatureLevel(MetadataLevel.FEATURE, wanted);
+    // The operators of an existing cluster may rely on the time at which records are deleted.
+    return level < MetadataLevel.RELEASE_0_3 && wanted >= MetadataLevel.RELEASE_0_3
+        ? List.of(raised, new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.QUEUE_GRACE_MS, "0"))
+        : List.of(raised);
   }
 
   private static void check(int level, int wanted, List<Node> nodes) {

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -122,6 +123,18 @@ class FeatureControlTest {
     assertThat(refused.error()).as("for which every version stops").contains(ErrorCode.INVALID_CONFIG);
     assertThat(reason(refused))
         .isEqualTo("Broker 7 supports metadata.level 1 to 1, and the cluster has 2: start another version.");
+  }
+
+  @Test
+  void anUpgradedClusterHasNoGracePeriodForQueuesUntilItsDefaultIsReset() {
+    update(3, false, CONTROLLER);
+    assertThat(control.speculative().clusterConfig(ClusterConfigs.QUEUE_GRACE_MS)).isEmpty();
+
+    update(4, false, CONTROLLER);
+    assertThat(control.speculative().settings(Map.of()).retentionQueueGraceMs()).isZero();
+
+    append(List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.QUEUE_GRACE_MS, null)));
+    assertThat(control.speculative().settings(Map.of()).retentionQueueGraceMs()).isEqualTo(604_800_000);
   }
 
   @Test

@@ -183,6 +183,11 @@ export const SETTING_DOCS = {
     values: "an integer of at least -1 (milliseconds; -1 for no limit)",
     choices: [],
   },
+  "retention.queue.grace.ms": {
+    description: "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled. Requires metadata level 4. An upgrade to that level sets the cluster-wide default to 0.",
+    values: "an integer of at least 0 (milliseconds)",
+    choices: [],
+  },
   "segment.bytes": {
     description: "The segment size at which the log rolls to a new segment. A larger batch gets its own segment.",
     values: "an integer from 1024 to 2147483647 (bytes)",

@@ -31,6 +31,8 @@ public final class ClusterConfigs {
   public static final String GROUP_CONSUMER_SESSION_TIMEOUT_MS = "group.consumer.session.timeout.ms";
   /** How long a consumer may be inactive before it is removed. */
   public static final String CONSUMER_INSTANCE_TIMEOUT_MS = "consumer.instance.timeout.ms";
+  /** The default of {@link TopicConfigs#RETENTION_QUEUE_GRACE_MS}. */
+  public static final String QUEUE_GRACE_MS = "log.retention.queue.grace.ms";
   /** The id of the offsets topic. The controller sets it when it creates that topic; users cannot set it. */
   public static final String OFFSETS_TOPIC_ID = "offsets.topic.id";
   /** The {@link #DURABILITY} mode in which a record counts as stored only after it is flushed to disk. */

@@ -24,6 +24,7 @@ public final class TopicConfigs {
   public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
   public static final String RETENTION_MS = "retention.ms";
   public static final String RETENTION_BYTES = "retention.bytes";
+  public static final String RETENTION_QUEUE_GRACE_MS = "retention.queue.grace.ms";
   public static final String SEGMENT_BYTES = "segment.bytes";
   public static final String SEGMENT_MS = "segment.ms";
   public static final String SEGMENT_INDEX_BYTES = "segment.index.bytes";
@@ -228,6 +229,10 @@ public final class TopicConfigs {
                 + "this size."),
         ConfigKey.number(RETENTION_MS, "log.retention.ms", 7 * DAY_MS, -1, MAX, "milliseconds; -1 for no limit",
             "The retention time. A segment is deleted when all of its records are older than this."),
+        ConfigKey.number(RETENTION_QUEUE_GRACE_MS, ClusterConfigs.QUEUE_GRACE_MS, 7 * DAY_MS, 0, MAX, MILLIS,
+            "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled. "
+                + "Requires metadata level 4. An upgrade to that level sets the cluster-wide default to 0.")
+            .since(MetadataLevel.RELEASE_0_3),
         ConfigKey.number(SEGMENT_BYTES, "log.segment.bytes", 1 << 30, 1024, MAX_INT, BYTES,
             "The segment size at which the log rolls to a new segment. A larger batch gets its own segment."),
         ConfigKey.number(SEGMENT_INDEX_BYTES, "log.index.size.max.bytes", 10_485_760, 4, MAX_INT, BYTES,

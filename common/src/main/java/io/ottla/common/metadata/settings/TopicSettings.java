@@ -114,6 +114,11 @@ public final class TopicSettings {
     return number(TopicConfigs.RETENTION_MS);
   }
 
+  /** Returns how much longer unsettled records are kept. The value applies only from metadata level 4. */
+  public long retentionQueueGraceMs() {
+    return number(TopicConfigs.RETENTION_QUEUE_GRACE_MS);
+  }
+
   public int segmentBytes() {
     return (int) number(TopicConfigs.SEGMENT_BYTES);
   }

@@ -1,0 +1,31 @@
+package io.ottla.common.metadata.queue;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** An immutable index of queues and subscriptions by the topics that they use. */
+public final class QueuesByTopic {
+  private final Map<UUID, List<QueueDefinition>> byTopic;
+  private final Map<String, List<QueueDefinition>> byDeadLetterTopic;
+
+  public QueuesByTopic(Collection<QueueDefinition> queues) {
+    byTopic = queues.stream().collect(Collectors.groupingBy(QueueDefinition::topicId, Collectors.toUnmodifiableList()));
+    byDeadLetterTopic = queues.stream().filter(queue -> queue.settings().deadLetterTopic() != null)
+        .collect(Collectors.groupingBy(queue -> Objects.requireNonNull(queue.settings().deadLetterTopic()),
+            Collectors.toUnmodifiableList()));
+  }
+
+  /** Returns the queues that deliver a topic's records. */
+  public List<QueueDefinition> of(UUID topicId) {
+    return byTopic.getOrDefault(topicId, List.of());
+  }
+
+  /** Returns the queues that copy their dead records to a topic. */
+  public List<QueueDefinition> withDeadLetterTopic(String topic) {
+    return byDeadLetterTopic.getOrDefault(topic, List.of());
+  }
+}
