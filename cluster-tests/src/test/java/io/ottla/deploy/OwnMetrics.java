@@ -26,6 +26,7 @@ import io.ottla.broker.metrics.BrokerMetrics;
 import io.ottla.broker.metrics.CleanerMetrics;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.metrics.HeapMetrics;
+import io.ottla.broker.metrics.HoldMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.queue.QueueCoordinators;
@@ -118,6 +119,7 @@ final class OwnMetrics {
     new GroupMetrics(registry, unasked(BrokerView.class), unasked(GroupCalls.class), () -> 0,
         unasked(RecordGateway.class));
     bindQueues(registry);
+    new HoldMetrics(registry, Map::of);
     new CleanerMetrics(registry, () -> CleanerStats.NONE);
     new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0),
         () -> new HangingTransactionResolver.Stats(0, 0), 0);

@@ -25,6 +25,7 @@ import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.OverdueTransaction;
 import io.ottla.broker.partition.PartitionService;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.LiveBrokerView;
@@ -42,6 +43,7 @@ import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -87,8 +89,10 @@ public final class BrokerNode implements AutoCloseable {
    *
    * @param transactions lets the leaders on this broker reach the transaction coordinators
    * @param embedded serves the coordinator requests that use a partition read as their envelope
+   * @param holds lets retention and compaction wait for records that are still needed
    */
-  public record Ports(TransactionCheck transactions, CoordinatorEndpoint<ForwardReadRequest, ?> embedded) {}
+  public record Ports(TransactionCheck transactions, CoordinatorEndpoint<ForwardReadRequest, ?> embedded,
+      RetentionHolds holds) {}
 
   /**
    * @param onFatal called once with an unrecoverable failure; it should stop the process
@@ -272,6 +276,12 @@ public final class BrokerNode implements AutoCloseable {
   public List<LogDirReport> logDirReports() {
     ReplicaManager manager = services.replicas();
     return manager == null ? List.of() : manager.logDirReports();
+  }
+
+  /** Returns by topic the number of replicas in which retention or compaction waits for a hold. */
+  public Map<String, Long> heldReplicas() {
+    ReplicaManager manager = services.replicas();
+    return manager == null ? Map.of() : manager.heldReplicas();
   }
 
   public CleanerStats cleanerStats() {

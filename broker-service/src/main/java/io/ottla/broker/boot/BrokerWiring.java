@@ -14,6 +14,7 @@ import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.metrics.TrafficRecorder;
 import io.ottla.broker.partition.PartitionObserver;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.Listener;
@@ -131,8 +132,8 @@ public class BrokerWiring {
   @Bean
   BrokerLifecycle brokerLifecycle(BrokerNode node, FilterRegistrationBean<ApiFilter> clients,
       ClusterRecordGateway records, TransactionVerifier transactions,
-      CoordinatorEndpoint<ForwardReadRequest, ?> embedded) {
-    return new BrokerLifecycle(node, new BrokerNode.Ports(transactions, embedded), clients.getFilter(), records);
+      CoordinatorEndpoint<ForwardReadRequest, ?> embedded, RetentionHolds holds) {
+    return new BrokerLifecycle(node, new BrokerNode.Ports(transactions, embedded, holds), clients.getFilter(), records);
   }
 
   /**

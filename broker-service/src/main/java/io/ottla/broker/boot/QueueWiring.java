@@ -9,10 +9,13 @@ import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.heap.HeapShare;
+import io.ottla.broker.metrics.HoldMetrics;
 import io.ottla.broker.metrics.RefreshLoop;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueFacade;
+import io.ottla.broker.queue.QueueHolds;
 import io.ottla.broker.queue.QueueMetrics;
 import io.ottla.broker.queue.QueueOwners;
 import io.ottla.broker.queue.QueueServices;
@@ -68,6 +71,18 @@ class QueueWiring {
                 new CoordinatorClient(peers.to(at), view.clusterId(), node.aclEnforcer().toForward(callers), budget)),
             clock),
         view, records::pollsEnded, clock, random, admin, access);
+  }
+
+  @Bean
+  RetentionHolds queueHolds(BrokerView view, QueueCoordinators local, StreamLoop peers, MemoryBudget budget,
+      MonotonicClock clock) {
+    return new QueueHolds(view, new CoordinatorRouter<>(InternalTopic.QUEUES, view, local,
+        at -> QueueCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)), clock));
+  }
+
+  @Bean(initMethod = "start")
+  RefreshLoop holdMetrics(MeterRegistry meters, BrokerNode node) {
+    return new RefreshLoop("hold", new HoldMetrics(meters, node::heldReplicas)::refresh);
   }
 
   @Bean(initMethod = "start")

@@ -7,11 +7,14 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.cleaner.CleaningStatus;
+import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.partition.LargeBatchMemory;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.common.config.CleanerSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataLevel;
@@ -30,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -63,7 +67,8 @@ public final class LogCleaner implements AutoCloseable {
   private final LongAdder ioBytes = new LongAdder();
   private volatile long checkedAtMs;
 
-  private record Check(LocalReplica replica, CleaningStatus status, long atMs) {}
+  /** @param held whether a pass would be due without the hold */
+  private record Check(LocalReplica replica, CleaningStatus status, boolean held, long atMs) {}
 
   /** The settings and resources that all cleaners of a broker share. */
   public static final class Shared {
@@ -73,14 +78,17 @@ public final class LogCleaner implements AutoCloseable {
     private final long maxBytes;
     private final CleanerThrottle throttle;
     private final IntSupplier metadataLevel;
+    private final RetentionHolds holds;
 
-    public Shared(CleanerSettings settings, HeapAccount memory, MemoryBudget requests, IntSupplier metadataLevel) {
+    public Shared(CleanerSettings settings, HeapAccount memory, MemoryBudget requests, IntSupplier metadataLevel,
+        RetentionHolds holds) {
       this.settings = settings;
       this.memory = memory;
       this.records = LargeBatchMemory.of(requests, MemoryUse.REPLICATION);
       this.maxBytes = Objects.requireNonNullElse(settings.dedupeBufferBytes(), memory.maximum());
       this.throttle = new CleanerThrottle(Objects.requireNonNullElse(settings.maxBytesPerSecond(), Double.MAX_VALUE));
       this.metadataLevel = metadataLevel;
+      this.holds = holds;
       if (maxBytes > memory.maximum()) {
         LOG.warn("event=dedupe_buffer_capped configured={} effective={} remedy=\"raise the heap, or lower "
             + "log.cleaner.dedupe.buffer.size\"", maxBytes, memory.maximum());
@@ -148,7 +156,7 @@ public final class LogCleaner implements AutoCloseable {
     Set<LocalReplica> compacted = new HashSet<>(replicas.get());
     compacted.removeIf(replica -> replica.log().config().compaction() == null || !isUsable(replica));
     checks.keySet().retainAll(compacted);
-    compacted.forEach(this::check);
+    Function<TopicIdPartition, Hold> holds = checkAll(compacted);
     checkedAtMs = clock.millis();
     List<Check> due = new ArrayList<>(checks.values());
     due.removeIf(check -> !check.status().isDue());
@@ -157,8 +165,9 @@ public final class LogCleaner implements AutoCloseable {
     long partialBefore = partialPasses.sum();
     for (Check check : due) {
       if (thread.pause(0) && isUsable(check.replica())) {
-        clean(check.replica());
-        check(check.replica());
+        clean(check.replica(), holds.apply(check.replica().id()));
+        advanceRemovalHorizon(check.replica());
+        check(check.replica(), holds.apply(check.replica().id()));
       }
     }
     return partialPasses.sum() > partialBefore;
@@ -168,28 +177,63 @@ public final class LogCleaner implements AutoCloseable {
     return replica.serves() && !replica.log().hasFailed();
   }
 
-  private void check(LocalReplica replica) {
+  /** Checks each log, and returns the holds of those that are due. Only these holds are queried. */
+  private Function<TopicIdPartition, Hold> checkAll(Set<LocalReplica> compacted) {
+    List<LocalReplica> due = new ArrayList<>();
+    for (LocalReplica replica : compacted) {
+      advanceRemovalHorizon(replica);
+      replica.maintain(WORK, () -> {
+        CleaningStatus status = status(replica, replica.highWatermark());
+        if (status.isDue()) {
+          due.add(replica);
+        } else {
+          checks.put(replica, new Check(replica, status, false, clock.millis()));
+        }
+      });
+    }
+    Function<TopicIdPartition, Hold> holds = shared.holds.query(due.stream().map(LocalReplica::id).toList());
+    due.forEach(replica -> check(replica, holds.apply(replica.id())));
+    return holds;
+  }
+
+  private void advanceRemovalHorizon(LocalReplica replica) {
     long absenceMs = shared.replicasDetectRemovals() ? shared.settings.absentReplicaTimeoutMs() : Long.MAX_VALUE;
     replica.maintain(WORK, () -> replica.advanceRemovalHorizon(absenceMs));
-    replica.maintain(WORK, () -> checks.put(replica, new Check(replica,
-        CleaningStatus.of(replica.log(), replica.highWatermark(), clock.now().earliestMs(),
-            shared.replicasDetectRemovals()),
-        clock.millis())));
+  }
+
+  private void check(LocalReplica replica, Hold hold) {
+    replica.maintain(WORK, () -> {
+      long highWatermark = replica.highWatermark();
+      long end = hold.compactionEnd(replica.log(), highWatermark, clock.now().earliestMs());
+      CleaningStatus status = status(replica, end);
+      boolean held = end < highWatermark && !status.isDue() && status(replica, highWatermark).isDue();
+      checks.put(replica, new Check(replica, status, held, clock.millis()));
+    });
+  }
+
+  private CleaningStatus status(LocalReplica replica, long end) {
+    return CleaningStatus.of(replica.log(), end, clock.now().earliestMs(), shared.replicasDetectRemovals());
   }
 
   /** Runs one compaction pass. Copies records outside the replica's lock, and takes the lock to swap in segments. */
-  private void clean(LocalReplica replica) {
+  private void clean(LocalReplica replica, Hold hold) {
     boolean[] failed = {true};
     replica.maintain(WORK, () -> {
       PartitionLog log = replica.log();
       TimeInterval now = clock.now();
+      long committed = replica.highWatermark();
+      long end = hold.compactionEnd(log, committed, now.earliestMs());
+      if (end == 0 && committed > 0) {
+        failed[0] = false; // the hold has grown since the check
+        return;
+      }
       replica.changeLog(highWatermark -> {
-        Cleaning.rollIfOverdue(log, highWatermark, now.earliestMs());
+        Cleaning.rollIfOverdue(log, Math.min(highWatermark, end), now.earliestMs());
         return true;
       });
       CleaningLimits limits = new CleaningLimits(shared.memory, shared.maxBytes, random.nextLong(),
           shared.replicasDetectRemovals(), this::throttle, this::reserve);
-      Cleaning.begin(log, replica.highWatermark(), now, limits).ifPresent(cleaning -> {
+      Cleaning.begin(log, Math.min(replica.highWatermark(), end), now, limits).ifPresent(cleaning -> {
         try (cleaning) {
           clean(replica, cleaning);
         }
@@ -207,6 +251,10 @@ public final class LogCleaner implements AutoCloseable {
     long freed = 0;
     while (cleaning.hasNext()) {
       Optional<CleanedGroup> group = cleaning.next();
+      if (group.isPresent() && isHeldBelow(replica, cleaning.endOffset())) {
+        cleaning.discard(group.get());
+        return;
+      }
       if (group.isEmpty() || !replica.changeLog(highWatermark -> cleaning.swap(group.get()))) {
         return;
       }
@@ -221,6 +269,17 @@ public final class LogCleaner implements AutoCloseable {
     partialPasses.add(cleaning.isPartial() ? 1 : 0);
     LOG.info("event=log_cleaned partition={} topic={} upTo={} bytesFreed={}", replica.id(), replica.topic(),
         cleaning.endOffset(), freed);
+  }
+
+  /** Queries the hold again, because records can become needed during a pass. */
+  private boolean isHeldBelow(LocalReplica replica, long offset) {
+    Hold hold = shared.holds.query(List.of(replica.id())).apply(replica.id());
+    return hold.compactionEnd(replica.log(), offset, clock.now().earliestMs()) < offset;
+  }
+
+  /** Returns the replicas whose compaction waits for a hold. May be called on any thread. */
+  public Collection<LocalReplica> held() {
+    return checks.values().stream().filter(Check::held).map(Check::replica).toList();
   }
 
   /** Waits for the memory of a large batch, but not for longer than the back-off, because other logs may be due. */

@@ -1,9 +1,19 @@
 package io.ottla.broker.maintenance;
 
 import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.RetentionHolds;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,13 +25,16 @@ public final class LogRetention implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
   private static final int PERIOD_MS = 10_000;
 
-  private final Supplier<? extends Iterable<LocalReplica>> replicas;
+  private final Supplier<? extends Collection<LocalReplica>> replicas;
   private final BrokerClock clock;
+  private final RetentionHolds holds;
+  private final Set<LocalReplica> held = ConcurrentHashMap.newKeySet();
   private final LoopThread thread = new LoopThread(work -> new Thread(work, "ottla-retention"), this::run);
 
-  public LogRetention(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock) {
+  public LogRetention(Supplier<? extends Collection<LocalReplica>> replicas, BrokerClock clock, RetentionHolds holds) {
     this.replicas = replicas;
     this.clock = clock;
+    this.holds = holds;
   }
 
   public void start() {
@@ -30,23 +43,49 @@ public final class LogRetention implements AutoCloseable {
 
   private void run() {
     while (thread.pause(PERIOD_MS)) {
-      for (LocalReplica replica : replicas.get()) {
-        if (!thread.pause(0)) {
-          return;
-        }
-        retain(replica, clock);
-      }
+      retainAll();
     }
   }
 
+  /** Enforces retention on every replica. Queries the holds only of the logs that have expired records. */
+  public void retainAll() {
+    long nowMs = clock.now().earliestMs();
+    List<LocalReplica> all = List.copyOf(replicas.get());
+    Set<TopicIdPartition> expired = all.stream()
+        .filter(replica -> replica.serves() && replica.leads() && RetentionPlan.mayHaveExpired(replica.log(), nowMs))
+        .map(LocalReplica::id).collect(Collectors.toSet());
+    Function<TopicIdPartition, Hold> current = holds.query(expired);
+    held.removeIf(replica -> !expired.contains(replica.id()) || !replica.serves());
+    for (LocalReplica replica : all) {
+      if (!thread.pause(0)) {
+        return;
+      }
+      // A log whose hold was not queried has no expired segment, unless the size limit or an election changes that.
+      retain(replica, expired.contains(replica.id()) ? () -> current.apply(replica.id()) : null);
+    }
+  }
+
+  /** Returns the replicas that keep expired records because of a hold. May be called on any thread. */
+  public Collection<LocalReplica> held() {
+    return List.copyOf(held);
+  }
+
   /** Enforces retention on one replica. Reads the files outside the replica's lock. */
-  public static void retain(LocalReplica replica, BrokerClock clock) {
+  private void retain(LocalReplica replica, @Nullable Supplier<Hold> hold) {
     if (replica.serves()) {
       replica.maintain("retention", () -> {
         if (replica.leads()) {
-          RetentionPlan plan = RetentionPlan.of(replica.log(), replica.highWatermark(), clock.now().earliestMs());
-          if (plan.startOffset() > replica.log().logStartOffset()) {
-            retain(replica, plan);
+          Hold applied = hold == null ? Hold.ALL : hold.get();
+          RetentionPlan plan =
+              RetentionPlan.of(replica.log(), replica.highWatermark(), clock.now().earliestMs(), applied);
+          if (plan.startOffset() > replica.log().logStartOffset() && (hold == null || applied.equals(hold.get()))) {
+            apply(replica, plan);
+          }
+          if (hold == null || !plan.held()) {
+            held.remove(replica);
+          } else if (held.add(replica)) {
+            LOG.info("event=retention_held partition={} topic={} offset={}", replica.id(), replica.topic(),
+                applied.offset());
           }
         }
         if (replica.log().deletion().hasOnlyDeletedRecords()) {
@@ -63,7 +102,7 @@ public final class LogRetention implements AutoCloseable {
     }
   }
 
-  private static void retain(LocalReplica replica, RetentionPlan plan) {
+  private static void apply(LocalReplica replica, RetentionPlan plan) {
     replica.changeLog(highWatermark -> {
       if (!replica.leads()) {
         return false;

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = QueueCall.Cancel.class, name = "cancel"),
     @JsonSubTypes.Type(value = QueueCall.Settle.class, name = "settle"),
     @JsonSubTypes.Type(value = QueueCall.Describe.class, name = "describe"),
+    @JsonSubTypes.Type(value = QueueCall.Positions.class, name = "positions"),
     @JsonSubTypes.Type(value = QueueCall.Redrive.class, name = "redrive")})
 public sealed interface QueueCall<A> {
   /** The queue as the sender knows it. A coordinator that does not know this revision yet makes the sender retry. */
@@ -61,6 +62,31 @@ public sealed interface QueueCall<A> {
   record Settled(List<Long> results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ageWhenDueMs) {}
 
   record Describe(Target queue) implements QueueCall<Status> {}
+
+  /**
+   * Queries the lowest offsets that queues still need. Requires metadata level 4.
+   *
+   * @param queue one of the queues, which all belong to the same partition of the queue state topic
+   */
+  record Positions(Target queue, List<TopicQueues> topics) implements QueueCall<Lowest> {}
+
+  record TopicQueues(UUID topicId, List<Integer> partitions, List<Target> queues) {}
+
+  /** @param topics for each partition of each topic of the request, the lowest committed position of its queues */
+  record Lowest(List<List<Position>> topics) {}
+
+  /** @param offset the lowest offset that the named queue needs, or -1 if it is unknown */
+  record Position(String queue, long offset) {
+    static final Position NONE = new Position("", Long.MAX_VALUE);
+
+    static Position unknown(String queue) {
+      return new Position(queue, -1);
+    }
+
+    Position min(Position other) {
+      return other.offset < offset ? other : this;
+    }
+  }
 
   /**
    * @param positions by partition, the lowest offset that is not settled

@@ -87,6 +87,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
     String name = call.queue().name();
     return switch (call) {
       case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
+      case QueueCall.Positions _ -> List.of(); // the sender decides what a client may learn
       case QueueCall.Describe _ -> List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
       default -> {
         QueueDefinition queue = image.queues().get(name);
@@ -145,6 +146,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.Receive _ -> received(body);
       case QueueCall.Cancel _ -> WireJson.read(body, Boolean.class);
       case QueueCall.Settle _ -> WireJson.read(body, QueueCall.Settled.class);
+      case QueueCall.Positions _ -> WireJson.read(body, QueueCall.Lowest.class);
       case QueueCall.Describe _ -> WireJson.read(body, QueueCall.Status.class);
       case QueueCall.Redrive _ -> WireJson.read(body, QueueCall.Redriven.class);
     };

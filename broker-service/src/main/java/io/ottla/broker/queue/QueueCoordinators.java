@@ -49,7 +49,10 @@ public final class QueueCoordinators implements Feature<QueueShard>, QueueCalls,
   @Override
   public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory memory) {
     try {
-      return runtime.coordinatorOf(call.queue().name()).call(call);
+      String name = call.queue().name();
+      // Retention sends its queries periodically, so they must not make the runtime load a partition or keep it loaded.
+      return (call instanceof QueueCall.Positions ? runtime.coordinator(runtime.partitionOf(name))
+          : runtime.coordinatorOf(name)).call(call);
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -49,6 +49,8 @@ public final class QueueMetrics {
     add(registry, "delayed.records", "Records that wait for their delivery time or a retry",
         one -> one.counts().delayed(), Double::sum);
     add(registry, "dead.records", "Running total of dead records", one -> one.counts().dead(), Double::sum);
+    add(registry, "records.lost", "Running total of the records that were removed before they were settled",
+        one -> one.counts().lost(), Double::sum);
     add(registry, "pending.dead.letters", "Dead records that are not yet in the dead-letter topic",
         one -> one.counts().dying(), Double::sum);
     add(registry, "oldest.age.seconds", "Time for which the oldest unsettled record has been due",

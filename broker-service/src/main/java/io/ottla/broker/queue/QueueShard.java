@@ -14,6 +14,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,18 +144,53 @@ final class QueueShard implements Coordinator {
   }
 
   /** Executes a request. The future fails only with an {@link OttlaException}. */
+  @SuppressWarnings("unchecked") // the request for positions declares the type of its response
   <A> CompletableFuture<A> call(QueueCall<A> call) {
+    if (call instanceof QueueCall.Positions positions) {
+      return (CompletableFuture<A>) positions(positions);
+    }
     apply(services.view().image(), new HashMap<>());
     QueueCall.Target target = call.queue();
     if (unreadable.contains(target.queueId())) {
       throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The coordinator cannot read the stored state of " + target.name()
           + ". If a newer version wrote it, upgrade the brokers; otherwise delete the queue.");
     }
-    RunningQueue queue = queues.get(target.queueId());
-    if (queue == null || queue.definition().revision() < target.revision()) {
+    RunningQueue queue = find(target);
+    if (queue == null) {
       throw StatePartition.notCoordinator(); // the sender's metadata or this broker's is behind
     }
     return queue.call(call);
+  }
+
+  /** Returns a queue, or null unless this coordinator runs it in at least the sender's revision. */
+  private @Nullable RunningQueue find(QueueCall.Target target) {
+    RunningQueue queue = queues.get(target.queueId());
+    return queue == null || queue.definition().revision() < target.revision() ? null : queue;
+  }
+
+  /** Runs as a task, because a hung disk can block the lock of a queue, and must not block the caller. */
+  private CompletableFuture<QueueCall.Lowest> positions(QueueCall.Positions call) {
+    return CompletableFuture.supplyAsync(() -> {
+      apply(services.view().image(), new HashMap<>());
+      return call.topics().stream().map(this::lowest).toList();
+    }, services.scheduler()).thenCompose(topics -> CompletableFuture.allOf(topics.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> new QueueCall.Lowest(topics.stream().map(CompletableFuture::resultNow).toList())));
+  }
+
+  /** Returns the lowest position in each partition, once the state of every queue is committed. */
+  private CompletableFuture<List<QueueCall.Position>> lowest(QueueCall.TopicQueues topic) {
+    List<QueueCall.Position> lowest =
+        new ArrayList<>(Collections.nCopies(topic.partitions().size(), QueueCall.Position.NONE));
+    List<CompletableFuture<Boolean>> commits = new ArrayList<>();
+    for (QueueCall.Target target : topic.queues()) {
+      RunningQueue queue = find(target);
+      if (queue == null) {
+        return CompletableFuture
+            .completedFuture(Collections.nCopies(lowest.size(), QueueCall.Position.unknown(target.name())));
+      }
+      commits.add(queue.lowerToPositions(topic, lowest));
+    }
+    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new)).thenApply(_ -> lowest);
   }
 
   Collection<RunningQueue> queues() {

@@ -84,6 +84,7 @@ final class RunningQueue {
       case QueueCall.Receive receive -> receivers.receive(receive);
       case QueueCall.Cancel cancel -> receivers.cancel(cancel.holders());
       case QueueCall.Settle settle -> settle(settle);
+      case QueueCall.Positions _ -> throw new IllegalArgumentException("the request is for several queues");
       case QueueCall.Describe _ -> CompletableFuture.supplyAsync(this::status, services.scheduler());
       case QueueCall.Redrive redrive -> CompletableFuture.supplyAsync(() -> redrive(redrive), services.scheduler());
     };
@@ -114,6 +115,21 @@ final class RunningQueue {
     } finally {
       redriving.unlock();
     }
+  }
+
+  /**
+   * Lowers the position of each of a topic's partitions to the lowest offset that this queue needs. The caller may
+   * reveal the positions only after the future has completed.
+   */
+  CompletableFuture<Boolean> lowerToPositions(QueueCall.TopicQueues topic, List<QueueCall.Position> lowest) {
+    return store.whenCommitted(store.change((state, _) -> {
+      for (int i = 0; i < lowest.size(); i++) {
+        long offset = state.start(topic.partitions().get(i));
+        if (offset < lowest.get(i).offset()) {
+          lowest.set(i, new QueueCall.Position(state.definition().name(), offset));
+        }
+      }
+    }));
   }
 
   /** Counts the queue's records. Blocks while it queries the leaders of the topic. */

@@ -42,6 +42,7 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.partition.VerifiedAppends;
 import io.ottla.broker.replica.PartitionReplica;
@@ -79,6 +80,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +124,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
       PartitionObserver observer, EventLoop loop, TransactionCheck transactions, CleanerSettings cleaner,
-      HeapAccount cleanerMemory) {}
+      HeapAccount cleanerMemory, RetentionHolds holds) {}
 
   /** Creates the manager without starting its threads; see {@link #start}. */
   public ReplicaManager(Parts parts) {
@@ -159,11 +162,13 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
         metadata::retryDeferred,
         parts.fatal());
-    this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock())).toList();
+    this.retention =
+        dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock(), parts.holds())).toList();
     this.producerCleanup =
         dirs.stream().map(dir -> new ProducerCleanup(producerBudget, this::hosted, () -> hostedIn(dir))).toList();
     LogCleaner.Shared cleaning =
-        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), () -> metadata.image().level());
+        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), () -> metadata.image().level(),
+            parts.holds());
     int cleanersPerDir = cleaning.threads();
     this.cleaners = dirs.stream()
         .flatMap(dir -> LogCleaner.of(() -> hostedIn(dir), cleanersPerDir, parts.clock(), cleaning).stream()).toList();
@@ -189,6 +194,13 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     retention.forEach(LogRetention::start);
     producerCleanup.forEach(ProducerCleanup::start);
     cleaners.forEach(LogCleaner::start);
+  }
+
+  /** Returns by topic the number of replicas in which retention or compaction waits for a hold. */
+  public Map<String, Long> heldReplicas() {
+    return Stream.concat(retention.stream().map(LogRetention::held), cleaners.stream().map(LogCleaner::held))
+        .flatMap(Collection::stream).distinct()
+        .collect(Collectors.groupingBy(LocalReplica::topic, Collectors.counting()));
   }
 
   Collection<LocalReplica> hosted() {

@@ -1,6 +1,7 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.Scheduler;
 import io.ottla.broker.coordinator.core.Now;
@@ -21,6 +22,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.random.RandomSource;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimQueueBroker implements BrokerView {
   public static final int PARTITIONS = 2;
   static final UUID STATE = new UUID(6, 6);
-  private static final UUID WORK = new UUID(7, 7);
+  static final UUID WORK = new UUID(7, 7);
   private static final UUID DEAD = new UUID(8, 8);
 
   public final SimStateLog log = new SimStateLog();
@@ -53,6 +56,7 @@ public final class SimQueueBroker implements BrokerView {
   /** Receives the attempts of subscriptions. */
   public WebhookSender webhooks = (_, _, _, _) -> new WebhookSender.Result(204, "", 0);
   final QueueMemory memory = new QueueMemory(64 << 20);
+  boolean outdated;
   private final QueueRules rules;
   private final QueueOwners owners;
   private final Random random = new Random(0);
@@ -138,6 +142,32 @@ public final class SimQueueBroker implements BrokerView {
 
   public <A> CompletableFuture<A> call(QueueCall<A> call) {
     return coordinators.call(call, 0, HeldMemory.unlimited());
+  }
+
+  /** Returns the production holds. The interceptor is given each request with its response, and can replace that. */
+  QueueHolds holds(BiFunction<QueueCall<?>, CompletableFuture<?>, CompletableFuture<?>> interceptor) {
+    QueueCalls local = new QueueCalls() {
+      @Override
+      @SuppressWarnings("unchecked") // an interceptor keeps the type of the response
+      public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory held) {
+        return (CompletableFuture<A>) interceptor.apply(call, SimQueueBroker.this.call(call));
+      }
+    };
+    return new QueueHolds(this, new CoordinatorRouter<>(InternalTopic.QUEUES, this, local, _ -> local, () -> timeMs));
+  }
+
+  void setGraceMs(long graceMs) {
+    configure(TopicConfigs.RETENTION_QUEUE_GRACE_MS, Long.toString(graceMs));
+  }
+
+  /** Changes a setting of the queues' topic. */
+  void configure(String name, String value) {
+    change(new MetadataRecord.ConfigRecord(ConfigResource.topic(SimTopics.WORK), name, value));
+  }
+
+  @Override
+  public boolean outdated() {
+    return outdated;
   }
 
   /** Schedules the runtime's tasks that load and tick the coordinator. */

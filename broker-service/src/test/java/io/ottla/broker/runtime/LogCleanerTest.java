@@ -13,10 +13,15 @@ import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.Retention;
 import io.ottla.broker.log.TransactionalLogs;
+import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.maintenance.LogCleaner;
+import io.ottla.broker.maintenance.LogRetention;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.common.config.CleanerSettings;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -29,6 +34,7 @@ import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
@@ -51,6 +57,7 @@ class LogCleanerTest {
   private final MemoryBudget budget = new MemoryBudget(128 << 20);
   private TestHost leader;
   private PartitionLog log;
+  private RetentionHolds holds = RetentionHolds.NONE;
   private long aheadMs;
   private long requests;
 
@@ -83,7 +90,7 @@ class LogCleanerTest {
 
   private LogCleaner.Shared shared(boolean enabled, int threads, HeapAccount keys) {
     return new LogCleaner.Shared(new CleanerSettings(enabled, threads, null, null, 1, Long.MAX_VALUE), keys, budget,
-        () -> MetadataLevel.RELEASE_0_3);
+        () -> MetadataLevel.RELEASE_0_3, partitions -> holds.query(partitions));
   }
 
   private LogCleaner cleaner() {
@@ -100,6 +107,56 @@ class LogCleanerTest {
 
   private Collection<String> records() {
     return TransactionalLogs.readCommitted(log, 0, 3, 10_000).values();
+  }
+
+  @Test
+  void compactionWaitsForAHoldUntilItsGracePeriodEnds() {
+    holds = _ -> _ -> new Hold(0, 5_000);
+    LogCleaner cleaner = cleaner();
+    cleaner.cleanDueLogs();
+    assertThat(records()).containsExactly("a=1", "b=1", "a");
+    assertThat(cleaner.held()).hasSize(1);
+
+    aheadMs = 5_001;
+    cleaner.cleanDueLogs();
+    assertThat(records()).containsExactly("b=1", "a");
+    assertThat(cleaner.held()).isEmpty();
+  }
+
+  @Test
+  void aHoldThatBeginsDuringAPassEndsThePass() {
+    holds = _ -> {
+      holds = _ -> _ -> Hold.ALL;
+      return _ -> Hold.NONE;
+    };
+    cleaner().cleanDueLogs();
+    assertThat(records()).containsExactly("a=1", "b=1", "a");
+
+    holds = RetentionHolds.NONE;
+    cleaner().cleanDueLogs();
+    assertThat(records()).containsExactly("b=1", "a");
+  }
+
+  @Test
+  void retentionQueriesTheHoldOfAnExpiredLogAndWaitsForIt() {
+    log.updateConfig(LogConfigs.with(log.config(), new Retention(1_000, -1, 0)));
+    List<TopicIdPartition> queried = new ArrayList<>();
+    LogRetention retention = new LogRetention(leader.manager::hosted, clock(), partitions -> {
+      queried.addAll(partitions);
+      return _ -> new Hold(2, 5_000);
+    });
+    retention.retainAll();
+    assertThat(queried).isEmpty();
+
+    aheadMs = 6_000;
+    retention.retainAll();
+    assertThat(log.logStartOffset()).isZero();
+    assertThat(retention.held()).hasSize(1);
+
+    aheadMs = 6_001;
+    retention.retainAll();
+    assertThat(log.logStartOffset()).isEqualTo(3);
+    assertThat(retention.held()).isEmpty();
   }
 
   @Test

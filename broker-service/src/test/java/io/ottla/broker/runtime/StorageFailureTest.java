@@ -15,6 +15,7 @@ import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
@@ -384,7 +385,8 @@ class StorageFailureTest {
       follower.changeLog(highWatermark -> follower.log().deletion().raiseLogStart(1, highWatermark) == 1);
       assertThat(follower.log().sizeInBytes()).isPositive();
 
-      LogRetention.retain(follower, new BrokerClock(() -> 0, () -> 0, List.of()));
+      new LogRetention(() -> List.of(follower), new BrokerClock(() -> 0, () -> 0, List.of()), RetentionHolds.NONE)
+          .retainAll();
 
       assertThat(follower.log().sizeInBytes()).isZero();
     }

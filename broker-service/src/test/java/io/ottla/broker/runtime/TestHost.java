@@ -15,6 +15,7 @@ import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.storage.IsolatedLogDirectory;
 import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.config.NodeConfig;
@@ -141,7 +142,7 @@ final class TestHost implements AutoCloseable {
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
-        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited()));
+        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE));
     manager.onStorageChange(news::release);
     manager.start();
   }

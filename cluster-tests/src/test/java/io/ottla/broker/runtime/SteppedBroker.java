@@ -14,6 +14,7 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.runtime.FetchServices.FetchSettings;
@@ -108,7 +109,8 @@ public final class SteppedBroker {
         new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SteppedSession.NOBODY,
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
             parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop,
-            (_, _, _, _) -> new CompletableFuture<>(), parts.config().cleaner(), HeapAccount.unlimited()),
+            (_, _, _, _) -> new CompletableFuture<>(), parts.config().cleaner(), HeapAccount.unlimited(),
+            RetentionHolds.NONE),
         new Workers(purgatory, this::requestFlush,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
             new Aside(parts.timer()), (_, actions) -> {
@@ -255,7 +257,7 @@ public final class SteppedBroker {
 
   /** Lets every log lose what is too old or too much. */
   public void retain() {
-    manager.hosted().forEach(hosted -> LogRetention.retain(hosted, clock));
+    new LogRetention(manager::hosted, clock, RetentionHolds.NONE).retainAll();
   }
 
   // ---- ISR

@@ -158,7 +158,6 @@ public final class MetadataImage {
     return queues;
   }
 
-  /** Returns whether a topic is internal. Clients may read an internal topic, but may not write to it or delete it. */
   /** Returns the index of {@link #queues} by topic, which is built on first use. */
   public QueuesByTopic queuesByTopic() {
     QueuesByTopic known = queuesByTopic;
@@ -169,6 +168,7 @@ public final class MetadataImage {
     return known;
   }
 
+  /** Returns whether a topic is internal. Clients may read an internal topic, but may not write to it or delete it. */
   public boolean isInternal(TopicImage topic) {
     return internalTopicIds.containsValue(topic.id());
   }

@@ -175,6 +175,14 @@ public final class Cleaning implements AutoCloseable {
     }
   }
 
+  /** Deletes a compacted segment instead of swapping it in. The pass must not be finished afterwards. */
+  public void discard(CleanedGroup group) {
+    work(() -> {
+      group.fresh().delete(log.segments().directory());
+      return true;
+    });
+  }
+
   /**
    * Advances the cleaner checkpoint to the end of this pass, after all groups have been swapped in, and closes the
    * pass. The caller must serialize this call with the other changes to the log.

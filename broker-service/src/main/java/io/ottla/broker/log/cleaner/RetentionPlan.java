@@ -15,17 +15,31 @@ import java.io.IOException;
  * @param startOffset the new log start offset
  * @param rolled whether all records of the active segment have expired too, so that the segment must be rolled and
  *     deleted
+ * @param held whether the next segment has expired, and stays only because of a {@link Hold}
  */
-public record RetentionPlan(long startOffset, boolean rolled) {
+public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
+  /** Returns false if time-based retention has nothing to delete. Reads no file. */
+  public static boolean mayHaveExpired(PartitionLog log, long nowMs) {
+    LogView view = log.segments().view();
+    long maxAgeMs = log.config().retention().maxAgeMs();
+    return maxAgeMs >= 0 && view.segments().length > 0 && view.sizeOf(0) > 0
+        && mayBeOlder(view.segments()[0], maxAgeMs, nowMs);
+  }
+
+  /** Computes the plan for a log without a hold. */
+  public static RetentionPlan of(PartitionLog log, long highWatermark, long nowMs) {
+    return of(log, highWatermark, nowMs, Hold.NONE);
+  }
+
   /**
    * Computes the plan for a log. This only reads files, so it may run concurrently with changes to the log.
    *
    * @param nowMs a lower bound of the current time, which is compared with record timestamps
    */
-  public static RetentionPlan of(PartitionLog log, long highWatermark, long nowMs) {
+  public static RetentionPlan of(PartitionLog log, long highWatermark, long nowMs, Hold hold) {
     Retention retention = log.config().retention();
     return log.segments().reading("cannot check for expired segments",
-        view -> of(view, retention, highWatermark, nowMs));
+        view -> of(view, retention, highWatermark, nowMs, hold));
   }
 
   /**
@@ -51,7 +65,7 @@ public record RetentionPlan(long startOffset, boolean rolled) {
    * Computes the plan for a view. Deletion is permanent, so a segment that has expired according to its time index is
    * also checked against its batch headers.
    */
-  private static RetentionPlan of(LogView view, Retention retention, long highWatermark, long nowMs)
+  private static RetentionPlan of(LogView view, Retention retention, long highWatermark, long nowMs, Hold hold)
       throws IOException {
     Segment[] segments = view.segments();
     long start = view.logStartOffset();
@@ -60,19 +74,27 @@ public record RetentionPlan(long startOffset, boolean rolled) {
       boolean active = i == segments.length - 1;
       boolean committed = view.endOf(i) <= highWatermark;
       boolean exceedsSize = !active && excess >= view.sizeOf(i);
-      if (!committed || view.sizeOf(i) == 0
-          || (!exceedsSize && !isTooOld(segments[i], view.sizeOf(i), retention, nowMs))) {
-        return new RetentionPlan(start, false);
+      if (!committed || view.sizeOf(i) == 0 || (!exceedsSize && retention.maxAgeMs() < 0)) {
+        return new RetentionPlan(start, false, false);
+      }
+      long maxAgeMs = exceedsSize ? 0 : hold.maxAgeMs(view.endOf(i), retention.maxAgeMs());
+      if (!exceedsSize && !isOlder(segments[i], view.sizeOf(i), maxAgeMs, nowMs)) {
+        return new RetentionPlan(start, false,
+            maxAgeMs > retention.maxAgeMs() && mayBeOlder(segments[i], retention.maxAgeMs(), nowMs));
       }
       excess -= view.sizeOf(i);
       start = view.endOf(i);
     }
-    return new RetentionPlan(start, segments.length > 0);
+    return new RetentionPlan(start, segments.length > 0, false);
   }
 
-  private static boolean isTooOld(Segment segment, int size, Retention retention, long nowMs) throws IOException {
+  private static boolean mayBeOlder(Segment segment, long maxAgeMs, long nowMs) {
     long latest = segment.largestTimestamp();
-    if (retention.maxAgeMs() < 0 || (latest != Segment.NO_TIMESTAMP && nowMs - latest <= retention.maxAgeMs())) {
+    return latest == Segment.NO_TIMESTAMP || nowMs - latest > maxAgeMs;
+  }
+
+  private static boolean isOlder(Segment segment, int size, long maxAgeMs, long nowMs) throws IOException {
+    if (!mayBeOlder(segment, maxAgeMs, nowMs)) {
       return false;
     }
     BatchWalk walk = new BatchWalk(segment.file(), 0, size);
@@ -80,7 +102,7 @@ public record RetentionPlan(long startOffset, boolean rolled) {
       // Records without a timestamp never expire. A batch that compaction has emptied does not prevent deletion.
       boolean young = walk.maxTimestamp() == Segment.NO_TIMESTAMP
           ? walk.count() > 0
-          : nowMs - walk.maxTimestamp() <= retention.maxAgeMs();
+          : nowMs - walk.maxTimestamp() <= maxAgeMs;
       if (young) {
         return false;
       }

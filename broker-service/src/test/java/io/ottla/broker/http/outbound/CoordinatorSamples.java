@@ -128,6 +128,10 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null));
     exchanges.queue("describe with losses", new QueueCall.Describe(queue),
         new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6), List.of(6L, 7L), List.of(), null, "No leader."));
+    exchanges.queue("positions",
+        new QueueCall.Positions(queue,
+            List.of(new QueueCall.TopicQueues(new UUID(1, 2), List.of(3, 5), List.of(queue)))),
+        new QueueCall.Lowest(List.of(List.of(new QueueCall.Position("jobs", 41), new QueueCall.Position("jobs", -1)))));
     exchanges.queue("redrive", new QueueCall.Redrive(queue, 9, 100), new QueueCall.Redriven(98, 2, true));
   }
 

@@ -1,0 +1,39 @@
+package io.ottla.broker.queue;
+
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.TopicSettings;
+
+/**
+ * For how long after its timestamp a topic keeps a record that a queue has not settled.
+ *
+ * @param retentionMs the age at which retention may delete the record, or {@link #UNLIMITED}
+ * @param compactionMs the age at which compaction may remove the record, or {@link #UNLIMITED}
+ * @param cutByMaxLag whether the maximum compaction lag ends the grace period early
+ */
+record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) {
+  static final long UNLIMITED = Long.MAX_VALUE;
+
+  static RecordLifetime of(MetadataImage image, TopicImage topic) {
+    TopicSettings settings = image.settings(topic);
+    long graceMs = graceMs(image, topic);
+    long retentionMs =
+        settings.deletes() && settings.retentionMs() >= 0 ? sum(settings.retentionMs(), graceMs) : UNLIMITED;
+    if (!settings.compacts()) {
+      return new RecordLifetime(retentionMs, UNLIMITED, false);
+    }
+    long heldMs = sum(settings.minCompactionLagMs(), graceMs);
+    long compactionMs = Math.max(settings.minCompactionLagMs(), Math.min(heldMs, settings.maxCompactionLagMs()));
+    return new RecordLifetime(retentionMs, compactionMs, compactionMs < heldMs);
+  }
+
+  /** Returns the effective grace period. Below metadata level 4, not every broker would respect one. */
+  static long graceMs(MetadataImage image, TopicImage topic) {
+    return image.level() < MetadataLevel.RELEASE_0_3 ? 0 : image.settings(topic).retentionQueueGraceMs();
+  }
+
+  private static long sum(long a, long b) {
+    return a + Math.min(b, Long.MAX_VALUE - a);
+  }
+}
