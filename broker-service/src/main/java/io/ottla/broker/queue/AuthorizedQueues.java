@@ -10,6 +10,7 @@ import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -39,7 +40,10 @@ public final class AuthorizedQueues {
   /** A queue and the name of its topic. */
   public record Found(QueueDefinition queue, String topic) {}
 
-  /** Returns a queue. A caller without the permission gets the same error whether the queue exists or not. */
+  /**
+   * Returns a queue. A caller without the permission gets the same error whether the queue exists or not. A description
+   * reveals the topic, so DESCRIBE is also required on the topic.
+   */
   public Found find(QueueKind kind, String name, AclOperation operation) {
     require(operation, name);
     if (!cluster.image().queues().containsKey(name)) {
@@ -50,27 +54,48 @@ public final class AuthorizedQueues {
     if (queue == null || queue.kind() != kind) {
       throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + kind.label() + " " + name + " does not exist.");
     }
-    return found(queue, image);
+    Found found = found(queue, image);
+    if (operation == AclOperation.DESCRIBE) {
+      requireOnTopic(operation, found);
+    }
+    return found;
+  }
+
+  /** The error names the topic only to a caller who may describe it. */
+  private void requireOnTopic(AclOperation operation, Found found) {
+    try {
+      cluster.requireOnTopic(operation, found.topic());
+    } catch (OttlaException e) {
+      throw e.code() != ErrorCode.NOT_AUTHORIZED || cluster.allows(AclOperation.DESCRIBE, found.topic()) ? e
+          : e.code().exception("Not authorized: this needs " + operation + " on the topic of "
+              + found.queue().kind().label() + " " + found.queue().name() + ".");
+    }
   }
 
   /** Returns a queue whose records the caller may read. */
   public Found readable(QueueKind kind, String name) {
     Found found = find(kind, name, AclOperation.READ);
-    cluster.requireOnTopic(AclOperation.READ, found.topic());
+    requireOnTopic(AclOperation.READ, found);
     return found;
   }
 
-  /** Returns the queues of a kind that the caller may describe, sorted by name. */
+  /** Returns the queues of a kind that the caller may describe together with their topics, sorted by name. */
   public List<Found> list(QueueKind kind) {
     MetadataImage image = cluster.image();
     return image.queues().values().stream()
         .filter(queue -> queue.kind() == kind
             && access.allows(context, AclOperation.DESCRIBE, ResourceType.GROUP, queue.name()))
-        .map(queue -> found(queue, image)).toList();
+        .map(queue -> found(queue, image)).filter(found -> cluster.allows(AclOperation.DESCRIBE, found.topic()))
+        .toList();
   }
 
   private static Found found(QueueDefinition queue, MetadataImage image) {
     return new Found(queue, image.topic(queue.topicId()).orElseThrow().name());
+  }
+
+  /** Returns whether the caller's queues may take only a share of the cluster's limits. */
+  boolean isLimited() {
+    return access.limitedUser(context) != null;
   }
 
   public void require(AclOperation operation, String name) {

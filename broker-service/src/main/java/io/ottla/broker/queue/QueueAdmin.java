@@ -15,6 +15,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.random.RandomSource;
@@ -61,8 +62,28 @@ public final class QueueAdmin {
    */
   public record Push(String url, int timeoutMs, @Nullable String secret) {}
 
-  /** @param status null if the queue's coordinator has not responded in time */
-  public record Described(AuthorizedQueues.Found found, QueueCall.@Nullable Status status) {}
+  /**
+   * A queue as the caller may see it.
+   *
+   * @param status null if the queue's coordinator has not responded in time
+   * @param hidesDeadLetterTopic whether the queue has a dead-letter topic that the caller may not describe
+   * @param needsOwner see {@link QueueOwners#needsOwner}
+   * @param blockedReason see {@link QueueOwners#blockedReason}
+   */
+  public record Described(AuthorizedQueues.Found found, QueueCall.@Nullable Status status, boolean hidesDeadLetterTopic,
+      boolean needsOwner, @Nullable String blockedReason) {
+    /** No topic can have this name, so a client that sends it back fails instead of removing the setting. */
+    public static final String HIDDEN = "(hidden)";
+
+    public @Nullable String deadLetterTopic() {
+      return hidesDeadLetterTopic ? HIDDEN : found.queue().settings().deadLetterTopic();
+    }
+
+    public @Nullable String owner() {
+      QueueOwner owner = found.queue().owner();
+      return owner == null ? null : owner.principal();
+    }
+  }
 
   public QueueAdmin(AuthorizedQueues queues, AuthorizedAdmin cluster, RecordGateway records, Shared shared) {
     this.queues = queues;
@@ -73,7 +94,14 @@ public final class QueueAdmin {
 
   public Described describe(QueueKind kind, String name) {
     AuthorizedQueues.Found found = queues.find(kind, name, AclOperation.DESCRIBE);
-    return new Described(found, queues.status(found, () -> {}));
+    return described(found, queues.status(found, () -> {}));
+  }
+
+  private Described described(AuthorizedQueues.Found found, QueueCall.@Nullable Status status) {
+    QueueDefinition queue = found.queue();
+    String deadLetters = queue.settings().deadLetterTopic();
+    return new Described(found, status, deadLetters != null && !cluster.allows(AclOperation.DESCRIBE, deadLetters),
+        shared.owners().needsOwner(queue), shared.owners().blockedReason(queue, cluster.image()));
   }
 
   public List<Described> list(QueueKind kind) {
@@ -90,9 +118,9 @@ public final class QueueAdmin {
     };
     try {
       inTime.run();
-      return new Described(found, queues.status(found, inTime));
+      return described(found, queues.status(found, inTime));
     } catch (OttlaException e) {
-      return new Described(found, null);
+      return described(found, null);
     }
   }
 
@@ -262,6 +290,9 @@ public final class QueueAdmin {
   private QueueDefinition change(AlterQueueRequest.Action action, Supplier<AuthorizedQueues.Found> next) {
     for (int conflicts = 0;; conflicts++) {
       AuthorizedQueues.Found found = next.get();
+      if (queues.isLimited()) {
+        OwnerShare.require(cluster.image().queues(), found.queue());
+      }
       try {
         cluster.administer(new AlterQueueRequest(action, found.topic(), found.queue()));
         return found.queue();

@@ -5,6 +5,7 @@ import static io.ottla.common.security.AclOperation.ALTER_CONFIGS;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
@@ -26,11 +27,14 @@ import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.User;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -223,6 +227,21 @@ class QueueOwnersTest {
     rejectARecord();
     assertThat(deadLetters()).isEqualTo(1);
     assertThat(owners.needsOwner(queue())).isTrue();
+  }
+
+  @Test
+  void oneOwnerGetsHalfOfTheClustersQueuesAndStartOffsets() {
+    QueueDefinition amys = broker.define("jobs", SETTINGS, null).ownedBy(owner(AMY));
+    Map<String, QueueDefinition> stored = new HashMap<>();
+    IntStream.range(0, QueueDefinition.MAX_QUEUES / 2).forEach(number -> stored.put("q" + number, amys));
+    assertThatThrownBy(() -> OwnerShare.require(stored, amys)).hasMessageContaining("User:amy would own 5001 queues");
+    OwnerShare.require(stored, amys.ownedBy(owner(Caller.user("bob", AMY.host()))));
+    OwnerShare.require(stored, amys.ownedBy(null));
+
+    stored.put("jobs", amys);
+    OwnerShare.require(stored, amys.startingAt(List.of(1L)));
+    assertThatThrownBy(() -> OwnerShare.require(stored, amys.startingAt(Collections.nCopies(250_001, 1L))))
+        .hasMessageContaining("250001 start offsets");
   }
 
   @Test

@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.Acl;
@@ -79,8 +82,8 @@ class QueueAccessApiTest {
     String receipts = "{\"receipts\":[\"a\"]}";
     String seek = "{\"to\":\"latest\"}";
     return Stream.of(arguments("PUT /queues/jobs", QUEUE, worker + " WRITE:TOPIC:dead", "200"),
-        arguments("GET /queues/jobs", "", "DESCRIBE:GROUP:jobs", "200"),
-        arguments("GET /queues/jobs/positions", "", "DESCRIBE:GROUP:jobs", "200"),
+        arguments("GET /queues/jobs", "", "DESCRIBE:GROUP:jobs DESCRIBE:TOPIC:work", "200"),
+        arguments("GET /queues/jobs/positions", "", "DESCRIBE:GROUP:jobs DESCRIBE:TOPIC:work", "200"),
         arguments("GET /queues/missing", "", "DESCRIBE:GROUP:missing", "404/40410"),
         arguments("DELETE /queues/jobs", "", "DELETE:GROUP:jobs", "204"),
         arguments("POST /queues/jobs/receive", "", worker, "200"),
@@ -95,7 +98,7 @@ class QueueAccessApiTest {
         arguments("POST /subscriptions/hook/pause", "", reader, "204"),
         arguments("POST /subscriptions/hook/resume", "", reader, "204"),
         arguments("POST /subscriptions/hook/seek", seek, reader, "204"),
-        arguments("GET /subscriptions/hook", "", "DESCRIBE:GROUP:hook", "200"),
+        arguments("GET /subscriptions/hook", "", "DESCRIBE:GROUP:hook DESCRIBE:TOPIC:work", "200"),
         arguments("DELETE /subscriptions/hook", "", "DELETE:GROUP:hook", "204"));
   }
 
@@ -119,10 +122,65 @@ class QueueAccessApiTest {
   void aListContainsOnlyWhatTheUserMayDescribe() throws Exception {
     createQueues();
     json(as("admin", "PUT /queues/visible", QUEUE));
-    grant(Stream.of("DESCRIBE:GROUP:visible"));
+    grant(Stream.of("DESCRIBE:GROUP:visible", "DESCRIBE:TOPIC:work"));
     assertThat(json(server.get("bob", "/queues")).findValuesAsText("name")).containsExactly("visible");
     assertThat(json(server.get("bob", "/subscriptions")).path("subscriptions")).isEmpty();
     assertThat(server.get("", "/queues").statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void aPermissionOnAllGroupsRevealsNoTopic() throws Exception {
+    createQueues();
+    grant(Stream.of("READ:GROUP:*"));
+    assertThat(json(server.get("bob", "/queues")).path("queues")).isEmpty();
+    assertThat(json(server.get("bob", "/subscriptions")).path("subscriptions")).isEmpty();
+    for (String request : List.of("GET /queues/jobs", "POST /queues/jobs/receive")) {
+      assertThat(as("bob", request, "").body()).contains("on the topic of queue jobs").doesNotContain("work");
+    }
+
+    grant(Stream.of("READ:TOPIC:work"));
+    assertThat(json(server.get("bob", "/queues")).findValuesAsText("dead_letter_topic")).containsExactly("(hidden)");
+    assertThat(outcome(as("bob", "PUT /queues/jobs", QUEUE.replace(":\"dead", ":\"(hidden)")))).isEqualTo("403/40301");
+    grant(Stream.of("DESCRIBE:TOPIC:dead"));
+    assertThat(describe("/queues/jobs").path("dead_letter_topic").asText()).isEqualTo("dead");
+  }
+
+  private JsonNode describe(String path) throws Exception {
+    return json(server.get("admin", path));
+  }
+
+  @Test
+  void namingADeadLetterTopicWithASchemaNeedsAlterConfigs() throws Exception {
+    createQueues();
+    server.cluster.change(
+        List.of(new MetadataRecord.SchemaRecord(server.cluster.image().topic("dead").orElseThrow().id(), 1, "{}")));
+    grant(Stream.of("READ:GROUP:jobs", "READ:TOPIC:work", "WRITE:TOPIC:dead"));
+    assertThat(outcome(as("bob", "PUT /queues/jobs", QUEUE))).isEqualTo("403/40301");
+    grant(Stream.of("ALTER_CONFIGS:TOPIC:dead"));
+    assertThat(outcome(as("bob", "PUT /queues/jobs", QUEUE))).isEqualTo("200");
+  }
+
+  @Test
+  void theCallerOfTheLastPutIsTheOwnerFromLevelFour() throws Exception {
+    createQueues();
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    grant(Stream.of("READ:GROUP:*", "READ:TOPIC:work", "WRITE:TOPIC:dead"));
+    assertThat(describe("/queues/jobs").has("owner")).isFalse();
+    assertThat(describe("/queues/jobs").path("needs_owner").asBoolean()).isTrue();
+
+    json(as("admin", "PUT /subscriptions/hook", HOOK));
+    assertThat(outcome(as("bob", "POST /subscriptions/hook/pause", ""))).isEqualTo("204");
+    assertThat(describe("/subscriptions/hook").path("owner").asText()).isEqualTo("User:admin");
+
+    ObjectNode forged = ((ObjectNode) describe("/queues/jobs")).put("owner", "User:admin");
+    HttpResponse<String> put = as("bob", "PUT /queues/jobs", forged.remove(List.of("name", "counts")).toString());
+    assertThat(json(put).path("owner").asText()).isEqualTo("User:bob");
+    assertThat(json(put).has("needs_owner") || json(put).has("blocked_reason")).isFalse();
+    assertThat(put.headers().allValues("Warning")).anyMatch(warning -> warning.contains("'owner' is ignored"));
+
+    server.cluster.change(List.of(new MetadataRecord.RemoveAcl(acl("WRITE:TOPIC:dead"))));
+    assertThat(describe("/queues").at("/queues/0/blocked_reason").asText()).contains("User:bob lacks WRITE");
+    assertThat(json(as("admin", "PUT /queues/jobs", QUEUE)).has("blocked_reason")).isFalse();
   }
 
   @Test

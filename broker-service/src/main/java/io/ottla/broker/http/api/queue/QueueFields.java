@@ -1,10 +1,13 @@
 package io.ottla.broker.http.api.queue;
 
+import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueStart;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.formats.Timestamps;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the fields of request bodies. A wrong type is a 400 error, and a missing or out-of-range value a 422. */
@@ -12,6 +15,13 @@ final class QueueFields {
   static final String START = "`earliest`, `latest`, milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
   static final String DEAD_LETTER_TOPIC = "An existing topic that receives a copy of each dead record. Without one, "
       + "dead records are only counted.";
+  static final String OWNER = "The principal that last saved the settings, and whose permissions posting records and "
+      + "copying dead letters require. Absent if there is none.";
+  static final String REQUEST_OWNER = "Has no effect: the caller becomes the owner. A client can send a description's "
+      + "value back.";
+  static final String NEEDS_OWNER = "True if clients authenticate but there is no owner, so that no revocation stops "
+      + "the work.";
+  static final String BLOCKED_REASON = "Present while the owner is not authorized.";
 
   private QueueFields() {
   }
@@ -50,6 +60,15 @@ final class QueueFields {
       throw ErrorCode.INCOMPLETE_REQUEST
           .exception("'" + field + "' must be earliest, latest or a time: " + e.getMessage() + ".");
     }
+  }
+
+  /** Returns the warnings of a request that has replaced the settings. */
+  static List<String> warnings(QueueAdmin.Put put, @Nullable String requestedOwner) {
+    List<String> warnings = new ArrayList<>(put.warnings());
+    if (requestedOwner != null && !requestedOwner.equals(put.description().owner())) {
+      warnings.add("'owner' is ignored, because only the caller can become the owner.");
+    }
+    return warnings;
   }
 
   /** Returns a stored start position as it appears in a description. */

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.queue;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
@@ -37,6 +38,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Queues")
 public final class QueuesController {
   @Required("topic")
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason"}) // a client may send a description back
   record QueueRequest(String topic,
       @Schema(types = {
           "string", "integer"},
@@ -51,7 +53,8 @@ public final class QueuesController {
       @Schema(minimum = "1", maximum = "100000", defaultValue = "2000",
           description = "The limit for leased records in each partition.") Long maxInFlight,
       @Schema(description = "Instead of `retry_delay_ms`: up to 20 waits of up to 7 days, for the first, the second "
-          + "and each further failed delivery. The last wait repeats.") List<Long> retryMs){
+          + "and each further failed delivery. The last wait repeats.") List<Long> retryMs,
+      @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     QueueSettings settings(List<Long> waits) {
       return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
           (int) QueueFields.number("max_deliveries", maxDeliveries, Math.max(5, waits.size() + 1), 1, 1000), waits,
@@ -72,6 +75,10 @@ public final class QueuesController {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "All waits. Absent if the queue has only one.") List<Long> retryMs,
       @Nullable String deadLetterTopic, int maxInFlight,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "The partitions without a leader, whose new records are not "
@@ -82,8 +89,9 @@ public final class QueuesController {
       QueueCall.Status status = described.status();
       return new QueueResource(queue.name(), described.found().topic(), QueueFields.start(queue), settings.leaseMs(),
           settings.maxDeliveries(), settings.retryDelayMs(1),
-          settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), settings.deadLetterTopic(),
+          settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
           settings.maxInFlight(),
+          described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), status == null ? List.of() : status.unavailable());
     }
   }
@@ -111,7 +119,7 @@ public final class QueuesController {
     List<Long> waits =
         RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue), warnings::add);
     QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null);
-    warnings.addAll(put.warnings());
+    warnings.addAll(QueueFields.warnings(put, body.owner()));
     return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK).headers(Warnings.headers(warnings))
         .body(QueueResource.of(put.description()));
   }

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.queue;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
@@ -49,6 +50,7 @@ public final class SubscriptionsController {
   private static final int LEASE_MARGIN_MS = 5_000;
 
   @Required({"topic", "url"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason"}) // a client may send a description back
   record PushRequest(String topic,
       @Schema(description = "Must be allowed by the broker setting `webhook.allowed.destinations`.") String url,
       @Schema(types = {
@@ -64,7 +66,8 @@ public final class SubscriptionsController {
               + "seconds to 24 hours.") List<Long> retryMs,
       @Schema(minimum = "1000", maximum = "30000", defaultValue = "15000") Long timeoutMs,
       @Schema(minimum = "1", maximum = "100", defaultValue = "10",
-          description = "The limit for concurrent attempts in each partition.") Long maxInFlight){
+          description = "The limit for concurrent attempts in each partition.") Long maxInFlight,
+      @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     QueueAdmin.Push push() {
       if (secret != null && !WebhookSignature.isSecret(secret)) {
         throw ErrorCode.INCOMPLETE_REQUEST
@@ -98,7 +101,12 @@ public final class SubscriptionsController {
   record PushResource(String name, String topic, String url, @Schema(types = {
       "string", "integer"}) Object start,
       @Nullable String deadLetterTopic, List<Long> retryMs, int timeoutMs, int maxInFlight,
-      @Schema(allowableValues = {"active", "paused", "disabled"}) String state, QueueBodies.@Nullable Counts counts,
+      @Schema(allowableValues = {"active", "paused", "disabled"}) String state,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
+      QueueBodies.@Nullable Counts counts,
       @Nullable LastFailure lastFailure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = "Only in the response that creates the subscription.") @Nullable String secret){
@@ -108,8 +116,9 @@ public final class SubscriptionsController {
       QueueCall.Status status = described.status();
       PushFailure failure = status == null ? null : status.lastFailure();
       return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
-          queue.settings().deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
+          described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
           queue.settings().maxInFlight(), webhook.state().name().toLowerCase(Locale.ROOT),
+          described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
           withSecret ? webhook.secret() : null);
@@ -158,7 +167,8 @@ public final class SubscriptionsController {
     QueueAdmin.Put put = queues.put(subscription, QueueFields.required("topic", body.topic()),
         QueueFields.start("start", body.start()), body.settings(), body.push());
     return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK)
-        .headers(Warnings.headers(put.warnings())).body(PushResource.of(put.description(), put.created()));
+        .headers(Warnings.headers(QueueFields.warnings(put, body.owner())))
+        .body(PushResource.of(put.description(), put.created()));
   }
 
   // Generated clients use this id. The id without the suffix belongs to the subscription of a consumer.
