@@ -27,6 +27,7 @@ import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ElectLeadersResponse;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
@@ -77,7 +78,7 @@ public final class ControllerAdminGateway implements AdminGateway {
       case CreateTopicRequest _, CreateOffsetsTopicRequest _, CreateTransactionTopicRequest _,
           DeleteTopicRequest _, AlterTopicConfigsRequest _, AlterResourceConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
-          AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _ ->
+          AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _, EndSessionsRequest _ ->
         controllers.administer(request, clients);
       // @formatter:on
     };

@@ -224,6 +224,8 @@ final class EntryApplication {
     require(level >= MetadataLevel.SECURITY, "security records are not supported at metadata level " + level, change);
     require(level >= MetadataLevel.KAFKA_PROTOCOL || !(change instanceof ScramRecord),
         "SCRAM records are not supported at metadata level " + level, change);
+    require(level >= MetadataLevel.RELEASE_0_3 || !(change instanceof MetadataRecord.EndSessions),
+        "sessions cannot be ended at metadata level " + level, change);
     security = SecurityRecords.apply(security, change, index);
     if (change instanceof MetadataRecord.RemoveUser(String name)) {
       markOwnerDeleted(name);

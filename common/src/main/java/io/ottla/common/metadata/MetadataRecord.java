@@ -179,6 +179,14 @@ public sealed interface MetadataRecord {
   /** Sets a quota, or removes it if the value is null. */
   record QuotaRecord(QuotaEntity entity, String key, @Nullable Double value) implements SecurityRecord {}
 
+  /**
+   * Ends the console sessions that began before the metadata index {@code notBefore}. Requires metadata level
+   * {@link MetadataLevel#RELEASE_0_3}.
+   *
+   * @param userKey the {@link io.ottla.common.security.EndedSessions#keyOf key} of the user, or null for all users
+   */
+  record EndSessions(@Nullable String userKey, long notBefore) implements SecurityRecord {}
+
   /** A change to SCRAM credentials. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher. */
   sealed interface ScramRecord extends SecurityRecord {}
 
@@ -188,7 +196,7 @@ public sealed interface MetadataRecord {
   /** Removes one of a user's own SCRAM credentials. An API key's credentials are removed only with the key. */
   record RemoveScramCredential(String user, ScramMechanism mechanism) implements ScramRecord {}
 
-  /** Sets the cluster's random secret for decoy credentials. It is written once, with the first credential. */
+  /** Sets the cluster's random secret, once. Decoy credentials and the keys of console sessions depend on it. */
   record ScramSeed(String seed) implements ScramRecord {
     /** Omits the seed, because this text may be logged. */
     @Override

@@ -2,6 +2,7 @@ package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.MetadataRecord.AclRecord;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
+import io.ottla.common.metadata.MetadataRecord.EndSessions;
 import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
@@ -32,6 +33,7 @@ public final class SecurityRecords {
     var acls = before.acls();
     var quotas = before.quotas();
     var scram = before.scram();
+    var ended = before.endedSessions();
     switch (change) {
       case UserRecord(var user) -> users = users.plus(user.name(), user);
       case RemoveUser(String name) -> {
@@ -61,9 +63,11 @@ public final class SecurityRecords {
         TreePMap<String, Double> updated = value == null ? old.minus(key) : old.plus(key, value);
         quotas = updated.isEmpty() ? quotas.minus(entity) : quotas.plus(entity, updated);
       }
+      case EndSessions(var userKey, long notBefore) -> ended = ended.with(userKey, notBefore);
       case ScramRecord part -> scram = applyScram(before, part);
     }
-    return new SecurityImage(index, users, keys, acls, quotas, scram);
+    return new SecurityImage(change instanceof EndSessions ? before.changedAt() : index, users, keys, acls, quotas,
+        scram, ended);
   }
 
   private static ScramImage applyScram(SecurityImage before, ScramRecord change) {
@@ -91,6 +95,10 @@ public final class SecurityRecords {
       records.add(new ScramSeed(image.scram().seed()));
     }
     image.scram().credentials().values().forEach(credential -> records.add(new ScramCredentialRecord(credential)));
+    if (image.endedSessions().forAll() > 0) {
+      records.add(new EndSessions(null, image.endedSessions().forAll()));
+    }
+    image.endedSessions().byUser().forEach((userKey, notBefore) -> records.add(new EndSessions(userKey, notBefore)));
     return records;
   }
 

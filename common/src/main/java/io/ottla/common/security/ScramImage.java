@@ -11,7 +11,8 @@ import org.pcollections.TreePMap;
 /**
  * The SCRAM credentials of a {@link SecurityImage}.
  *
- * @param seed the secret that decoy credentials are derived from; empty until the first credential is stored
+ * @param seed the cluster's random secret for decoy credentials and the keys of console sessions, which backups omit;
+ *     empty until the active controller has stored it
  */
 public record ScramImage(String seed, TreePMap<ScramCredential.Id, ScramCredential> credentials) {
   public static final ScramImage EMPTY = new ScramImage("", TreePMap.empty());

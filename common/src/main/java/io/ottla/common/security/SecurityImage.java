@@ -8,21 +8,23 @@ import org.pcollections.TreePSet;
  * The immutable part of the metadata image that holds users, API keys, SCRAM credentials, ACLs and quotas.
  *
  * @param changedAt the index of the log entry that last changed this image or of the snapshot that it was loaded from,
- *     or 0 if there is none; state derived from the image stays valid while this index is unchanged
+ *     or 0 if there is none; state derived from the image stays valid while this index is unchanged. Ending
+ *     sessions does not count as a change, because any user can do that.
  * @param users the users by name
  * @param keys the API keys by id
  * @param acls the access control entries
  * @param quotas for each entity, the quota values by key
  */
 public record SecurityImage(long changedAt, TreePMap<String, User> users, TreePMap<String, ApiKey> keys,
-    TreePSet<Acl> acls, TreePMap<QuotaEntity, TreePMap<String, Double>> quotas, ScramImage scram) {
+    TreePSet<Acl> acls, TreePMap<QuotaEntity, TreePMap<String, Double>> quotas, ScramImage scram,
+    EndedSessions endedSessions) {
   public static final SecurityImage EMPTY = new SecurityImage(0, TreePMap.empty(), TreePMap.empty(), TreePSet.empty(),
       TreePMap.empty());
 
-  /** Creates an image without SCRAM credentials. */
+  /** Creates an image without SCRAM credentials and ended sessions. */
   public SecurityImage(long changedAt, TreePMap<String, User> users, TreePMap<String, ApiKey> keys, TreePSet<Acl> acls,
       TreePMap<QuotaEntity, TreePMap<String, Double>> quotas) {
-    this(changedAt, users, keys, acls, quotas, ScramImage.EMPTY);
+    this(changedAt, users, keys, acls, quotas, ScramImage.EMPTY, EndedSessions.NONE);
   }
 
   public Optional<User> user(String name) {

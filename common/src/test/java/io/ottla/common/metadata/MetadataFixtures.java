@@ -104,6 +104,8 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.QueueRecord(queue.with(new QueueSettings(20_000, 3, List.of(100L, 5_000L), null, 10),
         new Webhook("https://example.com/hook", 15_000, Webhook.State.PAUSED, "whsec_new", "whsec_old", 7))));
     records.add(new MetadataRecord.RemoveQueue("jobs"));
+    records.add(new MetadataRecord.EndSessions("aGFzaA==", 12));
+    records.add(new MetadataRecord.EndSessions(null, 7));
     records.add(new MetadataRecord.QueueRecord(queue
         .ownedBy(new QueueOwner("User:amy", List.of("Group:b", "Group:a"), "10.0.0.1", QueueOwner.Account.DELETED))));
     records.add(new MetadataRecord.QueueRecord(queue.signingWith(new DeadLetterSecret("0123abcd", true))));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.metadata.MetadataLevel.UnsupportedLevelException;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
+import io.ottla.common.metadata.MetadataRecord.EndSessions;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
@@ -16,6 +17,7 @@ import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.EndedSessions;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
@@ -24,6 +26,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class SecurityRecordsTest {
   private static final MetadataImage RAISED = next(MetadataImage.EMPTY,
@@ -71,6 +74,19 @@ class SecurityRecordsTest {
     MetadataImage read = ImageSnapshot.read(new ByteArrayInputStream(out.toByteArray()), 2, 0);
     assertThat(read.security()).isEqualTo(image.security());
     assertThat(read.level()).isEqualTo(2);
+  }
+
+  @Test
+  void endedSessionsRequireLevelFourAndSurviveASnapshot() throws IOException {
+    MetadataRecord[] ends = {new EndSessions("a", 2), new EndSessions("b", 4), new EndSessions(null, 3),
+        new EndSessions("b", 1)};
+    assertThatThrownBy(() -> next(RAISED, ends)).isInstanceOf(MetadataReplayException.class);
+    MetadataImage image = next(next(filled(), new FeatureLevel(MetadataLevel.FEATURE, 4)), ends);
+    assertThat(image.security().changedAt()).isEqualTo(filled().index());
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ImageSnapshot.write(image, out);
+    assertThat(ImageSnapshot.read(new ByteArrayInputStream(out.toByteArray()), image.index(), image.term()).security()
+        .endedSessions()).isEqualTo(new EndedSessions(3, TreePMap.singleton("b", 4L)));
   }
 
   @Test

@@ -34,6 +34,7 @@ import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
@@ -136,7 +137,8 @@ public class ClusterControl {
   public void activate(long nowMs) {
     BrokerSessions sessions = BrokerSessions.takeOver(settings, committed, nowMs);
     activeState =
-        new ActiveState(sessions, new PeriodicTasks(settings, sessions, brokers, maxEntryRecords, nowMs), committed,
+        new ActiveState(sessions, new PeriodicTasks(settings, sessions, brokers, random, maxEntryRecords, nowMs),
+            committed,
             lastRemovalIndex());
   }
 
@@ -241,6 +243,7 @@ public class ClusterControl {
         case DecommissionBrokerRequest decommission -> Decommissioning.decide(image, decommission);
         case UnregisterBrokerRequest unregister -> Decommissioning.decide(image, unregister);
         case AlterSecurityRequest alter -> SecurityControl.alter(image, alter, random);
+        case EndSessionsRequest end -> ConsoleSessionControl.signOut(image, end);
         case UpdateFeaturesRequest update -> FeatureControl.update(image, update);
       };
     } catch (OttlaException rejection) {

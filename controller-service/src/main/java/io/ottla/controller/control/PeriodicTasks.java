@@ -7,8 +7,11 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.random.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +30,7 @@ final class PeriodicTasks {
   private final ControlSettings settings;
   private final BrokerSessions sessions;
   private final BrokerControl brokers;
+  private final RandomSource random;
   private final int maxEntryRecords;
   private final ReassignmentTasks replicas;
   /** The index of the last image that had all cluster settings. The check is repeated only for a newer image. */
@@ -36,11 +40,13 @@ final class PeriodicTasks {
   private List<MetadataRecord> offeredBalance = List.of();
   private long pausedUntilMs;
 
-  PeriodicTasks(ControlSettings settings, BrokerSessions sessions, BrokerControl brokers, int maxEntryRecords,
+  PeriodicTasks(ControlSettings settings, BrokerSessions sessions, BrokerControl brokers, RandomSource random,
+      int maxEntryRecords,
       long nowMs) {
     this.settings = settings;
     this.sessions = sessions;
     this.brokers = brokers;
+    this.random = random;
     this.maxEntryRecords = maxEntryRecords;
     this.replicas = new ReassignmentTasks(maxEntryRecords);
     this.lastBalanceMs = nowMs;
@@ -77,7 +83,8 @@ final class PeriodicTasks {
 
   /**
    * Returns the records that write the cluster settings that are missing or invalid. A cluster without any settings is
-   * new, so the records then also set its metadata level and initial administrator.
+   * new, so the records then also set its metadata level and initial administrator. From level 3, they include
+   * the cluster's random secret if it is missing, so that no sign-in to the console has to write it.
    */
   private Optional<List<MetadataRecord>> missingConfigs(MetadataImage image) {
     if (image.index() == configsCompleteAt) {
@@ -92,6 +99,11 @@ final class PeriodicTasks {
     });
     if (!records.isEmpty() && image.configs(ConfigResource.CLUSTER).isEmpty() && image.level() == MetadataLevel.FIRST) {
       records.addAll(0, FeatureControl.bootstrapRecords(image, settings.administrator()));
+    }
+    int level = records.stream().filter(FeatureLevel.class::isInstance).mapToInt(one -> ((FeatureLevel) one).level())
+        .findAny().orElse(image.level());
+    if (level >= MetadataLevel.KAFKA_PROTOCOL && image.security().scram().seed().isEmpty()) {
+      records.add(new ScramSeed(ScramControl.newSeed(random)));
     }
     if (records.isEmpty()) {
       configsCompleteAt = image.index();

@@ -98,7 +98,7 @@ final class ScramControl {
     records.add(new ScramCredentialRecord(credential));
   }
 
-  private static String newSeed(RandomSource random) {
+  static String newSeed(RandomSource random) {
     StringBuilder seed = new StringBuilder();
     for (int part = 0; part < SEED_LONGS; part++) {
       seed.append(HexFormat.of().toHexDigits(random.nextLong()));

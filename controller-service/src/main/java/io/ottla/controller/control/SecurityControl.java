@@ -31,6 +31,8 @@ import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Validates changes to users, API keys, ACLs and quotas, and generates their records. */
@@ -88,11 +90,26 @@ final class SecurityControl {
       records.add(new QuotaRecord(quota.entity(), quota.key(), quota.value()));
     }
     records.addAll(ScramControl.alter(image, records, request, random));
+    records.addAll(ConsoleSessionControl.end(image, enabledOrRemovedUsers()));
     if (records.isEmpty()) {
       return Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index());
     }
     checkOutcome();
     return Decision.accept(records, new AlterTopicConfigsResponse(image.index() + 1), image.index());
+  }
+
+  /** Returns the users whose old sessions could become valid again. Brokers reject those of a disabled user anyway. */
+  private Set<String> enabledOrRemovedUsers() {
+    Set<String> names = new TreeSet<>();
+    for (MetadataRecord change : records) {
+      if (change instanceof RemoveUser(String name)) {
+        names.add(name);
+      } else if (change instanceof UserRecord(User user) && user.enabled()
+          && security.user(user.name()).filter(old -> !old.enabled()).isPresent()) {
+        names.add(user.name());
+      }
+    }
+    return names;
   }
 
   private static boolean isCreatedByRequest(String user, AlterSecurityRequest request) {

@@ -78,7 +78,9 @@ class AlterClusterConfigsTest {
         .contains(ErrorCode.UNSUPPORTED_LEVEL);
 
     control.appended(2, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)), 0);
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+            new MetadataRecord.ScramSeed("seed")),
+        0);
     assertThat(control.nextPeriodicTask(0))
         .contains(
             List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "auto.create.topics.enable", "true")));

@@ -181,6 +181,7 @@ final class RecordView {
       case MetadataRecord.RemoveScramCredential credential -> new Fields("RemoveScramCredential")
           .put("user", credential.user()).put("mechanism", credential.mechanism().saslName());
       case MetadataRecord.ScramSeed _ -> new Fields("ScramSeed");
+      case MetadataRecord.EndSessions _ -> new Fields("EndSessions");
     };
   }
 

@@ -35,6 +35,7 @@ import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
@@ -82,6 +83,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerClient.class);
   private static final int CONNECTIONS = 32;
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(15);
+  /** Short, because the browser keeps its session cookie until the response arrives. */
+  private static final Duration SIGN_OUT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(5);
   /**
    * Only one request at a time polls for a new active controller. The other requests check at this interval whether
@@ -147,7 +150,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     AdminCall call = AdminCall.of(request);
     boolean idempotent = isIdempotent(request);
     return call(new Call<>(call.path(), new AdminClients(clients).with(request), (Class<R>) call.response(),
-        ADMIN_TIMEOUT,
+        request instanceof EndSessionsRequest ? SIGN_OUT_TIMEOUT : ADMIN_TIMEOUT,
         idempotent ? attemptTimeout : ADMIN_TIMEOUT, idempotent));
   }
 
@@ -168,6 +171,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           DecommissionBrokerRequest _, AlterSecurityRequest _, AlterTopicSchemaRequest _, AlterQueueRequest _ ->
           true;
       // @formatter:on
+      case EndSessionsRequest _ -> true;
       case UpdateFeaturesRequest _ -> false; // may take long, because it waits for unresponsive controllers
       case DeleteTopicRequest _,UnregisterBrokerRequest _ -> false;
     };

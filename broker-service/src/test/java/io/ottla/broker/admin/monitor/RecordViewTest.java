@@ -63,7 +63,7 @@ class RecordViewTest {
       new MetadataRecord.ScramCredentialRecord(
           new ScramCredential("u", "k", ScramMechanism.SCRAM_SHA_256, SECRET, 4_096, SECRET, SECRET)),
       new MetadataRecord.RemoveScramCredential("u", ScramMechanism.SCRAM_SHA_256),
-      new MetadataRecord.ScramSeed(SECRET));
+      new MetadataRecord.ScramSeed(SECRET), new MetadataRecord.EndSessions(SECRET, 1));
 
   private static List<Map<String, @Nullable Object>> shown(List<MetadataRecord> records,
       RecordView.Permissions permissions) {

@@ -54,6 +54,7 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.Caller;
+import io.ottla.common.security.EndedSessions;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
@@ -81,6 +82,7 @@ import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicResponse;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ElectLeadersResponse;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
@@ -521,6 +523,10 @@ final class FakeCluster
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,AlterSecurityRequest _ ->
           new AlterTopicConfigsResponse(5);
       case AlterResourceConfigsRequest _ -> new AlterTopicConfigsResponse(5);
+      case EndSessionsRequest end -> {
+        change(List.of(new MetadataRecord.EndSessions(EndedSessions.keyOf(end.user()), image.index() + 1)));
+        yield new AlterTopicConfigsResponse(image.index());
+      }
       case AlterTopicSchemaRequest alter -> alterSchema(alter);
       case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(2, 2, List.of(), 0);
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);

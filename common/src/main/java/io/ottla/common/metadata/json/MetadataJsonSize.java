@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataRecord.AclRecord;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.MetadataRecord.EndSessions;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
@@ -100,6 +101,7 @@ final class MetadataJsonSize {
           + text(credential.salt()) + text(credential.storedKey()) + text(credential.serverKey());
       case RemoveScramCredential remove -> text(remove.user());
       case ScramSeed(String seed) -> text(seed);
+      case EndSessions end -> text(end.userKey());
     };
   }
 

@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataRecord.AclRecord;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.MetadataRecord.EndSessions;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
@@ -86,6 +87,7 @@ final class RecordJson {
       case ScramCredentialRecord(ScramCredential credential) -> new Typed("ScramCredential", credential);
       case RemoveScramCredential remove -> new Typed("RemoveScramCredential", remove);
       case ScramSeed seed -> new Typed("ScramSeed", seed);
+      case EndSessions end -> new Typed("EndSessions", end);
     };
   }
 
@@ -114,6 +116,7 @@ final class RecordJson {
       case "ScramCredential" -> new ScramCredentialRecord(in.fields(ScramCredential.class));
       case "RemoveScramCredential" -> in.fields(RemoveScramCredential.class);
       case "ScramSeed" -> in.fields(ScramSeed.class);
+      case "EndSessions" -> in.fields(EndSessions.class);
       default -> throw new MetadataReplayException("unknown type " + type);
     };
   }

@@ -34,6 +34,7 @@ import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import java.util.List;
 import java.util.Locale;
@@ -140,6 +141,9 @@ public final class AclEnforcer {
       }
       case CreateOffsetsTopicRequest _,CreateTransactionTopicRequest _ -> {
         // Clients never send these requests. A broker sends them for the first consumer group or transaction.
+      }
+      case EndSessionsRequest _ -> {
+        // A broker sends this request only for a session whose signature it has verified.
       }
       default -> requireOnCluster(image, client, ALTER);
     }

@@ -23,6 +23,7 @@ public enum AdminCall {
       AlterTopicConfigsResponse.class),
   ALTER_QUEUE("/cluster/v1/queues", AlterQueueRequest.class, AlterTopicConfigsResponse.class),
   ALTER_SECURITY("/cluster/v1/security", AlterSecurityRequest.class, AlterTopicConfigsResponse.class),
+  END_SESSIONS("/cluster/v1/sessions/end", EndSessionsRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
 
   private final String path;

@@ -11,5 +11,5 @@ public sealed interface AdminRequest<R extends AdminResponse>
     AlterTopicConfigsRequest, AlterTopicSchemaRequest,
     CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, CreateTransactionTopicRequest,
     DecommissionBrokerRequest,
-    DeleteTopicRequest, ElectLeadersRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,
+    DeleteTopicRequest, ElectLeadersRequest, EndSessionsRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,
     UpdateFeaturesRequest {}

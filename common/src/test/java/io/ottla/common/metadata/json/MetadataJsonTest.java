@@ -100,7 +100,7 @@ class MetadataJsonTest {
     }
     assertThat(String.join(" ", optional)).isEqualTo("""
         BrokerChange.directoryIds BrokerChange.fenced BrokerChange.inControlledShutdown Config.value \
-        PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
+        EndSessions.userKey PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
         PartitionChange.removing PartitionChange.replicas Queue.deadLetterSecret Queue.owner Queue.webhook \
         Quota.clientId Quota.ip \
