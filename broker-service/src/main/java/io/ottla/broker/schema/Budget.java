@@ -1,13 +1,16 @@
 package io.ottla.broker.schema;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 
 /**
  * The fuel and memory limits for validating the values of one request. Work is counted in steps rather than in time, so
  * the result does not depend on the broker's load. A step is about the work of evaluating one simple keyword.
  *
- * <p>Each value has an allowance that grows with its size. Beyond that, the values share one reserve, so a request with
- * many small values cannot multiply the reserve. Not thread-safe.
+ * <p>A value may use an allowance that grows with its size, plus the reserve. A value that needs more is invalid, in
+ * any request. A request may use the allowances of its values, plus the reserve once. A request that needs more is too
+ * large, which is no statement about any of its values. Not thread-safe.
  */
 final class Budget {
   static final long RESERVE_STEPS = 1_000_000;
@@ -20,9 +23,14 @@ final class Budget {
   private static final long MEMORY_INCREMENT = 16 * 1024;
 
   private final HeldMemory memory;
-  private long reserve = RESERVE_STEPS;
-  private long allowance;
   private long spent;
+  /** The sum of the allowances of all values so far. */
+  private long granted;
+  /** The total at which the current value has used its allowance and the reserve. */
+  private long valueLimit;
+  private long spentBeforeBatch;
+  private long grantedBeforeBatch;
+  private int valueBytes;
   private long nextYield = STEPS_BETWEEN_YIELDS;
   private long usedBytes;
   private long heldBytes;
@@ -31,22 +39,37 @@ final class Budget {
     this.memory = memory;
   }
 
+  /** Starts a part of the request that the client can retry without the earlier parts. */
+  void startBatch() {
+    spentBeforeBatch = spent;
+    grantedBeforeBatch = granted;
+  }
+
   /** Starts the next value. The memory of the previous value is reused. */
   void startValue(int bytes) {
-    allowance = Math.min(MAX_STEPS_PER_VALUE, STEPS_PER_VALUE + STEPS_PER_BYTE * bytes);
+    long allowance = Math.min(MAX_STEPS_PER_VALUE, STEPS_PER_VALUE + STEPS_PER_BYTE * bytes);
+    granted += allowance;
+    valueLimit = spent + allowance + RESERVE_STEPS;
+    valueBytes = bytes;
     usedBytes = 0;
   }
 
-  /** Accounts for work before it is done. Throws {@link UnusableInputException} if the work exceeds a limit. */
+  /**
+   * Accounts for work.
+   *
+   * @throws UnusableInputException if the value exceeds its limit
+   * @throws OttlaException REQUEST_TOO_LARGE if the request or batch exceeds its limit; BUSY if a batch exceeds it only
+   *     together with the earlier batches
+   */
   void spend(long steps) {
-    if (steps > allowance + reserve) {
+    if (spent + steps > valueLimit) {
       throw new UnusableInputException("validation exceeds the work limit; simplify the schema or the value");
     }
-    if (spent + steps > MAX_STEPS_PER_REQUEST) {
-      throw new UnusableInputException("validation exceeds the work limit of a request; send fewer records at once");
+    if (spent + steps > requestLimit(granted)) {
+      throw spent + steps - spentBeforeBatch > requestLimit(granted - grantedBeforeBatch) ? tooLarge("work")
+          : ErrorCode.BUSY.exception("The earlier batches of this request have used its work limit for schema "
+              + "validation, so this batch was not written. Retry the batch.");
     }
-    reserve -= Math.max(0, steps - allowance);
-    allowance = Math.max(0, allowance - steps);
     spent += steps;
     if (spent >= nextYield) {
       // A virtual thread keeps its carrier until it blocks, which would delay other requests.
@@ -55,18 +78,34 @@ final class Budget {
     }
   }
 
-  /** Accounts for memory before it is used. Throws BUSY if other requests hold the memory. */
+  private static long requestLimit(long allowances) {
+    return Math.min(MAX_STEPS_PER_REQUEST, allowances + RESERVE_STEPS);
+  }
+
+  private static OttlaException tooLarge(String resource) {
+    return ErrorCode.REQUEST_TOO_LARGE.exception("Validating all records against the topic's schema exceeds the "
+        + resource + " limit of one request. Send fewer records per request.");
+  }
+
+  /** Accounts for memory before it is used. Fails like {@link #spend}, or with BUSY if other requests hold it. */
   void allocate(long bytes) {
     usedBytes += bytes;
+    if (usedBytes > MAX_BYTES_PER_VALUE) {
+      throw valueTooLarge();
+    }
     if (usedBytes <= heldBytes) {
       return;
     }
     long more = usedBytes - heldBytes + MEMORY_INCREMENT;
-    if (usedBytes > MAX_BYTES_PER_VALUE || memory.bytes() + more > memory.largest()) {
-      throw new UnusableInputException("validation exceeds the memory limit; send a smaller value");
+    if (memory.bytes() + more > memory.largest()) {
+      throw valueBytes + heldBytes + more > memory.largest() ? valueTooLarge() : tooLarge("memory");
     }
     memory.add(more);
     heldBytes += more;
+  }
+
+  private static UnusableInputException valueTooLarge() {
+    return new UnusableInputException("validation exceeds the memory limit; send a smaller value");
   }
 
   void free(long bytes) {

@@ -84,7 +84,8 @@ public final class SchemaValidator {
      * Returns the first violations of a value, or an empty list if the value matches or is a tombstone.
      *
      * @param topic a topic that has a schema
-     * @throws io.ottla.common.error.OttlaException BUSY if the broker has no free memory for the parsed value
+     * @throws io.ottla.common.error.OttlaException BUSY if the broker has no free memory for the parsed value;
+     *     REQUEST_TOO_LARGE if the request exceeds a limit, which leaves open whether the value is valid
      */
     public List<Violation> violations(TopicImage topic, @Nullable ByteBuffer value, List<Header> headers) {
       if (value == null) {
@@ -96,6 +97,11 @@ public final class SchemaValidator {
         document = wanted;
       }
       return schema.violations(value, headers, budget);
+    }
+
+    /** Starts a batch that can be retried alone. It fails with BUSY if earlier batches have used the work limit. */
+    public void startBatch() {
+      budget.startBatch();
     }
 
     /** Releases the memory of the parsed values. The session can still be used afterwards. */

@@ -18,6 +18,10 @@ import java.util.stream.IntStream;
 public final class TestSchemas {
   public static final String ORDER =
       json("{'type':'object','required':['amount'],'properties':{'amount':{'type':'number','minimum':0}}}");
+  /** Needs about 40% of the reserve of a request for a number, and almost no work for another value. */
+  public static final String COSTLY_NUMBERS =
+      json("{'if':{'type':'number'},'then':{'$ref':'#/$defs/d0'}," + doubling("allOf", 16, "{'minimum':0}")
+          .replace("{'$ref':'#/$defs/d0',", ""));
 
   private TestSchemas() {
   }

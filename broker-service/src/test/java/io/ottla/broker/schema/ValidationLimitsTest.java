@@ -5,9 +5,14 @@ import static io.ottla.broker.schema.TestSchemas.topic;
 import static io.ottla.broker.schema.TestSchemas.violations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ottla.broker.heap.HeapAccount;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.TopicImage;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -75,13 +80,46 @@ class ValidationLimitsTest {
   }
 
   @Test
-  void theValuesOfARequestShareOneReserveAndKeepTheirOwnAllowance() {
-    TopicImage costly = topic(doubling("allOf", 16, "{'type':'number'}"));
-    TopicImage ordinary = topic("{'pattern':'^.{1,1000}$'}");
+  void aRequestThatExceedsItsWorkLimitIsTooLargeAndItsValuesAreNotInvalid() {
+    TopicImage topic = topic(TestSchemas.COSTLY_NUMBERS);
     SchemaValidator.Session session = SchemaValidator.withoutMetrics().open(HeldMemory.unlimited());
-    assertThat(IntStream.range(0, 20).filter(_ -> session.violations(costly, UTF_8.encode("1"), List.of()).isEmpty())
-        .count()).isBetween(1L, 3L);
-    assertThat(session.violations(ordinary, UTF_8.encode('"' + "a".repeat(1_000) + '"'), List.of())).isEmpty();
+    assertThat(catchThrowableOfType(OttlaException.class, () -> {
+      for (int i = 0; i < 5; i++) {
+        assertThat(session.violations(topic, UTF_8.encode("1"), List.of())).isEmpty();
+      }
+    }).code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+    assertThat(session.violations(topic, UTF_8.encode("null"), List.of())).isEmpty();
+  }
+
+  @Test
+  void aValueCannotUseTheAllowancesOfOtherValues() {
+    Budget budget = new Budget(HeldMemory.unlimited());
+    budget.startValue(1_000_000);
+    budget.startValue(0);
+    budget.spend(Budget.STEPS_PER_VALUE + Budget.RESERVE_STEPS);
+    assertThat(catchThrowableOfType(UnusableInputException.class, () -> budget.spend(1))).isNotNull();
+  }
+
+  @Test
+  void theWorkOfARequestHasAFixedMaximum() {
+    Budget budget = new Budget(HeldMemory.unlimited());
+    for (long spent = 0; spent < Budget.MAX_STEPS_PER_REQUEST; spent += Budget.MAX_STEPS_PER_VALUE) {
+      budget.startValue(1_000_000);
+      budget.spend(Budget.MAX_STEPS_PER_VALUE);
+    }
+    budget.startValue(1_000_000);
+    assertThat(catchThrowableOfType(OttlaException.class, () -> budget.spend(1)).code())
+        .isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+  }
+
+  @Test
+  void memoryThatTheOtherRecordsHoldDoesNotMakeAValueInvalid() {
+    HeldMemory memory = new MemoryBudget(16 * 1024 * 1024).open(MemoryUse.READ);
+    memory.hold(memory.largest() - 1_000);
+    SchemaValidator.Session session = SchemaValidator.withoutMetrics().open(memory);
+    assertThat(catchThrowableOfType(OttlaException.class,
+        () -> session.violations(topic("true"), UTF_8.encode("1"), List.of())).code())
+        .isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
   }
 
   @Test

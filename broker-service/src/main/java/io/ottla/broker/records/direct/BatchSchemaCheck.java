@@ -4,6 +4,7 @@ import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.schema.Violation;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.BatchValidator;
@@ -32,9 +33,12 @@ final class BatchSchemaCheck {
    * Validates the values of a well-formed batch.
    *
    * @throws RecordsRejectedException with the first records whose values do not match
+   * @throws OttlaException REQUEST_TOO_LARGE or BUSY if the batch or the request exceeds a limit
    */
   void check(TopicImage topic, ByteBuffer batch, DecompressionLimit decompression) {
     long before = memory.bytes();
+    List<RecordError> rejected = new ArrayList<>();
+    session.startBatch();
     try {
       // The decompressed records move to the memory budget, so that a slow validation does not hold a permit.
       RecordBatch records = RecordBatches.verified(batch).getFirst();
@@ -43,7 +47,6 @@ final class BatchSchemaCheck {
         memory.addUpToAll(Math.max(0, before + decompressed.remainingBytes() - memory.bytes()));
         return decompressed;
       });
-      List<RecordError> rejected = new ArrayList<>();
       while (rejected.size() < BatchValidator.MAX_RECORD_ERRORS && cursor.next()) {
         byte[] value = cursor.value();
         List<Violation> violations =
@@ -53,12 +56,17 @@ final class BatchSchemaCheck {
               .add(new RecordError(cursor.offsetDelta(), ErrorCode.SCHEMA_VIOLATION, violations.getFirst().describe()));
         }
       }
-      if (!rejected.isEmpty()) {
-        throw new RecordsRejectedException(rejected);
+    } catch (OttlaException e) {
+      // An invalid record is the more useful error, because no retry of the batch can succeed.
+      if (rejected.isEmpty()) {
+        throw e;
       }
     } finally {
       session.releaseMemory();
       memory.tryHold(before);
+    }
+    if (!rejected.isEmpty()) {
+      throw new RecordsRejectedException(rejected);
     }
   }
 }

@@ -81,14 +81,14 @@ public final class GuardedRequest {
   }
 
   /**
-   * @param schemaCheck validates the values; a violation does not prevent a replay
+   * @param schemaCheck validates the values; a violation or an exceeded limit does not prevent a replay
    * @throws OttlaException if the request is rejected as a whole, or its key is still in use
    */
   public List<RecordResult> run(Function<ProduceCommand, SchemaCheck> schemaCheck, HeldMemory memory) {
     try {
       schema = schemaCheck.apply(command);
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.SCHEMA_VIOLATION) {
+      if (e.code() != ErrorCode.SCHEMA_VIOLATION && e.code() != ErrorCode.REQUEST_TOO_LARGE) {
         throw e;
       }
       invalid = e;

@@ -24,17 +24,19 @@ public final class SchemaCheck {
   private static final String ERRORS = "errors";
   private static final String RECORD = "record";
 
-  private final Map<Integer, String> messages;
+  private final Map<Integer, Failure> failures;
 
-  private SchemaCheck(Map<Integer, String> messages) {
-    this.messages = messages;
+  private record Failure(ErrorCode code, String message) {}
+
+  private SchemaCheck(Map<Integer, Failure> failures) {
+    this.failures = failures;
   }
 
   /**
    * Validates all values of a request. Does no work if the topic has no schema.
    *
-   * @throws OttlaException SCHEMA_VIOLATION with the first violations as {@code errors}, unless the request's
-   *     validation is {@link Validation#EACH_RECORD}
+   * @throws OttlaException SCHEMA_VIOLATION with the first violations as {@code errors}, or REQUEST_TOO_LARGE if the
+   *     request exceeds a limit of the validation; with {@link Validation#EACH_RECORD}, only the affected records fail
    */
   public static SchemaCheck run(SchemaValidator validator, TopicImage topic, ProduceCommand command,
       HeldMemory memory) {
@@ -43,27 +45,42 @@ public final class SchemaCheck {
     }
     ProducerRecords records = ProducerRecords.of(command.records());
     SchemaValidator.Session session = validator.open(memory);
-    Map<Integer, String> messages = new HashMap<>();
+    Map<Integer, Failure> failures = new HashMap<>();
     Rejection rejection = new Rejection();
     try {
       for (int i = 0; i < records.size() && !rejection.isFull(); i++) {
-        List<Violation> violations = session.violations(topic, records.value(i), records.headers(i));
-        if (violations.isEmpty()) {
+        if (command.validation() != Validation.EACH_RECORD) {
+          rejection.add(i, session.violations(topic, records.value(i), records.headers(i)));
           continue;
         }
-        if (command.validation() == Validation.EACH_RECORD) {
-          String message = violations.getFirst().describe();
-          memory.add(MESSAGE_OVERHEAD + 2L * message.length());
-          messages.put(i, message);
-        } else {
-          rejection.add(i, violations);
+        Failure failure = failure(session, topic, command, records, i);
+        if (failure != null) {
+          memory.add(MESSAGE_OVERHEAD + 2L * failure.message().length());
+          failures.put(i, failure);
         }
       }
+    } catch (OttlaException e) {
+      rejection.throwIfAny();
+      throw e;
     } finally {
       session.releaseMemory();
     }
     rejection.throwIfAny();
-    return messages.isEmpty() ? PASSED : new SchemaCheck(messages);
+    return failures.isEmpty() ? PASSED : new SchemaCheck(failures);
+  }
+
+  private static @Nullable Failure failure(SchemaValidator.Session session, TopicImage topic, ProduceCommand command,
+      ProducerRecords records, int index) {
+    try {
+      List<Violation> violations = session.violations(topic, records.value(index), records.headers(index));
+      return violations.isEmpty() ? null : new Failure(ErrorCode.SCHEMA_VIOLATION, violations.getFirst().describe());
+    } catch (OttlaException e) {
+      // Each later record has an allowance of its own, and may still be written.
+      if (e.code() == ErrorCode.REQUEST_TOO_LARGE && (command.guard() == null || !command.guard().isAtomic())) {
+        return new Failure(e.code(), e.getMessage());
+      }
+      throw e;
+    }
   }
 
   /**
@@ -84,6 +101,9 @@ public final class SchemaCheck {
           rejection.add(index, session.violations(topic, records.value(index), records.headers(index)));
         }
       });
+    } catch (OttlaException e) {
+      rejection.throwIfAny();
+      throw e;
     } finally {
       session.releaseMemory();
     }
@@ -157,9 +177,9 @@ public final class SchemaCheck {
     }
   }
 
-  /** Returns the failure of a record whose value does not match, or null if the record may be written. */
+  /** Returns the failure of a record that is invalid or was not validated, or null if the record may be written. */
   RecordResult.@Nullable Failed rejection(int index, int partition) {
-    String message = messages.isEmpty() ? null : messages.get(index);
-    return message == null ? null : new RecordResult.Failed(partition, ErrorCode.SCHEMA_VIOLATION, message);
+    Failure failure = failures.isEmpty() ? null : failures.get(index);
+    return failure == null ? null : new RecordResult.Failed(partition, failure.code(), failure.message());
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.runtime.SingleBroker;
+import io.ottla.broker.schema.TestSchemas;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
@@ -198,6 +199,17 @@ class SafeRetriesApiTest {
     assertError(session(0, 1, ONE), 422, 42211);
     assertThat(post(V3 + ":batch", entry, KEY + "4").body()).contains("\"error_code\":42211");
     assertThat(broker.values()).hasSize(4);
+  }
+
+  @Test
+  void aReplaySucceedsAlthoughItsValidationExceedsTheWorkLimitOfARequest() throws Exception {
+    String body = "{'records':[{'value':1},{'value':2},{'value':3},{'value':4}]}".replace('\'', '"');
+    HttpResponse<String> first = post(TOPIC, body, KEY);
+    broker.change(List.of(new MetadataRecord.SchemaRecord(topicId, 1, TestSchemas.COSTLY_NUMBERS)));
+    assertReplay(post(TOPIC, body, KEY), first);
+    assertError(post(TOPIC, body, KEY + "2"), 413, 413);
+    assertThat(broker.values()).hasSize(4);
+    assertThat(broker.rejectedBySchema).hasValue(0);
   }
 
   @Test

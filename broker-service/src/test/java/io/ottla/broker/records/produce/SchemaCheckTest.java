@@ -22,11 +22,12 @@ class SchemaCheckTest {
   private static final String NEGATIVE = "{\"amount\":-1}";
 
   private final SchemaValidator validator = SchemaValidator.withoutMetrics();
+  private String schema = TestSchemas.ORDER;
 
   private SchemaCheck run(Validation validation, @Nullable String... values) {
     List<ProducerRecord> records = Stream.of(values).map(value -> new ProducerRecord(null, null,
         "not JSON".getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8), List.of())).toList();
-    return SchemaCheck.run(validator, TestSchemas.topic(TestSchemas.ORDER),
+    return SchemaCheck.run(validator, TestSchemas.topic(schema),
         new ProduceCommand("t", records, Acks.ALL, 1_000, validation), HeldMemory.unlimited());
   }
 
@@ -42,6 +43,21 @@ class SchemaCheckTest {
     assertThat(failure.code()).isEqualTo(ErrorCode.SCHEMA_VIOLATION);
     assertThat(failure.details()).isEqualTo(
         Map.of("errors", List.of(Map.of("record", 1, "path", "/amount", "message", "must be at least 0"))));
+  }
+
+  @Test
+  void aRequestBeyondTheWorkLimitIsTooLargeUnlessARecordIsInvalid() {
+    schema = TestSchemas.COSTLY_NUMBERS;
+    OttlaException tooLarge =
+        catchThrowableOfType(OttlaException.class, () -> run(Validation.SCHEMA_FIRST, "1", "2", "3", "4"));
+    assertThat(tooLarge.code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+    assertThat(tooLarge.details()).isEmpty();
+    assertThat(catchThrowableOfType(OttlaException.class, () -> run(Validation.SCHEMA_FIRST, "x", "1", "2", "3", "4"))
+        .code()).isEqualTo(ErrorCode.SCHEMA_VIOLATION);
+    SchemaCheck each = run(Validation.EACH_RECORD, "1", "2", "3", "4", "true");
+    assertThat(each.rejection(0, 0)).isNull();
+    assertThat(each.rejection(3, 0)).extracting("code").isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+    assertThat(each.rejection(4, 0)).isNull();
   }
 
   @Test

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Batches;
+import io.ottla.broker.schema.TestSchemas;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
@@ -15,6 +16,7 @@ import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,24 @@ class ProduceSchemaTest {
     setSchema("{\"type\":\"number\"}");
     assertThat(client.begin(request("t", batch("x"), batch("1"))).join()).extracting(TestClient::error)
         .containsExactly(Errors.INVALID_RECORD, Errors.NONE);
+  }
+
+  @Test
+  void aBatchBeyondTheWorkLimitIsTooLarge() {
+    setSchema(TestSchemas.COSTLY_NUMBERS);
+    PartitionProduceResponse response = client.produce("t", records(Compression.NONE, "1", "2", "3", "4"));
+    assertThat(error(response)).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    assertThat(response.recordErrors()).isEmpty();
+    assertThat(broker.rejectedBySchema).hasValue(0);
+  }
+
+  @Test
+  void aBatchIsRetriableIfEarlierBatchesHaveUsedTheWorkLimit() {
+    setSchema(TestSchemas.COSTLY_NUMBERS);
+    List<PartitionProduceResponse> responses = client
+        .begin(request("t", records(Compression.NONE, "1", "2"), Batches.produced(5, 1, 0, 0, "1", "2"))).join();
+    assertThat(error(responses.getFirst())).isEqualTo(Errors.NONE);
+    assertThat(error(responses.getLast()).exception()).isInstanceOf(RetriableException.class);
   }
 
   @Test
