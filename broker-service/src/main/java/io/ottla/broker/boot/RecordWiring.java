@@ -33,7 +33,7 @@ class RecordWiring {
   @Bean
   SchemaValidator schemaValidator(MeterRegistry registry, BrokerView view, HeapLedger heap) {
     return new SchemaValidator(new SchemaMetrics(registry, topic -> view.image().topic(topic).isPresent()),
-        heap.account(HeapShare.SCHEMAS));
+        heap.account(HeapShare.SCHEMAS), () -> view.image().level());
   }
 
   @Bean

@@ -56,16 +56,19 @@ final class BoundedKeywords {
   }
 
   /** Returns the replacement for a keyword without subschemas, or null if the library's keyword is used. */
-  static @Nullable Rule of(String name, JsonNode argument, Budget compilation) {
+  static @Nullable Rule of(String name, JsonNode argument, JsonNode schema, Budget compilation) {
     return switch (name) {
       case "const" -> oneOf(List.of(argument), "must be " + quote(argument), compilation);
       case "enum" -> oneOf(argument, "must be one of " + quote(argument), compilation);
       case "uniqueItems" -> rule("must have only unique items",
           (value, budget) -> !argument.asBoolean() || !value.isArray() || isUnique(value, budget));
-      case "minimum" -> bound(argument, "at least", order -> order >= 0);
-      case "maximum" -> bound(argument, "at most", order -> order <= 0);
-      case "exclusiveMinimum" -> bound(argument, "greater than", order -> order > 0);
-      case "exclusiveMaximum" -> bound(argument, "less than", order -> order < 0);
+      // In draft-04 and OpenAPI 3.0, a boolean makes the adjacent bound exclusive.
+      case "minimum" -> schema.path("exclusiveMinimum").booleanValue() ? greaterThan(argument)
+          : bound(argument, "at least", order -> order >= 0);
+      case "maximum" -> schema.path("exclusiveMaximum").booleanValue() ? lessThan(argument)
+          : bound(argument, "at most", order -> order <= 0);
+      case "exclusiveMinimum" -> greaterThan(argument);
+      case "exclusiveMaximum" -> lessThan(argument);
       case "multipleOf" -> multipleOf(argument);
       default -> null;
     };
@@ -123,6 +126,14 @@ final class BoundedKeywords {
     return unique;
   }
 
+  private static Rule greaterThan(JsonNode argument) {
+    return bound(argument, "greater than", order -> order > 0);
+  }
+
+  private static Rule lessThan(JsonNode argument) {
+    return bound(argument, "less than", order -> order < 0);
+  }
+
   private static Rule bound(JsonNode argument, String relation, IntPredicate allowed) {
     if (!argument.isNumber()) {
       throw new UnusableInputException("the bound " + quote(argument) + " is not a number");
@@ -151,7 +162,7 @@ final class BoundedKeywords {
     });
   }
 
-  private static String quote(JsonNode argument) {
+  static String quote(JsonNode argument) {
     boolean plain = argument.isBigDecimal() && Math.abs((long) argument.decimalValue().scale()) < 20;
     return Violation.shorten(plain ? argument.decimalValue().toPlainString() : argument.toString(), 200);
   }

@@ -7,6 +7,7 @@ import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.DialectId;
 import com.networknt.schema.dialect.Dialects;
@@ -14,7 +15,9 @@ import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.NonValidationKeyword;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -33,6 +36,7 @@ final class Compilation {
       "writeOnly", "notAllowed", "discriminator", "propertyDependencies");
   private static final Set<String> SIZES = Set.of("minLength", "maxLength", "minItems", "maxItems", "minProperties",
       "maxProperties");
+  static final Set<String> EXCLUSIVE_BOUNDS = Set.of("exclusiveMinimum", "exclusiveMaximum");
   /** The base for relative references in a document without $id. The domain is reserved and cannot exist. */
   private static final SchemaLocation BASE = SchemaLocation.of("https://schema.invalid/topic");
 
@@ -41,6 +45,10 @@ final class Compilation {
   private final Map<String, Dialect> dialects = new HashMap<>();
   private final Map<String, SchemaPattern> patterns = new HashMap<>();
   private final ReferenceGraph references = new ReferenceGraph();
+  private final Subschemas subschemas = new Subschemas();
+  private final List<UnionKeyword> unions = new ArrayList<>();
+  private final SchemaWarnings warnings = new SchemaWarnings();
+  private @Nullable String level4Feature;
   private long sizeInBytes;
   private boolean finished;
 
@@ -57,38 +65,66 @@ final class Compilation {
 
   /** Returns the URI of the meta-schema that a document declares. */
   String dialectOf(JsonNode document) {
-    return registry.getDialect(document.path("$schema").asText(DialectId.DRAFT_2020_12)).getId();
+    return standard(registry.getDialect(document.path("$schema").asText(DialectId.DRAFT_2020_12)).getId()).getId();
   }
 
-  Schema compile(JsonNode document) {
-    return finish(registry.getSchema(BASE, document));
+  CompiledSchema compile(JsonNode document, long documentBytes) {
+    Schema schema = registry.getSchema(BASE, document);
+    finish();
+    CompiledSchema compiled = new CompiledSchema(schema, sizeInBytes + documentBytes, subschemas.hasNullable(),
+        level4Feature, warnings.list(document, subschemas));
+    subschemas.clear();
+    return compiled;
   }
 
   Schema load(String uri) {
-    return finish(registry.getSchema(SchemaLocation.of(uri)));
-  }
-
-  private Schema finish(Schema schema) {
-    references.resolve();
-    finished = true;
+    Schema schema = registry.getSchema(SchemaLocation.of(uri));
+    finish();
+    subschemas.clear();
     return schema;
   }
 
-  /** Returns an estimate of the heap size of the compiled schema. */
-  long sizeInBytes() {
-    return sizeInBytes;
+  private void finish() {
+    references.resolve(subschemas);
+    finished = true;
+    ShapeAnalysis shapes = new ShapeAnalysis(subschemas);
+    // With several drafts, one subschema can have a different meaning on each path that leads to it.
+    unions.forEach(union -> union.prepare(dialects.size() == 1 ? shapes::of : _ -> Shape.ANY));
+    // The analysis has its own limit, so that every stored schema stays within MAX_BYTES.
+    sizeInBytes += shapes.sizeInBytes();
+  }
+
+  /** Records that brokers which support only metadata level 3 cannot compile the schema. */
+  void requireLevel4(String feature) {
+    level4Feature = level4Feature == null ? feature : level4Feature;
+  }
+
+  private static Dialect standard(String id) {
+    return switch (id) {
+      case DialectId.DRAFT_2020_12, DialectId.OPENAPI_3_1, "http://json-schema.org/schema",
+          "http://json-schema.org/schema#", "https://json-schema.org/schema", "https://json-schema.org/schema#" ->
+          Dialects.getDraft202012();
+      case DialectId.DRAFT_2019_09 -> Dialects.getDraft201909();
+      case DialectId.DRAFT_7 -> Dialects.getDraft7();
+      case DialectId.DRAFT_6 -> Dialects.getDraft6();
+      case DialectId.DRAFT_4 -> Dialects.getDraft4();
+      default -> throw new UnusableInputException("$schema " + Violation.shorten(id, 200)
+          + " is not supported; use draft 2020-12, 2019-09, draft-07, draft-06 or draft-04");
+    };
   }
 
   private Dialect dialect(String id) {
-    Dialect standard = switch (id) {
-      case DialectId.DRAFT_2020_12 -> Dialects.getDraft202012();
-      case DialectId.DRAFT_2019_09 -> Dialects.getDraft201909();
-      case DialectId.DRAFT_7 -> Dialects.getDraft7();
-      default -> throw new UnusableInputException(
-          "$schema " + Violation.shorten(id, 200) + " is not supported; use draft 2020-12, 2019-09 or draft-07");
-    };
+    Dialect standard = standard(id);
+    if (!Set.of(DialectId.DRAFT_2020_12, DialectId.DRAFT_2019_09, DialectId.DRAFT_7).contains(id)) {
+      requireLevel4("$schema " + id);
+    }
     return Dialect.builder(id).specificationVersion(standard.getSpecificationVersion())
-        .unknownKeywordFactory((_, _) -> null)
+        .idKeyword(standard.getIdKeyword()).unknownKeywordFactory((name, _) -> {
+          if (!standard.getKeywords().containsKey(name)) {
+            warnings.unknownKeyword(name);
+          }
+          return null;
+        })
         .keywords(standard.getKeywords().values().stream()
             .filter(keyword -> !(keyword instanceof AnnotationKeyword) && !IGNORED.contains(keyword.getValue()))
             .map(Decorated::new).toList())
@@ -97,9 +133,9 @@ final class Compilation {
 
   private SchemaPattern pattern(String source) {
     return patterns.computeIfAbsent(source, _ -> {
-      SchemaPattern pattern = new SchemaPattern(source);
-      grow(pattern.sizeInBytes());
-      return pattern;
+      PatternParser.Result parsed = new PatternParser(source, this::requireLevel4).parse();
+      grow(parsed.sizeInBytes());
+      return new SchemaPattern(parsed.tree());
     });
   }
 
@@ -131,23 +167,60 @@ final class Compilation {
       }
       String name = getValue();
       int length = location.toString().length();
-      if (length > MAX_LOCATION_LENGTH || (name.startsWith("$") && !name.equals("$comment")
+      if (length > MAX_LOCATION_LENGTH || (hasUri(name)
           && argument.asText().length() > MAX_LOCATION_LENGTH)) {
         throw new UnusableInputException("the URI of a subschema has more than " + MAX_LOCATION_LENGTH + " characters");
       }
       grow(name.equals("enum") || name.equals("const") ? NODE_BYTES + 16L * argument.toString().length()
           : (NODE_BYTES + length) * (1L + argument.size()));
-      references.add(name, location, argument, parent, context);
+      if (EXCLUSIVE_BOUNDS.contains(name) && argument.isBoolean()) {
+        requireLevel4("a boolean " + name);
+        return null;
+      }
+      if (name.equals("id") && !context.getDialect().getIdKeyword().equals("id")) {
+        // After draft-04 it is an annotation, which generators use for the name of a type. The library rejects it.
+        requireLevel4("the annotation id");
+        return null;
+      }
+      boolean applies = name.equals("$ref") || !parent.getSchemaNode().has("$ref") || appliesSiblingsOfRef(context);
+      if (applies) {
+        references.add(name, location, argument, parent, context);
+      }
+      KeywordValidator validator = validator(location, argument, parent, context);
+      // A keyword such as $defs only registers its subschemas.
+      if (standard instanceof NonValidationKeyword) {
+        return null;
+      }
+      if (applies) {
+        subschemas.addKeyword(parent.getSchemaNode(), name, argument);
+      }
+      return new MeteredKeyword(validator, argument, parent.getSchemaNode());
+    }
+
+    private KeywordValidator validator(SchemaLocation location, JsonNode argument, Schema parent,
+        SchemaContext context) throws Exception {
+      String name = getValue();
+      if ((name.equals("anyOf") || name.equals("oneOf")) && argument.isArray() && !argument.isEmpty()) {
+        UnionKeyword union = new UnionKeyword(standard, location, argument, parent, context);
+        unions.add(union);
+        return union;
+      }
       BoundedKeywords.Rule rule = switch (name) {
         case "pattern" -> BoundedKeywords.pattern(argument, pattern(argument.asText()));
         case "propertyNames" -> BoundedKeywords.propertyNames(context.newSchema(location, argument, parent));
-        default -> BoundedKeywords.of(name, argument, budget);
+        default -> BoundedKeywords.of(name, argument, parent.getSchemaNode(), budget);
       };
-      KeywordValidator validator = rule != null ? new BoundedKeywords.Validator(name, location, rule)
+      return rule != null ? new BoundedKeywords.Validator(name, location, rule)
           : standard.newValidator(location, withinInt(name, argument), parent, context);
-      // A keyword such as $defs only registers its subschemas.
-      return standard instanceof NonValidationKeyword ? null : new MeteredKeyword(validator, argument);
     }
+  }
+
+  private static boolean hasUri(String keyword) {
+    return keyword.equals("id") || (keyword.startsWith("$") && !keyword.equals("$comment"));
+  }
+
+  private static boolean appliesSiblingsOfRef(SchemaContext context) {
+    return context.getDialect().getSpecificationVersion().getOrder() > SpecificationVersion.DRAFT_7.getOrder();
   }
 
   /** The library would truncate a size limit to 32 bits. */

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaException;
+import io.ottla.broker.schema.Evaluation.Nullability;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.record.Header;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -18,6 +21,8 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A JSON Schema that is ready to validate values. Thread-safe. */
 final class CompiledSchema {
@@ -32,10 +37,17 @@ final class CompiledSchema {
 
   private final Schema schema;
   private final long sizeInBytes;
+  private final boolean hasNullable;
+  private final @Nullable String level4Feature;
+  private final List<String> warnings;
 
-  private CompiledSchema(Schema schema, long sizeInBytes) {
+  CompiledSchema(Schema schema, long sizeInBytes, boolean hasNullable, @Nullable String level4Feature,
+      List<String> warnings) {
     this.schema = schema;
     this.sizeInBytes = sizeInBytes;
+    this.hasNullable = hasNullable;
+    this.level4Feature = level4Feature;
+    this.warnings = warnings;
   }
 
   /** @throws OttlaException MALFORMED_BODY if the document is not JSON; INVALID_SCHEMA if it cannot be enforced */
@@ -70,12 +82,16 @@ final class CompiledSchema {
       Compilation compilation = new Compilation(budget, _ -> false);
       Schema meta = META_SCHEMAS.computeIfAbsent(compilation.dialectOf(tree),
           uri -> new Compilation(budgetForSchema(), _ -> true).load(uri));
-      List<Violation> violations = Evaluation.run(meta, tree, budget);
+      List<Violation> violations = Evaluation.run(meta, tree, budget, Nullability.IGNORED);
+      JsonNode modern = violations.isEmpty() ? NullNode.getInstance() : tree.deepCopy();
+      if (removeBooleanBounds(modern)) {
+        compilation.requireLevel4("a boolean exclusiveMinimum or exclusiveMaximum");
+        violations = Evaluation.run(meta, modern, budget, Nullability.IGNORED);
+      }
       if (!violations.isEmpty()) {
         throw invalid("it does not match its meta-schema" + violations.getFirst().location());
       }
-      return new CompiledSchema(compilation.compile(tree),
-          compilation.sizeInBytes() + (long) TREE_BYTES_PER_CHARACTER * document.length());
+      return compilation.compile(tree, (long) TREE_BYTES_PER_CHARACTER * document.length());
     } catch (UnusableInputException e) {
       throw e.isSyntaxError() ? ErrorCode.MALFORMED_BODY.exception("The schema is not usable: " + e.getMessage() + ".")
           : invalid(String.valueOf(e.getMessage()));
@@ -84,6 +100,16 @@ final class CompiledSchema {
     } catch (StackOverflowError e) {
       throw invalid("its subschemas and patterns are nested too deeply");
     }
+  }
+
+  /** Removes draft-04's form of exclusive bounds, which OpenAPI 3.0 also has. Returns whether there was one. */
+  private static boolean removeBooleanBounds(JsonNode node) {
+    boolean removed = node instanceof ObjectNode object && object.properties()
+        .removeIf(member -> Compilation.EXCLUSIVE_BOUNDS.contains(member.getKey()) && member.getValue().isBoolean());
+    for (JsonNode child : node) {
+      removed |= removeBooleanBounds(child);
+    }
+    return removed;
   }
 
   private static Budget budgetForSchema() {
@@ -107,12 +133,36 @@ final class CompiledSchema {
     return sizeInBytes;
   }
 
-  /** Returns the first violations of a record's value, or an empty list if the value matches. */
-  List<Violation> violations(ByteBuffer value, List<Header> headers, Budget budget) {
+  /** Returns a part of the schema that only brokers which support metadata level 4 can compile, if there is one. */
+  @Nullable
+  String level4Feature() {
+    return level4Feature;
+  }
+
+  /** Returns the parts of the document that have no effect at a metadata level, as sentences. */
+  List<String> warnings(int level) {
+    return hasNullable && level < MetadataLevel.RELEASE_0_3
+        ? Stream.concat(warnings.stream(), Stream.of(SchemaWarnings.NULLABLE_IGNORED)).toList()
+        : warnings;
+  }
+
+  /**
+   * Returns the first violations of a record's value, or an empty list if the value matches.
+   *
+   * @param level the cluster's metadata level; below 4, other brokers may ignore {@code nullable}, so this one does too
+   */
+  List<Violation> violations(ByteBuffer value, List<Header> headers, Budget budget, int level) {
     budget.startValue(value.remaining());
     try {
       JsonNode tree = JsonValues.parse(value, budget);
-      return Evaluation.run(schema, isStructuredEvent(headers) ? eventData(tree, budget) : tree, budget);
+      JsonNode data = isStructuredEvent(headers) ? eventData(tree, budget) : tree;
+      if (!hasNullable || level < MetadataLevel.RELEASE_0_3) {
+        return Evaluation.run(schema, data, budget, Nullability.IGNORED);
+      }
+      List<Violation> violations = Evaluation.run(schema, data, budget, Nullability.APPLIED);
+      // Under oneOf, not or if, nullable can fail a value that the stored schema has accepted at level 3.
+      return violations.isEmpty() || Evaluation.run(schema, data, budget, Nullability.IGNORED).isEmpty() ? List.of()
+          : violations;
     } catch (SchemaException e) {
       return List.of(new Violation("", String.valueOf(e.getMessage())));
     }

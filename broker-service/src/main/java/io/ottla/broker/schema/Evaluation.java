@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The state of validating one value. It extends the library's context to bound the recursion depth and the errors and
@@ -34,7 +35,15 @@ final class Evaluation extends ExecutionContext {
   /** Stands for an error that is not kept. The library detects a failure by the growth of its error list. */
   private static final Error OMITTED = Error.builder().message("omitted").build();
 
+  /** The treatment of OpenAPI 3.0's {@code "nullable": true}. */
+  enum Nullability {
+    /** The subschema accepts null, regardless of its other keywords. */
+    APPLIED,
+    IGNORED
+  }
+
   private final Budget budget;
+  private final Nullability nullability;
   private final Annotations annotations = new Annotations() {
     @Override
     public void put(Annotation annotation) {
@@ -49,15 +58,16 @@ final class Evaluation extends ExecutionContext {
   /** An upper bound on the errors in the lists of all keywords that are being evaluated. */
   private int liveErrors;
 
-  private Evaluation(Budget budget) {
+  private Evaluation(Budget budget, Nullability nullability) {
     super(CONFIG);
+    this.nullability = nullability;
     this.budget = budget;
   }
 
   /** Returns the first violations of a value. Throws {@link UnusableInputException} if the value exceeds a limit. */
   @SuppressWarnings("ReferenceEquality") // the placeholder is a single instance
-  static List<Violation> run(Schema schema, JsonNode value, Budget budget) {
-    Evaluation evaluation = new Evaluation(budget);
+  static List<Violation> run(Schema schema, JsonNode value, Budget budget, Nullability nullability) {
+    Evaluation evaluation = new Evaluation(budget, nullability);
     try {
       ScopedValue.where(CURRENT, evaluation).run(() -> schema.validate(evaluation, value));
     } catch (StackOverflowError | ArithmeticException e) {
@@ -80,6 +90,10 @@ final class Evaluation extends ExecutionContext {
 
   Budget budget() {
     return budget;
+  }
+
+  boolean appliesNullable() {
+    return nullability == Nullability.APPLIED;
   }
 
   int depth() {
@@ -144,6 +158,11 @@ final class Evaluation extends ExecutionContext {
   }
 
   static Error error(String message, NodePath location) {
-    return Error.builder().instanceLocation(location).messageSupplier(() -> message).build();
+    return error(() -> message, location);
+  }
+
+  /** Returns an error whose message is built only if it is reported. */
+  static Error error(Supplier<String> message, NodePath location) {
+    return Error.builder().instanceLocation(location).messageSupplier(message).build();
   }
 }

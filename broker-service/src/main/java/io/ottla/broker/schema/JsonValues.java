@@ -118,13 +118,25 @@ final class JsonValues {
     } else if (value.isTextual()) {
       appendString(value.textValue(), text, budget);
     } else {
-      text.append(value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asText()).append(',');
+      text.append(canonicalScalar(value));
     }
+  }
+
+  /** Returns the {@link #canonical} text of a value that is not an object or an array. */
+  static String canonicalScalar(JsonNode value) {
+    if (value.isTextual()) {
+      return canonicalString(value.textValue());
+    }
+    return (value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asText()) + ',';
+  }
+
+  private static String canonicalString(String string) {
+    return "\"" + string.length() + ':' + string;
   }
 
   private static void appendString(String string, StringBuilder text, Budget budget) {
     budget.spend(string.length() / 16);
-    text.append('"').append(string.length()).append(':').append(string);
+    text.append(canonicalString(string));
   }
 
   /** Returns the work of arithmetic on a number, which is quadratic in its digits but independent of its exponent. */

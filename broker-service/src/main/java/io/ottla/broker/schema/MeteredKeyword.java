@@ -20,10 +20,15 @@ final class MeteredKeyword implements KeywordValidator {
   private final KeywordValidator keyword;
   private final Work work;
   private final long fixedSteps;
+  private final boolean nullable;
 
-  /** @param argument the keyword's value in the schema */
-  MeteredKeyword(KeywordValidator keyword, JsonNode argument) {
+  /**
+   * @param argument the keyword's value in the schema
+   * @param schema the subschema that has the keyword
+   */
+  MeteredKeyword(KeywordValidator keyword, JsonNode argument, JsonNode schema) {
     this.keyword = keyword;
+    this.nullable = Subschemas.isNullable(schema);
     this.work = switch (keyword.getKeyword()) {
       case "minLength", "maxLength" -> Work.CHARACTERS;
       case "items", "contains", "propertyNames", "additionalProperties", "patternProperties" -> Work.CHILDREN;
@@ -36,7 +41,8 @@ final class MeteredKeyword implements KeywordValidator {
       case "enum", "const" -> 0;
       // These copy their subschemas into an error, or scan lists of names.
       case "not", "contains", "dependencies", "dependentRequired" -> argument.toString().length() / 32;
-      case "allOf", "anyOf", "oneOf", "prefixItems" -> argument.size();
+      case "allOf", "prefixItems" -> argument.size();
+      case "anyOf", "oneOf" -> argument.size() / 64;
       default -> argument.isNumber() ? JsonValues.numberSteps(argument) : argument.size() / 4;
     };
   }
@@ -56,7 +62,9 @@ final class MeteredKeyword implements KeywordValidator {
     if (work == Work.ANNOTATIONS) {
       evaluation.spendOnAnnotations(location, value.size());
     }
-    evaluation.evaluate(keyword, value, root, location);
+    if (!(nullable && value.isNull() && evaluation.appliesNullable())) {
+      evaluation.evaluate(keyword, value, root, location);
+    }
   }
 
   @Override

@@ -6,7 +6,6 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.keyword.RefValidator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,10 +30,6 @@ final class ReferenceGraph {
   /** Records one keyword of a subschema. */
   void add(String keyword, SchemaLocation location, JsonNode argument, Schema parent, SchemaContext context) {
     JsonNode from = parent.getSchemaNode();
-    if (context.getDialect().getSpecificationVersion() == SpecificationVersion.DRAFT_7 && from.has("$ref")
-        && !keyword.equals("$ref")) {
-      return; // draft-07 ignores the siblings of $ref
-    }
     switch (keyword) {
       case "allOf", "anyOf", "oneOf", "dependentSchemas", "dependencies" -> argument.forEach(to -> link(from, to));
       case "not" -> link(from, argument);
@@ -49,12 +44,14 @@ final class ReferenceGraph {
   }
 
   /** Resolves all references, which may compile further subschemas, and rejects a cycle. */
-  void resolve() {
+  void resolve(Subschemas subschemas) {
     while (!unresolved.isEmpty()) {
       Reference reference = unresolved.remove();
       JsonNode target = target(reference);
       link(reference.from(), target);
-      if (reference.keyword().equals("$recursiveRef") && target.path("$recursiveAnchor").asBoolean()) {
+      if (reference.keyword().equals("$ref")) {
+        subschemas.addTarget(reference.from(), target);
+      } else if (reference.keyword().equals("$recursiveRef") && target.path("$recursiveAnchor").asBoolean()) {
         link(reference.from(), anchor(target.path("$recursiveAnchor")));
       } else if (reference.keyword().equals("$dynamicRef") && target.has("$dynamicAnchor")
           && reference.uri().endsWith("#" + target.path("$dynamicAnchor").asText())) {

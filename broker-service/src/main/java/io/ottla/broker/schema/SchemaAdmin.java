@@ -8,10 +8,17 @@ import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaResponse;
+import java.util.List;
 
 /** Operations on the JSON Schema of a topic. They need the same permissions as the topic's settings. */
 public final class SchemaAdmin {
   private final AuthorizedAdmin cluster;
+
+  /**
+   * @param created whether the topic had no schema before
+   * @param warnings sentences about the parts of the document that have no effect
+   */
+  public record Stored(int version, boolean created, List<String> warnings) {}
 
   public SchemaAdmin(AuthorizedAdmin cluster) {
     this.cluster = cluster;
@@ -34,11 +41,17 @@ public final class SchemaAdmin {
   }
 
   /** Sets a schema. A document that equals the current one as a JSON value changes nothing. */
-  public AlterTopicSchemaResponse set(String topic, String document) {
+  public Stored set(String topic, String document) {
     String current = requireAlterable(topic).schema().document();
-    CompiledSchema.of(document);
+    CompiledSchema compiled = CompiledSchema.of(document);
+    String feature = compiled.level4Feature();
+    if (feature != null) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A schema with " + feature);
+    }
+    List<String> warnings = compiled.warnings(cluster.image().level());
     boolean same = current != null && CompiledSchema.areEqual(current, document);
-    return cluster.administer(new AlterTopicSchemaRequest(topic, same ? current : document));
+    AlterTopicSchemaResponse set = cluster.administer(new AlterTopicSchemaRequest(topic, same ? current : document));
+    return new Stored(set.version(), set.created(), warnings);
   }
 
   public void delete(String topic) {

@@ -1,238 +1,116 @@
 package io.ottla.broker.schema;
 
-import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.regex.RegularExpression;
-import java.util.HexFormat;
-import org.jspecify.annotations.Nullable;
+import io.ottla.broker.schema.PatternNode.Anchor;
+import io.ottla.broker.schema.PatternNode.Characters;
+import io.ottla.broker.schema.PatternNode.Choice;
+import io.ottla.broker.schema.PatternNode.Lookaround;
+import io.ottla.broker.schema.PatternNode.Repetition;
+import io.ottla.broker.schema.PatternNode.Sequence;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
 
 /**
- * An ECMA-262 regular expression, translated for RE2/J, which matches in linear time. RE2/J expands counted repetitions
- * without a limit and compiles recursively, so the translation also bounds the size of the program.
+ * A regular expression as a nondeterministic finite automaton (Thompson's construction), which {@link PatternSearch}
+ * runs in linear time. The body of each lookaround is a further automaton in the same list of states. Thread-safe.
  */
 final class SchemaPattern implements RegularExpression {
-  private static final int MAX_INSTRUCTIONS = 3_000;
-  private static final int MAX_DEPTH = 50;
-  private static final int MAX_COUNT = 1_000;
-  private static final int TRANSITIONS_PER_STEP = 8;
-  private static final int INSTRUCTION_BYTES = 150;
-  private static final int UNICODE_CLASS_BYTES = 8_000;
-  private static final String SPACES = "\\t-\\r \\x{a0}\\x{1680}\\x{2000}-\\x{200a}\\x{2028}\\x{2029}\\x{202f}\\x{205f}"
-      + "\\x{3000}\\x{feff}";
-  private static final String NON_SPACES = "\\x00-\\x08\\x0e-\\x1f!-\\x{9f}\\x{a1}-\\x{167f}\\x{1681}-\\x{1fff}"
-      + "\\x{200b}-\\x{2027}\\x{202a}-\\x{202e}\\x{2030}-\\x{205e}\\x{2060}-\\x{2fff}\\x{3001}-\\x{fefe}"
-      + "\\x{ff00}-\\x{10ffff}";
-  private static final Pattern QUANTIFIER = Pattern.compile("[*+?]|\\{(\\d{1,9})(?:,(\\d{0,9}))?\\}");
+  private static final int ACCEPT = 0;
 
-  private final String source;
-  private final StringBuilder translated = new StringBuilder();
-  private final Pattern compiled;
-  private final long instructions;
-  /** The instructions of a leading repetition such as {@code ^.{1,500}}, of which only two are active at a time. */
-  private long inactive;
-  private int unicodeClasses;
-  private int at;
+  /** A state. It refers to other states by their indexes. */
+  sealed interface State {}
 
-  /** @throws UnusableInputException if the expression is malformed, too large, or needs backtracking */
-  SchemaPattern(String source) {
-    this.source = source;
-    instructions = alternatives(0);
-    require(at == source.length(), "it has an unmatched ')'");
-    try {
-      compiled = Pattern.compile(translated.toString());
-    } catch (PatternSyntaxException e) {
-      throw unsupported(e.getDescription());
-    }
-  }
+  record Accept() implements State {}
 
-  /** Returns an estimate of the heap size of the compiled expression. */
-  long sizeInBytes() {
-    return INSTRUCTION_BYTES * (instructions + source.length()) + (long) UNICODE_CLASS_BYTES * unicodeClasses;
+  record Consume(CodePointSet set, int next) implements State {}
+
+  record Split(int first, int second) implements State {}
+
+  record AtAnchor(Anchor anchor, int next) implements State {}
+
+  record AtLookaround(int index, boolean negated, int next) implements State {}
+
+  /** The automaton of a lookahead reads the text backwards, so that it accepts where a match of its body starts. */
+  record Automaton(int start, boolean forward) {}
+
+  private final List<State> states = new ArrayList<>(List.of(new Accept()));
+  /** Each automaton depends only on earlier ones. */
+  private final List<Automaton> lookarounds = new ArrayList<>();
+  /** The copies of a repeated lookaround share one automaton. */
+  private final IdentityHashMap<Lookaround, Integer> indexes = new IdentityHashMap<>(0);
+  private final Automaton main;
+
+  SchemaPattern(PatternNode tree) {
+    main = automaton(tree, true);
   }
 
   @Override
   public boolean matches(String value) {
-    Evaluation.current().budget().spend(1 + (value.length() + 1L) * (instructions - inactive) / TRANSITIONS_PER_STEP);
-    return compiled.matcher(value).find();
+    return new PatternSearch(states, value, Evaluation.current().budget()).find(lookarounds, main);
   }
 
-  /** Each branch is a capturing group, because RE2/J confuses A with [Aa] when it merges the prefixes of branches. */
-  private long alternatives(int depth) {
-    require(depth <= MAX_DEPTH, "its groups are nested too deeply");
-    translated.append("(?:(");
-    long size = 2;
-    boolean fixedPosition = depth == 0 && source.startsWith("^");
-    while (at < source.length() && source.charAt(at) != ')') {
-      if (take("|")) {
-        translated.append(")|(");
-        fixedPosition = false;
-        size += 3;
-      } else {
-        long atom = atom(depth);
-        long repeated = repetition(atom);
-        inactive += fixedPosition && atom == 1 ? Math.max(0, repeated - 2) : 0;
-        fixedPosition &= repeated == 1;
-        size += repeated;
+  private Automaton automaton(PatternNode node, boolean forward) {
+    return new Automaton(compile(node, ACCEPT, forward), forward);
+  }
+
+  /** Adds the states that match a node and then continue at {@code next}. Returns the first of them. */
+  private int compile(PatternNode node, int next, boolean forward) {
+    return switch (node) {
+      case Characters(CodePointSet set) -> add(new Consume(set, next));
+      case Anchor anchor -> add(new AtAnchor(anchor, next));
+      case Lookaround lookaround -> add(new AtLookaround(index(lookaround), lookaround.negated(), next));
+      case Repetition repetition -> repeat(repetition, next, forward);
+      case Sequence(List<PatternNode> parts) -> {
+        int first = next;
+        for (PatternNode part : forward ? parts.reversed() : parts) {
+          first = compile(part, first, forward);
+        }
+        yield first;
       }
-      require(size <= MAX_INSTRUCTIONS, "it is too large with its repetitions written out; use maxLength instead");
-    }
-    translated.append("))");
-    return size;
-  }
-
-  private long atom(int depth) {
-    require(quantifier() == null, "a quantifier has nothing to repeat");
-    if (take("(")) {
-      return group(depth);
-    } else if (take("[")) {
-      characterClass();
-    } else if (take(".")) {
-      translated.append("[^\\n\\r\\x{2028}\\x{2029}]");
-    } else if (take("^") || take("$")) {
-      translated.append(source.charAt(at - 1));
-    } else if (take("\\b") || take("\\B")) {
-      translated.append(source, at - 2, at);
-    } else {
-      translated.append('[').append(character()).append(']');
-    }
-    return 1;
-  }
-
-  private long group(int depth) {
-    require(!take("?=") && !take("?!") && !take("?<=") && !take("?<!"), "lookahead and lookbehind need backtracking");
-    if (take("?<")) {
-      until('>');
-    } else {
-      require(take("?:") || !take("?"), "it sets flags");
-    }
-    long size = alternatives(depth + 1);
-    require(take(")"), "a ')' is missing");
-    return size;
-  }
-
-  private @Nullable Matcher quantifier() {
-    Matcher found = QUANTIFIER.matcher(source.substring(at, Math.min(source.length(), at + 21)));
-    return found.lookingAt() ? found : null;
-  }
-
-  /** Translates the quantifier of an atom, if it has one, and returns the size of both together. */
-  private long repetition(long atom) {
-    Matcher found = quantifier();
-    if (found == null) {
-      return atom;
-    }
-    at += found.end();
-    take("?"); // a lazy quantifier matches the same strings
-    if (found.group(1) == null) {
-      translated.append(found.group());
-      return atom + 2;
-    }
-    int least = Integer.parseInt(found.group(1));
-    boolean unbounded = "".equals(found.group(2));
-    int most = found.group(2) == null || unbounded ? least : Integer.parseInt(found.group(2));
-    require(least <= most && most <= MAX_COUNT, "repetition counts must be in order and at most " + MAX_COUNT);
-    translated.append('{').append(least).append(',').append(unbounded ? "" : most).append('}');
-    return Math.max(1, most) * atom + most - least + 2;
-  }
-
-  private void characterClass() {
-    boolean negated = take("^");
-    if (take("]")) {
-      translated.append(negated ? "[" : "[^").append("\\x00-\\x{10ffff}]");
-      return;
-    }
-    translated.append(negated ? "[^" : "[");
-    while (!take("]")) {
-      boolean startsRange = !isAtClassEscape(at);
-      translated.append(character());
-      if (startsRange && !source.startsWith("-]", at) && !isAtClassEscape(at + 1) && take("-")) {
-        translated.append('-').append(character());
-      }
-    }
-    translated.append(']');
-  }
-
-  private boolean isAtClassEscape(int index) {
-    return index + 1 < source.length() && source.charAt(index) == '\\'
-        && "dDwWsSpP".indexOf(source.charAt(index + 1)) >= 0;
-  }
-
-  /** Returns the next character or escape in the syntax that RE2/J accepts inside brackets. */
-  private String character() {
-    int first = next();
-    if (first != '\\') {
-      return literal(first);
-    }
-    int escaped = next();
-    return switch (escaped) {
-      case 'd', 'D', 'w', 'W', 'f', 'n', 'r', 't', 'v' -> "\\" + (char) escaped;
-      case 's' -> SPACES;
-      case 'S' -> NON_SPACES;
-      case 'b' -> literal('\b');
-      case '0' -> literal(0);
-      case 'c' -> literal(next() % 32);
-      case 'x' -> literal(hex(2));
-      case 'u' -> take("{") ? "\\x{" + until('}') + "}" : literal(unicodeEscape());
-      case 'p', 'P' -> {
-        require(take("{") && ++unicodeClasses <= 100, "it has a malformed \\p, or more than 100");
-        String name = until('}');
-        yield "\\" + (char) escaped + "{" + name.substring(name.indexOf('=') + 1) + "}";
-      }
-      default -> {
-        require(escaped != 'k' && (escaped < '1' || escaped > '9'), "backreferences need backtracking");
-        require(escaped > 'z' || !Character.isLetter(escaped), "it has the unknown escape \\" + (char) escaped);
-        yield literal(escaped);
+      case Choice(List<PatternNode> branches) -> {
+        int first = compile(branches.getFirst(), next, forward);
+        for (PatternNode branch : branches.subList(1, branches.size())) {
+          first = add(new Split(first, compile(branch, next, forward)));
+        }
+        yield first;
       }
     };
   }
 
-  private int unicodeEscape() {
-    char first = (char) hex(4);
-    boolean pair = Character.isHighSurrogate(first) && source.regionMatches(true, at, "\\ud", 0, 3) && take("\\u");
-    return pair ? Character.toCodePoint(first, (char) hex(4)) : first;
-  }
-
-  private int hex(int digits) {
-    at += digits;
-    require(at <= source.length() && source.substring(at - digits, at).chars().allMatch(HexFormat::isHexDigit),
-        "it has a malformed hexadecimal escape");
-    return HexFormat.fromHexDigits(source, at - digits, at);
-  }
-
-  /** Returns the name or number before a closing character, and skips that character. */
-  private String until(char closing) {
-    int start = at;
-    for (int one = next(); one != closing; one = next()) {
-      require(Character.isLetterOrDigit(one) || one == '_' || one == '=', "a '" + closing + "' is missing");
+  private int repeat(Repetition repetition, int next, boolean forward) {
+    int first = next;
+    int copies = repetition.least();
+    if (repetition.most() == Repetition.UNBOUNDED) {
+      int loop = add(new Split(next, next));
+      int body = compile(repetition.body(), loop, forward);
+      states.set(loop, new Split(body, next));
+      first = copies == 0 ? loop : body;
+      copies--;
+    } else {
+      for (int i = repetition.least(); i < repetition.most(); i++) {
+        first = add(new Split(compile(repetition.body(), first, forward), next));
+      }
     }
-    return source.substring(start, at - 1);
-  }
-
-  private static String literal(int codePoint) {
-    return "\\x{" + Integer.toHexString(codePoint) + "}";
-  }
-
-  private int next() {
-    require(at < source.length(), "it ends unexpectedly");
-    int codePoint = source.codePointAt(at);
-    at += Character.charCount(codePoint);
-    return codePoint;
-  }
-
-  private boolean take(String text) {
-    boolean found = source.startsWith(text, at);
-    at += found ? text.length() : 0;
-    return found;
-  }
-
-  private void require(boolean condition, String reason) {
-    if (!condition) {
-      throw unsupported(reason);
+    for (int i = 0; i < copies; i++) {
+      first = compile(repetition.body(), first, forward);
     }
+    return first;
   }
 
-  private UnusableInputException unsupported(String reason) {
-    return new UnusableInputException("the pattern " + Violation.shorten(source, 100) + " is not supported: " + reason);
+  private int index(Lookaround lookaround) {
+    Integer index = indexes.get(lookaround);
+    if (index == null) {
+      Automaton body = automaton(lookaround.body(), !lookaround.ahead());
+      index = lookarounds.size();
+      lookarounds.add(body);
+      indexes.put(lookaround, index);
+    }
+    return index;
+  }
+
+  private int add(State state) {
+    states.add(state);
+    return states.size() - 1;
   }
 }

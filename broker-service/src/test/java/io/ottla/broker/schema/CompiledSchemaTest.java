@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.record.Header;
 import java.io.IOException;
@@ -46,7 +47,7 @@ class CompiledSchemaTest {
       []                                                     | meta-schema
       null                                                   | meta-schema
       {'type':'string','type':'number'}                      | same name twice
-      {'$schema':'http://json-schema.org/draft-04/schema#'}  | is not supported
+      {'$schema':'http://json-schema.org/draft-03/schema#'}  | is not supported
       {'$ref':'#/$defs/missing'}                             | in this document
       {'$ref':'#missing'}                                    | in this document
       {'$defs':{'unused':{'$ref':'other.json'}}}             | in this document
@@ -59,7 +60,8 @@ class CompiledSchemaTest {
       {'dependentSchemas':{'a':{'$ref':'#'}}}                | cycle
       {'$dynamicAnchor':'a','$dynamicRef':'#a'}              | cycle
       {'$defs':{'a':{'$ref':'#/$defs/b'},'b':{'$ref':'#/$defs/a'}}} | cycle
-      {'pattern':'(?=a)'}                                    | lookahead
+      {'pattern':'(?i)a'}                                    | flags
+      {'exclusiveMinimum':true,'type':1}                     | meta-schema at /type
       {'patternProperties':{'((a{100}){100}){100}':true}}    | too large
       """)
   void anUnusableSchemaIsRejectedWithTheReason(String schema, String reason) {
@@ -154,6 +156,62 @@ class CompiledSchemaTest {
     String recursive = "{" + DRAFT_2019 + ",'$recursiveAnchor':true,'type':'array','items':{'$recursiveRef':'#'}}";
     assertThat(violations(recursive, "[[1]]")).extracting(Violation::path).containsExactly("/0/0");
     assertUnusable("{" + DRAFT_2019 + ",'$recursiveRef':'#'}", "cycle");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      {'$schema':'D6','$ref':'#/definitions/a','type':'null','definitions':{'a':{'exclusiveMinimum':1}}} | 2 | 1
+      {'$schema':'D4','minimum':1,'exclusiveMinimum':true,'maximum':2,'exclusiveMaximum':false}          | 2 | 1
+      {'$schema':'D4','items':{'$ref':'#a'},'definitions':{'a':{'id':'#a','type':'null'}}}          | [null] | [1]
+      {'$schema':'D4','items':[{}],'additionalItems':false}                                         | [1]    | [1,2]
+      {'items':{'$schema':'D4','type':'null'}}                                                      | [null] | [1]
+      {'$schema':'http://json-schema.org/schema#','type':'null'}                                    | null   | 1
+      {'$schema':'https://spec.openapis.org/oas/3.1/dialect/base','type':'null'}                    | null   | 1
+      {'id':'Order','type':'null'}                                                                  | null   | 1
+      {'items':{'maximum':1,'exclusiveMaximum':true}}                                               | [0]    | [1]
+      {'$ref':'#/components/a','components':{'a':{'minimum':1,'exclusiveMinimum':true}}}            | 2      | 1
+      {'$defs':{'unused':{'pattern':'(?<!a)b'}},'type':'null'}                                      | null   | 1
+      {'patternProperties':{'^(?!a)':false}}                                                        | {'a':1} | {'b':1}
+      {'pattern':'^\\\\p{Letter}$'}                                                                 | 'a'    | '1'
+      """)
+  void aSchemaThatEarlierBrokersCannotCompileIsEnforcedAndRequiresLevel4(String text, String valid, String invalid) {
+    String schema = text.replaceAll("'D(\\d)'", "'http://json-schema.org/draft-0$1/schema#'");
+    assertThat(violations(schema, valid)).isEmpty();
+    assertThat(violations(schema, invalid)).isNotEmpty();
+    assertThat(CompiledSchema.of(json(schema)).level4Feature()).isNotNull();
+  }
+
+  @Test
+  void aSchemaThatEarlierBrokersCompileDoesNotRequireLevel4() {
+    for (String schema : List.of(TestSchemas.events("oneOf", 2), "{" + DRAFT_7 + ",'pattern':'(?<a>\\\\p{L})'}",
+        "{'properties':{'exclusiveMinimum':true},'nullable':true}")) {
+      assertThat(CompiledSchema.of(json(schema)).level4Feature()).isNull();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      'type':'string'
+      'type':'string','enum':['a']
+      'anyOf':[{'type':'string'},{'type':'array'}]
+      'allOf':[{'$ref':'#/$defs/text'}]
+      '$ref':'#/$defs/text'
+      """)
+  void fromLevel4ANullableSubschemaAcceptsNull(String members) {
+    String schema = "{'items':{'nullable':true," + members + "},'$defs':{'text':{'type':'string'}}}";
+    assertThat(violations(schema, "['a',null]")).isEmpty();
+    assertThat(violations(schema, "[null,1]")).extracting(Violation::path).containsOnly("/1");
+    assertThat(violations(schema.replace("true", "false"), "[null]")).isNotEmpty();
+    assertThat(violations(MetadataLevel.KAFKA_PROTOCOL, schema, "[null]")).isNotEmpty();
+  }
+
+  @Test
+  void nullableNeverRejectsAValueThatTheSchemaAcceptedAtLevel3() {
+    String text = "{'type':'string','nullable':true}";
+    for (String schema : List.of("{'oneOf':[" + text + ",{'type':'null'}]}", "{'not':" + text + "}")) {
+      assertThat(violations(MetadataLevel.KAFKA_PROTOCOL, schema, "null")).isEmpty();
+      assertThat(violations(schema, "null")).isEmpty();
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchemaPatternTest {
   private static boolean matches(CompiledSchema schema, String text) {
     return schema.violations(UTF_8.encode(TextNode.valueOf(text).toString()), List.of(),
-        new Budget(HeldMemory.unlimited())).isEmpty();
+        new Budget(HeldMemory.unlimited()), MetadataLevel.RELEASE_0_3).isEmpty();
   }
 
   private static CompiledSchema schema(String pattern) {
@@ -39,6 +40,15 @@ class SchemaPatternTest {
       ^a{,2}[^]$ a{,2}x aax
       ^(A|[Aa]x)$ ax a
       ^[[:alpha:]]$ a] b
+      ^[\\D\\S]\\W[^\\P{Lu}]\\b$ 1-A 1-a
+      ^(?!\\.)(?!.*\\.\\.)[a-z.]+@x$ a.b@x a..b@x
+      ^(?=.{1,5}$)[a-z]+(\\.[a-z]+)*$ ab.cd abc.de
+      ^P(\\d+W|(?=\\d|T\\d)(\\d+D)?(T(?=\\d)(\\d+H)?)?)$ P1DT2H P1DT
+      ^(?!^[-+.]*$)[+-]?\\d*\\.?\\d*$ -.5 -.
+      (?<=😀)a(?=😀) 😀a😀 😀a
+      ^\\p{Letter}\\p{gc=Decimal_Number}\\P{Uppercase_Letter}$ ä٣b ä٣Ä
+      ^\\p{Extended_Pictographic}\\p{sc=Grek}$ 😀α aα
+      ^(?P<word>a+)$ aa ab
       """)
   void aPatternHasItsEcmaScriptMeaning(String pattern, String matching, String other) {
     assertThat(matches(schema(pattern), matching)).isTrue();
@@ -53,8 +63,8 @@ class SchemaPatternTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"(a)\\1", "(?<!a)b", "(?i)a", "\\Qa", "a**", "*", "(", ")", "[a", "\\", "a{2,1}", "a{1001}",
-      "[z-a]", "\\u12", "\\p{Nope}"})
+  @ValueSource(strings = {"(a)\\1", "(?=a", "(?i)a", "\\Qa", "a**", "*", "(", ")", "[a", "\\", "a{2,1}", "a{1001}",
+      "[z-a]", "\\u12", "\\u{110000}", "\\p{Nope}"})
   void anUnsupportedPatternIsNamedInTheError(String pattern) {
     assertThatThrownBy(() -> schema(pattern)).hasMessageContaining("the pattern " + pattern + " is not supported");
   }
@@ -62,7 +72,7 @@ class SchemaPatternTest {
   @Test
   void randomPatternsMatchTheSameStringsAsInJava() {
     Random random = new Random(1);
-    for (int i = 0; i < 150; i++) {
+    for (int i = 0; i < 400; i++) {
       String pattern = (random.nextBoolean() ? "^" : "") + expression(random, 2) + (random.nextBoolean() ? "$" : "");
       CompiledSchema schema = schema(pattern);
       for (int k = 0; k < 10; k++) {
@@ -74,13 +84,21 @@ class SchemaPatternTest {
     }
   }
 
+  /** Java supports only a lookbehind of bounded length. */
+  private static String lookaround(Random random, int depth) {
+    String sign = random.nextBoolean() ? "=" : "!";
+    return random.nextBoolean() ? "(?" + sign + expression(random, depth) + (random.nextBoolean() ? "$)" : ")")
+        : "(?<" + sign + List.of("a", "ab", "^.", "b|A1?", "\\b.").get(random.nextInt(5)) + ")";
+  }
+
   private static String expression(Random random, int depth) {
     List<String> atoms = List.of("a", "b", "A", "[Aa]", "[^a]", ".", "\\d");
     List<String> quantifiers = List.of("", "", "", "*", "+", "?", "{2}", "{0,2}", "{1,}");
     return IntStream.rangeClosed(0, random.nextInt(3))
-        .mapToObj(_ -> (depth > 0 && random.nextInt(3) == 0
-            ? "(" + expression(random, depth - 1) + "|" + expression(random, depth - 1) + ")"
-            : atoms.get(random.nextInt(atoms.size()))) + quantifiers.get(random.nextInt(quantifiers.size())))
+        .mapToObj(_ -> depth > 0 && random.nextInt(4) == 0 ? lookaround(random, depth - 1)
+            : (depth > 0 && random.nextInt(3) == 0
+                ? "(" + expression(random, depth - 1) + "|" + expression(random, depth - 1) + ")"
+                : atoms.get(random.nextInt(atoms.size()))) + quantifiers.get(random.nextInt(quantifiers.size())))
         .collect(Collectors.joining());
   }
 }

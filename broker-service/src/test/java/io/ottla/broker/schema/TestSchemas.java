@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
 public final class TestSchemas {
   public static final String ORDER =
       json("{'type':'object','required':['amount'],'properties':{'amount':{'type':'number','minimum':0}}}");
+  /** A value of {@link #events}. */
+  public static final String EVENT =
+      json("{'type':'e11','id':'123e4567-e89b-42d3-a456-426614174000','at':'2026-01-02T03:04:05Z','amount':1.5}");
   /** Needs about 40% of the reserve of a request for a number, and almost no work for another value. */
   public static final String COSTLY_NUMBERS =
       json("{'if':{'type':'number'},'then':{'$ref':'#/$defs/d0'}," + doubling("allOf", 16, "{'minimum':0}")
@@ -40,8 +43,22 @@ public final class TestSchemas {
   }
 
   static List<Violation> violations(String schema, String value, Header... headers) {
+    return violations(MetadataLevel.RELEASE_0_3, schema, value, headers);
+  }
+
+  static List<Violation> violations(int level, String schema, String value, Header... headers) {
     return CompiledSchema.of(json(schema)).violations(UTF_8.encode(json(value)), List.of(headers),
-        new Budget(HeldMemory.unlimited()));
+        new Budget(HeldMemory.unlimited()), level);
+  }
+
+  /** Returns a union of event types as generators write it, with the tag as the last property. */
+  public static String events(String keyword, int types) {
+    return json(IntStream.range(0, types)
+        .mapToObj(i -> "{'type':'object','properties':{'id':{'pattern':'^([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|"
+            + "0{32}|f{32})$'},'at':{'pattern':'^([0-9]{4}-[0-9]{2}-[0-9]{2}|[a-z]{1,99})T[0-9:]{8}Z$'},"
+            + "'amount':{'type':'number'},'type':{'type':'string','const':'e" + i + "'}},"
+            + "'required':['id','at','amount','type'],'additionalProperties':false}")
+        .collect(Collectors.joining(",", "{'" + keyword + "':[", "]}")));
   }
 
   /** Returns a schema in which each of the levels refers to the next level twice. */

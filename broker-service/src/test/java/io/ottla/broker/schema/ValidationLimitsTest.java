@@ -13,6 +13,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -66,6 +67,8 @@ class ValidationLimitsTest {
   void aPatternThatWouldBacktrackRunsInLinearTime() {
     assertRejected("{'pattern':'^(a+)+$'}", "'" + "a".repeat(10_000) + "!'", "must match the pattern");
     assertRejected("{'pattern':'.{1,1000}b'}", "'" + "a".repeat(100_000) + "'", "work limit");
+    assertRejected("{'pattern':'^(?=(a+)+$)(?<!(a*)*b)'}", "'" + "a".repeat(10_000) + "!'", "must match the pattern");
+    assertRejected("{'pattern':'" + "(?!b)".repeat(900) + "'}", "'" + "a".repeat(20_000) + "'", "work limit");
   }
 
   @Test
@@ -77,6 +80,12 @@ class ValidationLimitsTest {
   @Test
   void aValueWhoseTreeWouldNotFitInMemoryIsNotParsed() {
     assertRejected("true", "[{}" + ",{}".repeat(500_000) + "]", "memory limit");
+  }
+
+  @Test
+  void aPatternIsChargedOnlyForTheStatesThatItVisits() {
+    String schema = "{'items':{'pattern':'^([a-z]{1,400}|[0-9]{1,400}|[A-Z]{1,400})$'}}";
+    assertThat(violations(schema, "['a'" + ",'abcdefghijklmnopqrstuvwxyz'".repeat(1_000) + "]")).isEmpty();
   }
 
   @Test
@@ -135,7 +144,7 @@ class ValidationLimitsTest {
   @Test
   void theCacheEvictsSchemasBeyondItsSize() {
     HeapAccount account = HeapAccount.fixed(5_000);
-    SchemaValidator validator = new SchemaValidator((_, _) -> {}, account);
+    SchemaValidator validator = new SchemaValidator((_, _) -> {}, account, () -> MetadataLevel.RELEASE_0_3);
     for (int i = 0; i < 30; i++) {
       assertThat(validator.open(HeldMemory.unlimited()).violations(topic("{'const':" + i % 20 + "}"),
           UTF_8.encode("" + i % 20), List.of())).isEmpty();

@@ -85,6 +85,25 @@ class SchemaApiTest {
   }
 
   @Test
+  void aSchemaThatEarlierBrokersCannotCompileRequiresLevelFour() throws Exception {
+    String schema = "{\"pattern\":\"^(?!a)\"}";
+    assertThat(summary(put(schema))).startsWith("409 {\"error_code\":40901").contains("lookahead", "level 4");
+    assertThat(cluster.changes).isEmpty();
+    cluster.change(List.of(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    assertThat(put(schema).statusCode()).isEqualTo(201);
+  }
+
+  @Test
+  void thePartsOfASchemaThatHaveNoEffectAreNamedInWarnings() throws Exception {
+    assertThat(put("{\"amount\":5}").headers().allValues("Warning")).singleElement().asString()
+        .contains("accepts every JSON value");
+    String nullable = "{\"type\":\"string\",\"nullable\":true}";
+    assertThat(put(nullable).headers().allValues("Warning")).singleElement().asString().contains("nullable", "level 4");
+    cluster.change(List.of(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    assertThat(put(nullable).headers().allValues("Warning")).isEmpty();
+  }
+
+  @Test
   void belowLevelThreeTheErrorNamesTheUpgrade() throws Exception {
     cluster.reset();
     assertThat(List.of(summary(put("{}")), summary(delete())))

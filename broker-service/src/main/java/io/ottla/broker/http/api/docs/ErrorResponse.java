@@ -117,7 +117,8 @@ public enum ErrorResponse {
       ErrorCode.DESTINATION_NOT_ALLOWED,
       "The URL is not allowed: this broker allows no destinations. The broker setting webhook.allowed.destinations "
           + "lists the allowed destinations."),
-  SCHEMAS_UNSUPPORTED("The cluster's metadata level is below 3 (40901).", ErrorCode.UNSUPPORTED_LEVEL,
+  SCHEMAS_UNSUPPORTED("The cluster's metadata level is below 3, or the schema requires level 4 (40901).",
+      ErrorCode.UNSUPPORTED_LEVEL,
       "A topic schema requires metadata level 3, but the cluster has level 2. Upgrade all nodes, then run: ottla "
           + "features upgrade"),
   UNUSABLE_SCHEMA("The schema does not match its meta-schema, refers to another document, has a reference cycle, or "

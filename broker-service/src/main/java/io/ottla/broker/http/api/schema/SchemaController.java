@@ -6,13 +6,13 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.schema.SchemaAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicSchema;
-import io.ottla.common.wire.admin.AlterTopicSchemaResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -63,7 +63,7 @@ public final class SchemaController {
       description = "From then on, brokers reject produced values that do not match the schema, over HTTP (42211) and "
           + "the Kafka protocol. Stored records are not checked.",
       requestBody = @RequestBody(required = true,
-          description = "A schema of up to 64 KiB, in draft 2020-12 unless `$schema` names 2019-09 or draft-07.",
+          description = "A schema of up to 64 KiB, in draft 2020-12 unless `$schema` names another draft.",
           content = {@Content(mediaType = MediaTypes.JSON, schema = @Schema(types = {"object", "boolean"})),
               @Content(mediaType = SCHEMA_TYPE, schema = @Schema(types = {"object", "boolean"}))}))
   @ApiResponse(responseCode = "200", description = "The schema was replaced, or is unchanged.",
@@ -81,8 +81,9 @@ public final class SchemaController {
           .exception("Content-Type must be " + MediaTypes.JSON + " or " + SCHEMA_TYPE + ".");
     }
     schemas.requireAlterable(topic);
-    AlterTopicSchemaResponse set = schemas.set(topic, new String(bodies.read(request), UTF_8).strip());
+    SchemaAdmin.Stored set = schemas.set(topic, new String(bodies.read(request), UTF_8).strip());
     return ResponseEntity.status(set.created() ? HttpStatus.CREATED : HttpStatus.OK)
+        .headers(Warnings.headers(set.warnings()))
         .body(new SchemaVersion(topic, set.version()));
   }
 

@@ -15,6 +15,7 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -70,6 +71,13 @@ class ProduceSchemaTest {
     setSchema("{\"type\":\"number\"}");
     assertThat(client.begin(request("t", batch("x"), batch("1"))).join()).extracting(TestClient::error)
         .containsExactly(Errors.INVALID_RECORD, Errors.NONE);
+  }
+
+  @Test
+  void aLargeBatchOfTaggedEventsIsWritten() {
+    setSchema(TestSchemas.events("oneOf", 40));
+    String[] values = Collections.nCopies(500, TestSchemas.EVENT).toArray(String[]::new);
+    assertThat(error(client.produce("t", records(Compression.NONE, values)))).isEqualTo(Errors.NONE);
   }
 
   @Test

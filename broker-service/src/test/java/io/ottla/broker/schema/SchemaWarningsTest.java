@@ -1,0 +1,49 @@
+package io.ottla.broker.schema;
+
+import static io.ottla.broker.schema.TestSchemas.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.metadata.MetadataLevel;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SchemaWarningsTest {
+  private static List<String> warnings(String schema) {
+    return CompiledSchema.of(json(schema)).warnings(MetadataLevel.RELEASE_0_3);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      {'schemaType':'JSON','schema':'{}'}                                   | schema registry
+      {'openapi':'3.0.3','components':{'schemas':{'A':{'type':'object'}}}}  | #/components/schemas/NAME
+      {'definitions':{'A':{'type':'object'}}}                               | #/definitions/NAME
+      {'$defs':{'A':{'type':'object'}}}                                     | #/$defs/NAME
+      {'id':7,'amount':5,'customer':{'type':'object'}}                      | sample value
+      {'format':'email','title':'A','required':[]}                          | sample value
+      {'properties':{'a':{'$ref':'#'},'b':true},'additionalProperties':true} | sample value
+      """)
+  void aDocumentThatAssertsNothingIsReported(String schema, String advice) {
+    assertThat(warnings(schema)).singleElement().asString().contains("accepts every JSON value", advice);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      {'type':'object','requried':['a']}                                    | Did you mean 'required'?
+      {'properties':{'a':{'type':'string','minlength':1}}}                  | Did you mean 'minLength'?
+      {'$schema':'http://json-schema.org/draft-07/schema#','type':'array','prefixItems':[true]} | Check $schema
+      """)
+  void aKeywordWithoutEffectIsReported(String schema, String advice) {
+    assertThat(warnings(schema)).singleElement().asString().contains("has no effect", advice);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "true", "false", "{'additionalProperties':false}", "{'if':true,'then':false}",
+      "{'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'type':'object'}}}}",
+      "{'properties':{'requried':{'items':{'minimum':0}}}}",
+      "{'type':'string','nullable':true,'example':'a','format':'uuid','x-kind':1,'discriminator':{},'xml':{}}"})
+  void anEffectiveOrEmptySchemaHasNoWarning(String schema) {
+    assertThat(warnings(schema)).isEmpty();
+  }
+}
