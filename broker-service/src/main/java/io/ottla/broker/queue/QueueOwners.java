@@ -52,15 +52,24 @@ public class QueueOwners {
 
   /** Returns whether a subscription may post records. */
   protected boolean mayPost(QueueDefinition subscription, MetadataImage image) {
-    return denial(subscription, image, null) == null;
+    return hasCurrentOwner(subscription, image) && denial(subscription, image, null) == null;
   }
 
   /** Throws NOT_AUTHORIZED unless a queue may copy its dead letters. */
   protected void requireMayCopy(QueueDefinition queue, MetadataImage image) {
+    if (!hasCurrentOwner(queue, image)) {
+      throw ErrorCode.NOT_AUTHORIZED.exception("The owner has just changed. The broker will retry.");
+    }
     String denial = denial(queue, image, queue.settings().deadLetterTopic());
     if (denial != null) {
       throw ErrorCode.NOT_AUTHORIZED.exception(sentence("Dead letters are not copied", queue, denial));
     }
+  }
+
+  /** A coordinator applies a new definition at its next tick, so its definition can be older than the image. */
+  private static boolean hasCurrentOwner(QueueDefinition queue, MetadataImage image) {
+    QueueDefinition current = image.queues().get(queue.name());
+    return queue.owner() == null || (current != null && queue.owner().equals(current.owner()));
   }
 
   /**
@@ -90,8 +99,7 @@ public class QueueOwners {
       return null;
     }
     User user = image.security().users().get(owner.userName());
-    // A coordinator's definition can be older than the image, and then lacks the mark of a deletion.
-    if (owner.account() == QueueOwner.Account.DELETED || (owner.account() == QueueOwner.Account.USER && user == null)) {
+    if (owner.account() == QueueOwner.Account.DELETED) {
       return owner.principal() + " was deleted";
     }
     if (user != null && !user.enabled()) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A seeded simulation of one queue: workers, the production coordinator on its runtime, its replicated log and the
  * dead-letter topic. The faults are failovers that lose any uncommitted suffix of the log, appends and commits with an
- * unknown outcome, clock skew, tasks that run late and in any order, lost responses, and workers that stall or crash.
+ * unknown outcome, clock skew, tasks that run late and in any order, lost responses, workers that stall or crash,
+ * and an owner whose permissions are revoked.
  */
 final class QueueSim {
   private static final int STEPS = 1_500;
@@ -46,6 +47,7 @@ final class QueueSim {
     HEADER_BEFORE_PAGES,
     COPY_BEFORE_COMMIT,
     COPY_WITHOUT_KEY,
+    OWNER_CHECKED_ONCE,
     SETTLED_BEFORE_COPY
   }
 
@@ -70,6 +72,7 @@ final class QueueSim {
   private final Bug bug;
   private final SimQueueBroker broker;
   private final SimStateLog log;
+  private final SimOwner owner;
   private final QueueCall.Target queue;
   private final Map<Position, History> histories = new LinkedHashMap<>();
   private final List<Message> held = new ArrayList<>();
@@ -109,9 +112,10 @@ final class QueueSim {
       boolean isDue(long deliverAtMs, Now now) {
         return bug == Bug.DELAY_IGNORED || super.isDue(deliverAtMs, now);
       }
-    });
+    }, SimOwner.check(bug));
     this.queue = broker.create("q", new QueueSettings(LEASE_MS, MAX_DELIVERIES, List.of(random.nextLong(2) * 300),
         SimTopics.DEAD, 1 + random.nextInt(60)));
+    this.owner = new SimOwner(broker, queue.name(), seed);
     this.log = broker.log;
     log.order = batch -> bug == Bug.HEADER_BEFORE_PAGES ? batch.reversed() : batch;
     log.skipsWait = () -> (bug == Bug.RESPONSE_BEFORE_COMMIT && !isCopying())
@@ -128,6 +132,7 @@ final class QueueSim {
   /** Runs the faults, then drains the queue without faults, and returns a summary of what has happened. */
   Summary run() {
     for (int step = 0; step < STEPS; step++) {
+      owner.step();
       int choice = random.nextInt(100);
       if (choice < 8) {
         produce();
@@ -158,10 +163,11 @@ final class QueueSim {
     });
     requireNoViolation();
     return new Summary(histories.values().stream().filter(history -> history.acknowledged).count(),
-        histories.values().stream().filter(history -> history.deadLetter != null).count(), failovers);
+        histories.values().stream().filter(history -> history.deadLetter != null).count(), owner.revocations(),
+        failovers);
   }
 
-  record Summary(long acknowledged, long deadLetters, int failovers) {}
+  record Summary(long acknowledged, long deadLetters, int revocations, int failovers) {}
 
   private void check(boolean holds, Position position, String description) {
     if (!holds && violation == null) {
@@ -299,6 +305,7 @@ final class QueueSim {
 
   /** Writes a copy. Sometimes the coordinator does not learn that the copy was written. */
   private RecordResult produceDeadLetter(ProduceCommand command) {
+    check(owner.isAuthorized(), origin(command), "is copied for a revoked owner");
     unwritten.forEach(this::copy);
     unwritten.clear();
     if (bug == Bug.SETTLED_BEFORE_COPY && faults) {
@@ -311,8 +318,7 @@ final class QueueSim {
   }
 
   private void copy(ProduceCommand command) {
-    Position position =
-        new Position(Integer.parseInt(header(command, "partition")), Long.parseLong(header(command, "offset")));
+    Position position = origin(command);
     History history = Objects.requireNonNull(histories.get(position));
     ProduceGuard guard = Objects.requireNonNull(command.guard());
     if (bug == Bug.COPY_WITHOUT_KEY || !guard.equals(history.deadLetter)) {
@@ -324,6 +330,10 @@ final class QueueSim {
     }
   }
 
+  private static Position origin(ProduceCommand command) {
+    return new Position(Integer.parseInt(header(command, "partition")), Long.parseLong(header(command, "offset")));
+  }
+
   private static String header(ProduceCommand command, String name) {
     return command.records().getFirst().headers().stream().filter(one -> one.key().equals("__dlq.errors." + name))
         .map(one -> new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)).findFirst().orElseThrow();
@@ -331,6 +341,7 @@ final class QueueSim {
 
   private void drain() {
     faults = false;
+    owner.restore();
     log.failsNextAppend = false;
     for (int round = 0; !isEmpty(); round++) {
       if (round == 10_000) {

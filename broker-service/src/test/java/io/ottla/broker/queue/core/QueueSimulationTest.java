@@ -53,7 +53,8 @@ class QueueSimulationTest {
   @Test
   void aRunHasAcknowledgementsDeadLettersAndFailovers() {
     QueueSim.Summary summary = new QueueSim(0, QueueSim.Bug.NONE).run();
-    assertThat(List.of(summary.acknowledged(), summary.deadLetters(), (long) summary.failovers()))
+    assertThat(List.of(summary.acknowledged(), summary.deadLetters(), (long) summary.revocations(),
+        (long) summary.failovers()))
         .allMatch(count -> count > 10);
   }
 
