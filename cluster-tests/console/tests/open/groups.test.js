@@ -241,6 +241,7 @@ test('a rejected record is listed with its reason and is redriven, and the pages
   await page.getByLabel('Name', { exact: true }).fill(queue);
   await page.locator('[name=topic]').fill(topic);
   await page.getByLabel('Lease').first().fill('2 min');
+  await page.getByLabel('Retry delays').fill('1 s, 1 min');
   await page.getByLabel('Dead-letter topic').fill(topic);
   await button(page.getByRole('dialog'), 'Create queue').click();
   await page.locator('[name=dead_letter_topic][aria-invalid]').waitFor();
@@ -290,8 +291,8 @@ test('a rejected record is listed with its reason and is redriven, and the pages
   await page.getByLabel('Maximum deliveries').fill('7');
   await checkAppearance(page, 'queue-settings');
   await submit(page, 'Save settings');
-  const { lease_ms, max_deliveries, dead_letter_topic } = await api('GET', `/queues/${queue}`);
-  assert.deepEqual([lease_ms, max_deliveries, dead_letter_topic], [120_000, 7, dead]);
+  const { lease_ms, max_deliveries, retry_ms, dead_letter_topic } = await api('GET', `/queues/${queue}`);
+  assert.deepEqual([lease_ms, max_deliveries, retry_ms, dead_letter_topic], [120_000, 7, [1000, 60_000], dead]);
 
   await button(page, 'Seek').click();
   await page.getByLabel('to confirm').fill(queue);

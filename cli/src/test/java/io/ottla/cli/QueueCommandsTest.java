@@ -145,6 +145,12 @@ class QueueCommandsTest {
   }
 
   @Test
+  void aThrottledSubscriptionIsDescribed() {
+    SERVER.answer("/subscriptions/s", "{\"name\":\"s\",\"state\":\"active\",\"throttled_until\":1000}");
+    assertThat(run("subscriptions describe s").out()).contains("throttled until 1970-01-01T00:00:01Z");
+  }
+
+  @Test
   void aSubscriptionIsPausedAndItsSecretRotated() {
     SERVER.stubFor(post("/subscriptions/s/pause").willReturn(noContent()));
     SERVER.stubFor(post("/subscriptions/s/rotate-secret").willReturn(okJson("{\"secret\":\"whsec_b\"}")));

@@ -52,6 +52,9 @@ final class QueueReport {
       console.print("partitions without a leader: "
           + unavailable.valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
     }
+    JsonNode throttled = description.path("throttled_until");
+    if (throttled.isNumber())
+      console.print("throttled until " + Instant.ofEpochMilli(throttled.asLong()) + ": the receiver is overloaded");
     JsonNode failure = description.path("last_failure");
     if (failure.isObject()) {
       // The text of an error can come from the receiver, whose control characters must not reach a terminal.

@@ -13,6 +13,7 @@ import { badge } from '../../ui/parts.js';
  * @property {{available: number, leased: number, delayed: number, dead: number} | null} counts
  * @property {number[]} [unavailable_partitions]
  * @property {string} [state]
+ * @property {number} [throttled_until]
  * @property {{at: number, status: number | null, error: string} | null} [last_failure]
  *
  * @typedef {Fields & Record<string, any>} Queue
@@ -46,11 +47,11 @@ export const QUEUE = {
   settings: [
     { name: 'lease_ms', label: 'Lease', type: 'duration', placeholder: '30 s', hint: "A worker's time for a record" },
     {
-      name: 'retry_delay_ms',
-      label: 'Retry delay',
-      type: 'duration',
+      name: 'retry_ms',
+      label: 'Retry delays',
+      type: 'durations',
       placeholder: '0 s',
-      hint: 'The wait after a failed delivery',
+      hint: 'The waits after failed deliveries, such as 1 s, 10 s, 1 min. The last wait repeats.',
     },
     {
       name: 'max_deliveries',

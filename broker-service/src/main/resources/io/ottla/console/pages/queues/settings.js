@@ -48,7 +48,8 @@ function durationText(ms) {
  */
 function format({ name, type }, queue) {
   if (type === 'durations') {
-    return queue[name].map(durationText).join(', ') || 'None';
+    // A queue with a single wait has only retry_delay_ms.
+    return (queue[name] ?? [queue.retry_delay_ms]).map(durationText).join(', ') || 'None';
   }
   return type === 'duration' ? durationText(queue[name]) : String(queue[name]);
 }
@@ -179,6 +180,7 @@ export function create(kind, existing) {
     },
     fieldOf,
     done: (queue) => html`Created the ${kind.noun} <a href=${pathOf(kind, queue.name)}>${queue.name}</a>.
+      ${queue.dead_letter_topic ? nothing : 'It has no dead-letter topic, so its dead records cannot be redriven.'}
       ${queue.secret ? secretNotice(queue.secret) : nothing}`,
   });
 }

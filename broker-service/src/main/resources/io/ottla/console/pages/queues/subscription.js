@@ -8,9 +8,10 @@ import { stateBadge, SUBSCRIPTION } from './kinds.js';
 /** @typedef {import('./kinds.js').Queue} Queue */
 
 /** @param {Queue} subscription */
-function status({ state, last_failure: failure }) {
+function status({ state, throttled_until: until, last_failure: failure }) {
   const disabled = 'The receiver returned status 410, so the broker posts nothing until the subscription is resumed.';
   return html`${state === 'disabled' ? callout('bad', disabled) : nothing}
+  ${until ? callout('warn', html`The receiver is overloaded. The next attempt is at ${time(until)}.`) : nothing}
   ${
     failure
       ? callout(
