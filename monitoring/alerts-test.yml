@@ -410,11 +410,23 @@ tests:
     input_series:
       - {series: 'ottla_queue_memory_used_bytes{cluster="ill",instance="1"}', values: '95x60'}
       - {series: 'ottla_queue_memory_limit_bytes{cluster="ill",instance="1"}', values: '100x60'}
+      - {series: 'ottla_queue_memory_largest_owner_bytes{cluster="ill",instance="2"}', values: '48x60'}
+      - {series: 'ottla_queue_memory_limit_bytes{cluster="ill",instance="2"}', values: '100x60'}
+      - {series: 'ottla_queue_memory_largest_owner_bytes{cluster="well",instance="1"}', values: '30x60'}
       - {series: 'ottla_queue_memory_used_bytes{cluster="well",instance="1"}', values: '50x60'}
       - {series: 'ottla_queue_memory_limit_bytes{cluster="well",instance="1"}', values: '100x60'}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="QueueMemoryFull",alertstate="firing"})
         eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 2}]
+  - name: QueueBlocked
+    interval: 1m
+    input_series:
+      - {series: 'ottla_queue_blocked{cluster="ill",instance="1",queue="hook"}', values: '0x2 1x58'}
+      - {series: 'ottla_queue_blocked{cluster="well",instance="1",queue="hook"}', values: '0x8 1x2 0x50'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="QueueBlocked",alertstate="firing"})
+        eval_time: 10m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: SubscriptionDisabled
     interval: 1m

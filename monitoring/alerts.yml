@@ -297,12 +297,21 @@ groups:
           summary: A broker's state uses more than 75% of the total in the [heap plan](operations.md#heap-plan). The rest may be reserved for other kinds of state, so the broker may reject growth.
           remedy: Find the largest shares in `ottla_heap_share_used_bytes`. Delete state that is not needed, or give all brokers a larger heap.
       - alert: QueueMemoryFull
-        expr: ottla_queue_memory_used_bytes / ottla_queue_memory_limit_bytes > 0.9
+        expr: >-
+          ottla_queue_memory_used_bytes / ottla_queue_memory_limit_bytes > 0.9
+          or ottla_queue_memory_largest_owner_bytes / ottla_queue_memory_limit_bytes > 0.45
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: The unsettled records of a broker's queues use more than 90% of their [memory limit](../reference/queues.md#limits). At the limit, queues stop reading new records.
+          summary: The unsettled records of a broker's queues, or of one owner's, use more than 90% of their [memory limit](../reference/queues.md#limits). At the limit, queues stop reading new records.
           remedy: Look for many delayed records or retries in the panel "Leased and delayed records". Repair failing receivers, or give all brokers a larger heap.
+      - alert: QueueBlocked
+        expr: max by (cluster, queue) (ottla_queue_blocked) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: A subscription posts no records, or a queue copies no dead letters, because its owner is not authorized.
+          remedy: Read `blocked_reason` in the description. Restore the permissions, or give the queue [another owner](../reference/security.md#owners).
       - alert: SubscriptionDisabled
         expr: max by (cluster, queue) (ottla_queue_disabled) > 0
         labels: {severity: warn}

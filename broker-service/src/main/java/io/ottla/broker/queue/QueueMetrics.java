@@ -35,6 +35,7 @@ public final class QueueMetrics {
   private static final String OTHER = "_other";
 
   private final QueueCoordinators coordinators;
+  private final OwnerLog ownerLog;
   private final List<Metric> metrics = new ArrayList<>();
 
   private record Sample(QueueDefinition queue, QueueCounts counts, long ageMs) {}
@@ -58,6 +59,15 @@ public final class QueueMetrics {
     add(registry, "disabled", "1 for a subscription that status 410 has disabled",
         one -> isDisabled(one.queue()) ? 1 : 0, Double::sum);
     QueueServices services = coordinators.services();
+    QueueOwners owners = services.owners();
+    this.ownerLog = new OwnerLog(owners);
+    add(registry, "blocked", "1 for a queue whose owner is not authorized to post its records or copy its dead letters",
+        one -> owners.blockedReason(one.queue(), services.view().image()) == null ? 0 : 1, Double::sum);
+    add(registry, "ownerless", "1 for a queue without an owner in a cluster with authentication",
+        one -> owners.needsOwner(one.queue()) ? 1 : 0, Double::sum);
+    Gauge.builder("ottla.queue.memory.largest.owner.bytes", services.memory(), QueueMemory::usedByLargestOwner)
+        .description("Queue memory of the owner who uses the most; an owner's limit is half of the broker's")
+        .register(registry);
     FunctionCounter.builder("ottla.queue.lost.records", services.lostRecords(), LongAdder::sum)
         .description("Records that were deleted from their topic before a queue settled them").register(registry);
     Gauge.builder("ottla.queue.memory.used.bytes", services.memory(), QueueMemory::used)
@@ -88,6 +98,8 @@ public final class QueueMetrics {
 
   /** Refreshes the values once. A queue that cannot be measured is omitted until the next refresh. */
   public void refresh() {
+    ownerLog.newWarnings(coordinators.queues().stream().map(RunningQueue::definition).toList(),
+        coordinators.services().view().image()).forEach(warning -> LOG.warn("{}", warning));
     List<Sample> samples = new ArrayList<>();
     for (RunningQueue queue : coordinators.queues()) {
       try {

@@ -7,6 +7,7 @@ import static io.ottla.common.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.Settlement;
@@ -55,6 +56,7 @@ class QueueOwnersTest {
 
   private final QueueOwners owners = new QueueOwners(OwnerFixtures.SECURED);
   private final SimQueueBroker broker = new SimQueueBroker(new QueueRules(), owners);
+  private final OwnerLog log = new OwnerLog(owners);
   private final List<Message> posted = new ArrayList<>();
   private long holders;
 
@@ -226,7 +228,33 @@ class QueueOwnersTest {
     create(null, null);
     rejectARecord();
     assertThat(deadLetters()).isEqualTo(1);
-    assertThat(owners.needsOwner(queue())).isTrue();
+    assertThat(gauge("ottla.queue.ownerless")).isEqualTo(1);
+    assertThat(newWarnings()).singleElement().asString()
+        .startsWith("event=queues_without_owner count=1 first=\"jobs\"");
+    assertThat(newWarnings()).isEmpty();
+  }
+
+  @Test
+  void aBlockedQueueIsReportedOnceForEachReason() {
+    create(owner(AMY), null);
+    assertThat(gauge("ottla.queue.blocked") + gauge("ottla.queue.ownerless")).isZero();
+    for (MetadataRecord revocation : List.of(new MetadataRecord.RemoveAcl(WRITE_DEAD), amy(false))) {
+      broker.change(revocation);
+      assertThat(newWarnings()).singleElement().asString().startsWith("event=queue_blocked queue=jobs");
+      assertThat(newWarnings()).isEmpty();
+    }
+    assertThat(gauge("ottla.queue.blocked")).isEqualTo(1);
+  }
+
+  private List<String> newWarnings() {
+    return log.newWarnings(List.of(queue()), broker.image());
+  }
+
+  private double gauge(String name) {
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    broker.log.onWait = broker.log::commitAll;
+    new QueueMetrics(meters, broker.coordinators()).refresh();
+    return meters.get(name).tag("queue", "jobs").gauge().value();
   }
 
   @Test
