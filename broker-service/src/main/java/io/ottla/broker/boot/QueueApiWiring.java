@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.GroupGatewayFactory;
+import io.ottla.broker.http.api.queue.CheckpointsController;
 import io.ottla.broker.http.api.queue.MessagesController;
 import io.ottla.broker.http.api.queue.QueuesController;
 import io.ottla.broker.http.api.queue.SubscriptionsController;
@@ -28,7 +29,7 @@ import org.springframework.context.annotation.Import;
 
 /** Spring configuration of the REST API of queues and subscriptions. Requires a {@link QueueFacade} bean. */
 @Configuration(proxyBeanMethods = false)
-@Import({QueuesController.class, MessagesController.class, SubscriptionsController.class})
+@Import({QueuesController.class, MessagesController.class, SubscriptionsController.class, CheckpointsController.class})
 class QueueApiWiring {
   @Bean
   Destinations webhookDestinations(NodeConfig config, BrokerView view) {

@@ -1,7 +1,10 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.security.Access;
@@ -14,11 +17,14 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies ACLs and quotas to the queue operations of one request. The ACLs of a queue are those of the group with its
@@ -137,6 +143,45 @@ public final class AuthorizedQueues {
   /** @param check aborts the request by throwing */
   public QueueCall.Status status(Found found, Runnable check) {
     return queues.status(found.queue(), check);
+  }
+
+  /** @param signers the secrets of the queue's dead letters, oldest first; null if the caller may not have them */
+  public record Backup(Checkpoint.Page page, @Nullable List<LetterSigner> signers) {}
+
+  /**
+   * Returns a page of a queue's checkpoint. With a secret, a producer of the dead-letter topic can add jobs to the
+   * queue, so only a caller who may produce to the queue's topic gets the secrets.
+   */
+  public Backup checkpoint(QueueKind kind, String name, Checkpoint.@Nullable Cursor from) {
+    Found found = find(kind, name, AclOperation.DESCRIBE);
+    cluster.requireOnTopic(AclOperation.DESCRIBE, found.topic());
+    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
+    Checkpoint.Page page = queues.checkpoint(found.queue(), from);
+    Checkpoint.Letters letters = page.checkpoint().letters();
+    if (letters == null || !access.allows(context, AclOperation.WRITE, ResourceType.TOPIC, found.topic())) {
+      return new Backup(page, null);
+    }
+    List<LetterSigner> signers = new ArrayList<>(letters.signers());
+    DeadLetterSecret own = found.queue().deadLetterSecret();
+    if (own != null) {
+      signers.add(new LetterSigner(found.queue().queueId(), own.secret(), List.of(), List.of()));
+    }
+    return new Backup(page, signers);
+  }
+
+  /**
+   * Restores a page of a checkpoint, and returns the number of its accepted records. Secrets and copies turn records of
+   * the dead-letter topic into jobs, so they need the permission to produce to the queue's topic.
+   */
+  public int restore(QueueKind kind, String name, Checkpoint page) {
+    Found found = readable(kind, name);
+    if ((page.letters() != null && !page.letters().signers().isEmpty())
+        || page.unsettled().stream().anyMatch(record -> Copies.areIn(record.partition()))) {
+      cluster.requireOnTopic(AclOperation.WRITE, found.topic());
+    }
+    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
+    return AuditedChanges.run(context.caller(), List.of("restore " + kind.label() + " " + name),
+        () -> queues.restore(found.queue(), page));
   }
 
   public QueueCall.Redriven redrive(QueueKind kind, String name, int maxRecords) {

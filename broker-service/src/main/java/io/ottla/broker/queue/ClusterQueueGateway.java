@@ -2,6 +2,7 @@ package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.RetryPolicy;
+import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.ReadAhead;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The queue operations, which any broker serves by routing them to the queue's coordinator. Methods block. */
 final class ClusterQueueGateway {
@@ -125,6 +127,15 @@ final class ClusterQueueGateway {
   QueueCall.Redriven redrive(QueueDefinition queue, int maxRecords) {
     long requestId = newId(random);
     return call(queue, () -> {}, target -> new QueueCall.Redrive(target, requestId, maxRecords));
+  }
+
+  Checkpoint.Page checkpoint(QueueDefinition queue, Checkpoint.@Nullable Cursor from) {
+    return call(queue, () -> {}, target -> new QueueCall.Backup(target, from));
+  }
+
+  int restore(QueueDefinition queue, Checkpoint page) {
+    long requestId = newId(random);
+    return this.<Integer>call(queue, () -> {}, target -> new QueueCall.Restore(target, requestId, page));
   }
 
   private <A> A call(QueueDefinition queue, Runnable check, Function<QueueCall.Target, QueueCall<A>> call) {

@@ -3,19 +3,18 @@ package io.ottla.broker.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.broker.queue.core.DeadRecord;
-import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.records.produce.ProducerRecord;
-import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The format of the records in a dead-letter topic. The header names are those of Kafka's share groups. */
 final class DeadLetter {
-  private static final String PREFIX = "__dlq.errors.";
+  static final String PREFIX = "__dlq.errors.";
 
   private DeadLetter() {
   }
@@ -24,19 +23,18 @@ final class DeadLetter {
   record Origin(int partition, long offset) {}
 
   /** @param needsKey whether the dead-letter topic is compacted, so that a record without a key must get one */
-  static ProducerRecord of(QueueDefinition queue, String topic, DeadRecord dead, Record original, boolean needsKey,
-      long nowMs) {
-    Lease lease = dead.lease();
-    List<Header> headers =
-        new ArrayList<>(original.headers().stream().filter(header -> !header.key().startsWith(PREFIX)).toList());
-    headers.addAll(List.of(header("topic", topic), header("partition", lease.partition()),
-        header("offset", lease.offset()), header("group", queue.name()), header("delivery.count", dead.deliveryCount()),
+  static ProducerRecord of(QueueDefinition queue, String topic, DeadRecord dead, Origin origin, Record original,
+      boolean needsKey, long nowMs) {
+    List<Header> headers = new ArrayList<>(ownHeaders(original));
+    headers.addAll(List.of(header("topic", topic), header("partition", origin.partition()),
+        header("offset", origin.offset()), header("group", queue.name()),
+        header("delivery.count", dead.deliveryCount()),
         header("cause", dead.cause())));
     if (!dead.reason().isEmpty()) {
       headers.add(header("message", dead.reason()));
     }
     byte[] key = original.key() == null && needsKey
-        ? (topic + "-" + lease.partition() + "-" + lease.offset()).getBytes(UTF_8)
+        ? (topic + "-" + origin.partition() + "-" + origin.offset()).getBytes(UTF_8)
         : original.key();
     return new ProducerRecord(null, Math.max(nowMs, queue.createdMs()), key, original.value(), headers);
   }
@@ -45,18 +43,41 @@ final class DeadLetter {
     return new Header(PREFIX + name, value.toString().getBytes(UTF_8));
   }
 
-  /** Returns the origin of a record, or null unless it is a dead letter of this queue rather than of a predecessor. */
-  static @Nullable Origin origin(Record record, QueueDefinition queue, TopicImage topic) {
-    if (record.timestamp() < queue.createdMs() || !text(record, "group").equals(queue.name())
-        || !text(record, "topic").equals(topic.name())) {
-      return null;
-    }
+  /** Returns whether a record's headers name this queue and its topic. Any producer can write such headers. */
+  static boolean names(Record record, String queue, String topic) {
+    return text(record, "group").equals(queue) && text(record, "topic").equals(topic);
+  }
+
+  /** Returns the position in a record's headers, or null if there is none. */
+  static @Nullable Origin origin(Record record) {
     try {
       Origin origin = new Origin(Integer.parseInt(text(record, "partition")), Long.parseLong(text(record, "offset")));
-      return origin.offset() >= 0 && topic.partition(origin.partition()).isPresent() ? origin : null;
+      return origin.partition() >= 0 ? origin : null;
     } catch (NumberFormatException e) {
       return null;
     }
+  }
+
+  /**
+   * Returns the position that workers see for the copy in a signed letter: that of its original. After a restore,
+   * another record can have that position, so the copy gets a negative offset that is derived from the letter's.
+   */
+  static Origin position(QueueDefinition queue, int letterPartition, Record letter) {
+    return Objects.requireNonNull(LetterSignature.of(letter)).queueId().equals(queue.queueId())
+        ? Objects.requireNonNull(origin(letter))
+        : new Origin(letterPartition, -1 - letter.offset());
+  }
+
+  /** Returns the record that a signed letter is a copy of, with this offset. */
+  static Record original(Record letter, long offset) {
+    LetterSignature signature = Objects.requireNonNull(LetterSignature.of(letter));
+    return new Record(offset, signature.timestamp(),
+        signature.content() == LetterSignature.Content.KEY_ADDED ? null : letter.key(), letter.value(),
+        ownHeaders(letter));
+  }
+
+  private static List<Header> ownHeaders(Record record) {
+    return record.headers().stream().filter(header -> !header.key().startsWith(PREFIX)).toList();
   }
 
   private static String text(Record record, String name) {

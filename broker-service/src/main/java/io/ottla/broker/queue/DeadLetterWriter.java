@@ -1,8 +1,12 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.DeadRecord;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.LetterLedger.Numbered;
+import io.ottla.broker.queue.core.LetterPosition;
+import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProduceGuard;
@@ -15,12 +19,17 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.Record;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +42,9 @@ import org.slf4j.LoggerFactory;
  */
 final class DeadLetterWriter {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
-  private static final int CONCURRENT_COPIES = 32;
+  /** The serial number of a letter whose queue has no secret. */
+  private static final long UNSIGNED = -1;
+  private static final long SECRET_RETRY_MS = 60_000;
   private static final int PRODUCE_TIMEOUT_MS = 10_000;
   private static final long RETRY_MS = 1_000;
   private static final long LOG_INTERVAL_MS = 60_000;
@@ -45,6 +56,17 @@ final class DeadLetterWriter {
   private volatile long retryAtMs = Long.MIN_VALUE;
   private volatile @Nullable String error;
   private long nextLogMs = Long.MIN_VALUE;
+  private long addSecretAtMs = Long.MIN_VALUE;
+
+  private enum Outcome {
+    WRITTEN,
+    /** The queue no longer has a dead-letter topic. */
+    NO_TOPIC,
+    LOST
+  }
+
+  /** A dead record's content, with the position that workers have seen. */
+  private record Source(DeadLetter.Origin origin, Record record) {}
 
   DeadLetterWriter(QueueStore store, QueueServices services) {
     this.store = store;
@@ -104,65 +126,142 @@ final class DeadLetterWriter {
 
   /** Returns a future for whether there was anything to copy. */
   private CompletableFuture<Boolean> copySome() {
-    CoordinatorResult<List<DeadRecord>> dying = store.run((state, _) -> state.dying(CONCURRENT_COPIES));
+    addSecret();
+    String target = store.definition().settings().deadLetterTopic();
+    int partitions =
+        target == null ? 0 : services.view().image().topic(target).map(topic -> topic.partitions().size()).orElse(0);
+    CoordinatorResult<List<Numbered>> dying = store.run((state, _) -> state.definition().deadLetterSecret() == null
+        ? state.dying(ReplayWindow.BATCH_SIZE).stream().map(dead -> new Numbered(dead, UNSIGNED, 0)).toList()
+        : state.letters().nextBatch(partitions));
     // A death that is not committed could be undone by a failover, after which a worker could acknowledge the record.
     return QueueStore.uncommitted(dying).isEmpty() ? CompletableFuture.completedFuture(false)
         : store.whenCommitted(dying).thenCompose(this::copyAndSettle);
   }
 
-  private CompletableFuture<Boolean> copyAndSettle(List<DeadRecord> dying) {
-    Map<Lease, CompletableFuture<Boolean>> copies = new LinkedHashMap<>();
-    dying.forEach(
-        dead -> copies.put(dead.lease(), CompletableFuture.supplyAsync(() -> copy(dead), services.scheduler())));
+  /** Gives a queue from before metadata level 4 its secret. While that fails, its dead letters stay unsigned. */
+  private void addSecret() {
+    QueueDefinition queue = store.definition();
+    long nowMs = services.time().get().monotonicMs();
+    if (queue.deadLetterSecret() != null || services.view().image().level() < MetadataLevel.RELEASE_0_3
+        || nowMs < addSecretAtMs) {
+      return;
+    }
+    QueueDefinition next =
+        queue.with(queue.settings(), queue.webhook()).signingWith(DeadLetterSecret.create(services.random(), true));
+    try {
+      services.admin()
+          .administer(new AlterQueueRequest(AlterQueueRequest.Action.ADD_SECRET, services.topicOf(queue).name(), next));
+    } catch (OttlaException e) {
+      addSecretAtMs = services.time().get().monotonicMs() + SECRET_RETRY_MS;
+      LOG.warn("event=dead_letters_unsigned queue={} reason=\"{}\"", queue.name(), e.getMessage());
+      return;
+    }
+    store.change((state, _) -> state.update(next));
+  }
+
+  private CompletableFuture<Boolean> copyAndSettle(List<Numbered> dying) {
+    Map<Numbered, CompletableFuture<Outcome>> copies = new LinkedHashMap<>();
+    dying.forEach(one -> copies.put(one, CompletableFuture.supplyAsync(() -> copy(one), services.scheduler())));
     return CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)).handleAsync((_, _) -> {
-      store.change((state, _) -> copies.forEach((lease, copy) -> {
-        if (!copy.isCompletedExceptionally()) {
-          state.settleDead(lease, copy.resultNow());
+      store.change((state, _) -> {
+        int signed = 0;
+        for (Map.Entry<Numbered, CompletableFuture<Outcome>> copy : copies.entrySet()) {
+          if (!copy.getValue().isCompletedExceptionally()) {
+            Outcome outcome = copy.getValue().resultNow();
+            state.settleDead(copy.getKey().dead().lease(), outcome != Outcome.LOST);
+            signed += outcome == Outcome.WRITTEN && copy.getKey().serial() != UNSIGNED ? 1 : 0;
+          }
         }
-      }));
+        state.letters().addWritten(signed);
+      });
       copies.values().forEach(Futures::result);
       error = null;
       return true;
     }, services.scheduler());
   }
 
-  /** Returns false if the record is lost, because its original is gone. */
-  private boolean copy(DeadRecord dead) {
+  private Outcome copy(Numbered numbered) {
     QueueDefinition queue = store.definition();
     String target = queue.settings().deadLetterTopic();
     if (target == null) {
-      return true;
+      return Outcome.NO_TOPIC;
     }
     services.owners().requireMayCopy(queue, services.view().image());
     TopicImage topic = services.topicOf(queue);
     try (HeldMemory held = services.budget().open(MemoryUse.PRODUCE)) {
-      Record original = services.read(topic, dead.lease().partition(), dead.lease().offset(), held);
-      if (original == null) {
-        return false;
+      Source source = read(queue, topic, numbered.dead(), held);
+      if (source == null) {
+        return Outcome.LOST;
       }
-      RecordResult result = produce(queue, topic, target, dead, original, held);
+      RecordResult result = produce(numbered, target, letter(queue, target, numbered, source, false), held);
       if (result instanceof RecordResult.Failed failed && failed.code() == ErrorCode.RECORD_TOO_LARGE) {
         // The headers still identify the original, so it can be read and redriven.
-        Record reference = new Record(original.offset(), original.timestamp(), null, new byte[0], List.of());
-        result = produce(queue, topic, target, new DeadRecord(dead.lease(), dead.deliveryCount(), dead.rejected(),
-            (dead.reason() + " (The record is too large for this topic and was omitted.)").strip()), reference, held);
+        result = produce(numbered, target, letter(queue, target, numbered, source, true), held);
       }
       if (result instanceof RecordResult.Failed failed) {
         throw failed.code().exception(failed.message());
       }
-      return true;
+      return Outcome.WRITTEN;
     }
   }
 
-  private RecordResult produce(QueueDefinition queue, TopicImage topic, String target, DeadRecord dead, Record content,
-      HeldMemory held) {
-    MetadataImage image = services.view().image();
-    boolean compacted = image.topic(target).filter(found -> image.settings(found).compacts()).isPresent();
-    ProducerRecord letter =
-        DeadLetter.of(queue, topic.name(), dead, content, compacted, services.time().get().epochMs());
+  /** Reads a dead record from the topic, or else from the letter that it was redriven from. Null if both are gone. */
+  private @Nullable Source read(QueueDefinition queue, TopicImage topic, DeadRecord dead, HeldMemory held) {
     Lease lease = dead.lease();
+    Record original =
+        Copies.areIn(lease.partition()) ? null : services.read(topic, lease.partition(), lease.offset(), held);
+    if (original != null) {
+      return new Source(new DeadLetter.Origin(lease.partition(), lease.offset()), original);
+    }
+    LetterPosition position = dead.letter();
+    CopySource copies = position == null ? null : CopySource.of(store, services);
+    if (position == null || copies == null) {
+      return null;
+    }
+    Record letter = services.read(copies.topic(), position.partition(), position.offset(), held);
+    if (letter == null || !copies.verifier().isCopy(position.partition(), letter)) {
+      return null;
+    }
+    DeadLetter.Origin origin =
+        Copies.areIn(lease.partition()) ? DeadLetter.position(queue, position.partition(), letter)
+            : new DeadLetter.Origin(lease.partition(), lease.offset());
+    return new Source(origin, DeadLetter.original(letter, origin.offset()));
+  }
+
+  /** @param omits whether to leave out the record's key, value and headers */
+  private ProducerRecord letter(QueueDefinition queue, String target, Numbered numbered, Source source, boolean omits) {
+    MetadataImage image = services.view().image();
+    TopicImage letters = image.topic(target).orElse(null);
+    boolean compacted = letters != null && image.settings(letters).compacts();
+    DeadRecord dead = numbered.dead();
+    Record record = source.record();
+    if (omits) {
+      dead = new DeadRecord(dead.lease(), dead.deliveryCount(), dead.rejected(),
+          (dead.reason() + " (The record is too large for this topic and was omitted.)").strip(), dead.letter());
+      record = new Record(record.offset(), record.timestamp(), null, new byte[0], List.of());
+    }
+    ProducerRecord letter = DeadLetter.of(queue, services.topicOf(queue).name(), dead, source.origin(), record,
+        compacted, services.time().get().epochMs());
+    if (numbered.serial() == UNSIGNED) {
+      return letter;
+    }
+    // The signature covers the partition, because each partition has its own replay window.
+    int existing = letters == null ? 1 : letters.partitions().size();
+    int partitions = numbered.partitions() == 0 ? existing : Math.min(numbered.partitions(), existing);
+    byte[] key = letter.key();
+    int partition = key == null ? Math.floorMod(numbered.serial() / ReplayWindow.BATCH_SIZE, partitions)
+        : Murmur2.partition(key, partitions);
+    LetterSignature.Content content = omits ? LetterSignature.Content.OMITTED
+        : compacted && record.key() == null ? LetterSignature.Content.KEY_ADDED : LetterSignature.Content.COMPLETE;
+    return new LetterSignature(queue.queueId(), numbered.serial(), record.timestamp(), content).sign(
+        Objects.requireNonNull(queue.deadLetterSecret()).secret(), target,
+        new ProducerRecord(partition, letter.timestamp(), key, letter.value(), letter.headers()));
+  }
+
+  private RecordResult produce(Numbered numbered, String target, ProducerRecord letter, HeldMemory held) {
+    Lease lease = numbered.dead().lease();
     // A client's key cannot contain a space, so it never collides with this one.
-    String key = queue.queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder();
+    String key = store.definition().queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder();
     return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
         Validation.WITHOUT_SCHEMA, new ProduceGuard(new ProduceGuard.IdempotencyKey(key, 0), null)), held).getFirst();
   }

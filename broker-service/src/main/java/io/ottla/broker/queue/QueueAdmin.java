@@ -13,6 +13,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on the definitions of queues and subscriptions. Methods block. */
@@ -153,7 +155,8 @@ public final class QueueAdmin {
     });
     return new Put(created[0],
         withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS),
-        QueueWarnings.of(stored));
+        Stream.concat(created[0] && start instanceof QueueStart.AtTime time ? time.warnings("start").stream()
+            : Stream.<String>empty(), QueueWarnings.of(stored).stream()).toList());
   }
 
   private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable Push push) {
@@ -200,9 +203,15 @@ public final class QueueAdmin {
             Objects.requireNonNullElseGet(push.secret(), () -> WebhookSignature.newSecret(shared.random())), null, 0);
     String label =
         start instanceof QueueStart.AtTime(long time) ? Long.toString(time) : ((QueueStart.Named) start).name();
-    return new QueueDefinition(name, shared.random().nextUuid(), 1, topic.id(), shared.wallClock().getAsLong(), label,
-        0,
-        offsets(topic, start), settings, webhook);
+    if (start.equals(QueueStart.RESTORE)) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The start position 'restore'");
+    }
+    QueueDefinition queue =
+        new QueueDefinition(name, shared.random().nextUuid(), 1, topic.id(), shared.wallClock().getAsLong(), label,
+            0,
+            offsets(topic, start), settings, webhook);
+    return cluster.image().level() < MetadataLevel.RELEASE_0_3 ? queue
+        : queue.signingWith(DeadLetterSecret.create(shared.random(), false));
   }
 
   private static QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,
@@ -254,9 +263,27 @@ public final class QueueAdmin {
     change(AlterQueueRequest.Action.DELETE, () -> queues.find(kind, name, AclOperation.DELETE));
   }
 
-  public void seek(QueueKind kind, String name, QueueStart to) {
+  /** Repositions a queue, and returns warnings. */
+  public List<String> seek(QueueKind kind, String name, QueueStart to) {
+    List<String> warnings = new ArrayList<>(to instanceof QueueStart.AtTime time ? time.warnings("to") : List.of());
+    QueueStart complete =
+        to instanceof QueueStart.AtOffsets given ? withUnlisted(queues.readable(kind, name), given, warnings) : to;
     change(AlterQueueRequest.Action.SEEK, kind, name,
-        queue -> queue.startingAt(offsets(cluster.topic(queue.topicId()), to)));
+        queue -> queue.startingAt(offsets(cluster.topic(queue.topicId()), complete)));
+    return warnings;
+  }
+
+  /** Adds the current positions of the partitions that a seek does not list. */
+  private QueueStart withUnlisted(AuthorizedQueues.Found found, QueueStart.AtOffsets given, List<String> warnings) {
+    int listed = given.offsets().size();
+    int partitions = cluster.topic(found.queue().topicId()).partitions().size();
+    if (listed >= partitions) {
+      return given;
+    }
+    warnings.add("'positions' has " + listed + " offsets, but the topic has " + partitions + " partitions. Each other "
+        + "partition continues at its first unsettled record, and delivers all later records again.");
+    return new QueueStart.AtOffsets(Stream.concat(given.offsets().stream(),
+        queues.status(found, () -> {}).positions().stream().limit(partitions).skip(listed)).toList());
   }
 
   public void setPaused(String name, boolean paused) {

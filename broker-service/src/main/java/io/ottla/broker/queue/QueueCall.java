@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = QueueCall.Cancel.class, name = "cancel"),
     @JsonSubTypes.Type(value = QueueCall.Settle.class, name = "settle"),
     @JsonSubTypes.Type(value = QueueCall.Describe.class, name = "describe"),
+    @JsonSubTypes.Type(value = QueueCall.Backup.class, name = "backup"),
+    @JsonSubTypes.Type(value = QueueCall.Restore.class, name = "restore"),
     @JsonSubTypes.Type(value = QueueCall.Positions.class, name = "positions"),
     @JsonSubTypes.Type(value = QueueCall.Redrive.class, name = "redrive")})
 public sealed interface QueueCall<A> {
@@ -92,14 +95,33 @@ public sealed interface QueueCall<A> {
    * @param positions by partition, the lowest offset that is not settled
    * @param unavailable the partitions whose leader did not respond, so that their new records are not counted
    * @param deadLetterError why dead records are not copied to the dead-letter topic, or null
+   * @param restoring whether the queue delivers nothing, because its restore is not complete
    */
   record Status(QueueCounts counts, List<Long> positions, List<Integer> unavailable,
       @Nullable PushFailure lastFailure,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String deadLetterError) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String deadLetterError,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring) {}
 
   /** @param requestId a random number that identifies the retries of this request */
   record Redrive(Target queue, long requestId, int maxRecords) implements QueueCall<Redriven> {}
 
-  /** @param more whether the dead-letter topic has records that the request did not examine */
-  record Redriven(int redriven, int missing, boolean more) {}
+  /**
+   * @param more whether the dead-letter topic has records that the request did not examine
+   * @param removed the number of the queue's dead letters that were removed before a redrive examined them
+   */
+  record Redriven(int redriven, int missing, boolean more, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int removed) {}
+
+  /**
+   * Reads a page of the queue's checkpoint. Requires metadata level 4.
+   *
+   * @param from null for the first page
+   */
+  record Backup(Target queue, Checkpoint.@Nullable Cursor from) implements QueueCall<Checkpoint.Page> {}
+
+  /**
+   * Restores a page of a checkpoint, and returns the number of its accepted records. Requires metadata level 4.
+   *
+   * @param requestId a random number that identifies the retries of this request
+   */
+  record Restore(Target queue, long requestId, Checkpoint checkpoint) implements QueueCall<Integer> {}
 }

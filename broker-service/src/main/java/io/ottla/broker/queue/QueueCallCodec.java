@@ -6,6 +6,8 @@ import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.RecordWriter;
+import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.security.Action;
@@ -88,7 +90,8 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
     return switch (call) {
       case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
       case QueueCall.Positions _ -> List.of(); // the sender decides what a client may learn
-      case QueueCall.Describe _ -> List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
+      case QueueCall.Describe _,QueueCall.Backup _ ->
+          List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
       default -> {
         QueueDefinition queue = image.queues().get(name);
         yield Stream.concat(Stream.of(new Action(AclOperation.READ, ResourceType.GROUP, name)),
@@ -125,8 +128,11 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
   private static void write(RecordWriter out, Message message) {
     Lease lease = message.lease();
     Record record = message.record();
-    out.number(lease.generation()).number(lease.partition()).number(lease.offset()).number(lease.holder())
-        .number(record.timestamp());
+    out.number(lease.generation()).number(lease.partition()).number(lease.offset()).number(lease.holder());
+    if (Copies.areIn(lease.partition())) {
+      out.number(message.partition()).number(record.offset());
+    }
+    out.number(record.timestamp());
     write(out, record.key());
     write(out, record.value());
     out.list(record.headers(), header -> write(out.text(header.key()), header.value()));
@@ -148,6 +154,8 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.Settle _ -> WireJson.read(body, QueueCall.Settled.class);
       case QueueCall.Positions _ -> WireJson.read(body, QueueCall.Lowest.class);
       case QueueCall.Describe _ -> WireJson.read(body, QueueCall.Status.class);
+      case QueueCall.Backup _ -> WireJson.read(body, Checkpoint.Page.class);
+      case QueueCall.Restore _ -> WireJson.read(body, Integer.class);
       case QueueCall.Redrive _ -> WireJson.read(body, QueueCall.Redriven.class);
     };
   }
@@ -166,9 +174,11 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
 
   private static Message message(RecordReader in) {
     Lease lease = new Lease(in.natural(), in.natural(), in.number(), in.number());
-    Record record = new Record(lease.offset(), in.number(), bytes(in), bytes(in),
+    boolean copy = Copies.areIn(lease.partition());
+    int partition = copy ? in.natural() : lease.partition();
+    Record record = new Record(copy ? in.number() : lease.offset(), in.number(), bytes(in), bytes(in),
         in.list(() -> new Header(in.text(), bytes(in))));
-    return new Message(lease, record, in.natural(), in.number());
+    return new Message(lease, partition, record, in.natural(), in.number());
   }
 
   private static byte @Nullable [] bytes(RecordReader in) {

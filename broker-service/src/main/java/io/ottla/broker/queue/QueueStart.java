@@ -1,16 +1,30 @@
 package io.ottla.broker.queue;
 
+import io.ottla.common.metadata.queue.QueueDefinition;
+import java.time.Instant;
 import java.util.List;
 
 /** The position at which a queue starts, or to which it seeks. */
 public sealed interface QueueStart {
   QueueStart EARLIEST = new Named("earliest");
   QueueStart LATEST = new Named("latest");
+  QueueStart RESTORE = new Named(QueueDefinition.RESTORE);
 
   record Named(String name) implements QueueStart {}
 
-  record AtTime(long timestampMs) implements QueueStart {}
+  record AtTime(long timestampMs) implements QueueStart {
+    /** Any offset or current time in seconds is below this value, which is in 1973 as milliseconds. */
+    private static final long PLAUSIBLE_FROM_MS = 100_000_000_000L;
 
-  /** @param offsets by partition; the other partitions start at their beginning */
+    /** Returns a warning if the number was probably meant as an offset or as seconds. Zero means the same in each. */
+    List<String> warnings(String field) {
+      return timestampMs <= 0 || timestampMs >= PLAUSIBLE_FROM_MS ? List.of()
+          : List.of("'" + field + "' is a time in milliseconds since 1970, so " + timestampMs + " means "
+              + Instant.ofEpochMilli(timestampMs) + ", and all later records are delivered. To set offsets, seek with "
+              + "'positions'.");
+    }
+  }
+
+  /** @param offsets by partition; the other partitions continue at their first unsettled record */
   record AtOffsets(List<Long> offsets) implements QueueStart {}
 }

@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
@@ -29,6 +30,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,9 +160,19 @@ final class Receivers {
         return;
       }
       int leaseMs = call.leaseMs() > 0 ? call.leaseMs() : state.definition().settings().leaseMs();
-      served.add(new Served(waiter, cache.take(call.holder(), call.maxRecords(), call.maxBytes(), leaseMs, now)));
+      List<Message> messages = cache.take(call.holder(), call.maxRecords(), call.maxBytes(), leaseMs, now);
+      messages.replaceAll(message -> Copies.areIn(message.lease().partition()) ? unwrap(state, message) : message);
+      served.add(new Served(waiter, messages));
       waiters.remove(call.holder());
     }
+  }
+
+  /** Replaces a leased dead letter with the record that it is a copy of. */
+  private static Message unwrap(QueueState state, Message letter) {
+    DeadLetter.Origin position =
+        DeadLetter.position(state.definition(), Copies.topicPartition(letter.lease().partition()), letter.record());
+    return new Message(letter.lease(), position.partition(), DeadLetter.original(letter.record(), position.offset()),
+        letter.deliveryCount(), letter.leaseExpiresAtMs());
   }
 
   /** Ends the waits that have timed out, and those of brokers that can no longer deliver a response. */
@@ -202,18 +214,19 @@ final class Receivers {
     try {
       TopicImage topic = services.topicOf(store.definition());
       Round round = new Round();
-      read(topic, round, QueueStore.uncommitted(store.run((_, now) -> {
+      read(topic, null, round, QueueStore.uncommitted(store.run((_, now) -> {
         round.number = ++startedRounds;
         cache.evict(now);
         return cache.planReread(demand());
       })));
+      readCopies(round);
       ReadAhead.Plan admission = QueueStore.uncommitted(store.run((_, now) -> {
         int demand = demand();
         boolean enough = demand == 0 || cache.canFill(demand, Long.MAX_VALUE);
         round.progress |= enough;
         return cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now);
       }));
-      read(topic, round, admission);
+      read(topic, null, round, admission);
       finish(topic, round, admission);
     } catch (OttlaException e) {
       LOG.debug("event=queue_round_ended queue={} reason=\"{}\"", store.definition().name(), e.getMessage());
@@ -251,14 +264,28 @@ final class Receivers {
 
   private static TopicReadCommand command(TopicImage topic, ReadAhead.Plan plan) {
     List<ReadPosition> positions = plan.offsets().entrySet().stream()
-        .map(one -> new ReadPosition(one.getKey(), new OffsetSpec.At(one.getValue()))).toList();
+        .map(one -> new ReadPosition(Copies.topicPartition(one.getKey()), new OffsetSpec.At(one.getValue()))).toList();
     // A timeout above 0 makes the read skip a slow leader early. This read never waits for records.
     return new TopicReadCommand(topic.name(), positions, OffsetSpec.earliest(), plan.maxBytes(), 1, plan.maxRecords(),
         1,
         topic.id(), AccessCheck.NONE, 2L * plan.maxBytes());
   }
 
-  private void read(TopicImage topic, Round round, ReadAhead.Plan plan) {
+  private void readCopies(Round round) {
+    ReadAhead.Plan plan = QueueStore.uncommitted(store.run((_, _) -> cache.planCopies(demand())));
+    if (plan.offsets().isEmpty()) {
+      return;
+    }
+    CopySource copies = CopySource.of(store, services);
+    if (copies == null) {
+      store.change((state, _) -> state.forgetCopies());
+    } else {
+      read(copies.topic(), copies.verifier(), round, plan);
+    }
+  }
+
+  /** @param verifier null unless the plan is for copies */
+  private void read(TopicImage topic, @Nullable LetterVerifier verifier, Round round, ReadAhead.Plan plan) {
     if (plan.offsets().isEmpty()) {
       return;
     }
@@ -274,12 +301,15 @@ final class Receivers {
       Map<Integer, List<Record>> found = new HashMap<>();
       result.records()
           .forEach(part -> found.computeIfAbsent(part.partition(), _ -> new ArrayList<>()).addAll(part.records()));
+      if (verifier != null) {
+        found.forEach((partition, records) -> records.removeIf(record -> !verifier.isCopy(partition, record)));
+      }
       store.change((state, now) -> {
         for (ReadPosition position : result.next()) {
-          int number = position.partition();
+          int number = verifier == null ? position.partition() : Copies.partitionOf(position.partition());
           long next = ((OffsetSpec.At) position.from()).offset();
           round.progress |= result.lost() == null
-              ? cache.apply(plan, number, found.getOrDefault(number, List.of()), next,
+              ? cache.apply(plan, number, found.getOrDefault(position.partition(), List.of()), next,
                   (from, to) -> to - from - result.hidden().count(number, from, to), now)
               : moveIntoRange(state, plan, number, next);
         }

@@ -1,25 +1,43 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.queue.core.LetterLedger;
+import io.ottla.broker.queue.core.LetterPosition;
+import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.RedriveCursor;
+import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One redrive request. It reads the dead-letter topic from the queue's cursor, and then reopens the originals and moves
+ * One redrive request. It reads the dead-letter topic from the queue's cursor, and then reopens the records and moves
  * the cursor in one operation. The caller must not run two redrives of a queue concurrently.
+ *
+ * <pre>
+ *  a dead letter that names the queue                 result
+ *  -------------------------------------------------  -------------------------------------------------
+ *  with a valid signature                             the original, or else the copy
+ *  with a valid signature that was seen before        ignored
+ *  unsigned, from before the queue had a secret       the original, or else missing
+ *  older than the queue, and not restored with it     ignored: it belongs to a deleted queue of that name
+ *  any other                                          missing
+ * </pre>
  */
 final class Redrive {
   /** A request that has not reached the end of the dead-letter topic in this time reports that there is more. */
@@ -31,11 +49,23 @@ final class Redrive {
   private final QueueCall.Redrive call;
   private final QueueDefinition queue;
   private final TopicImage topic;
+  private final TopicImage letters;
   private final long deadlineMs;
-  private final Set<DeadLetter.Origin> found = new LinkedHashSet<>();
+  /** How to reopen each record. A record that has died several times is reopened once. */
+  private final Map<Identity, Consumer<QueueState>> found = new LinkedHashMap<>();
   private final Map<Integer, PartitionOffsets> ranges = new HashMap<>();
+  private final List<ReplayWindow> windows = new ArrayList<>();
   private int missing;
+  /** The number of letters that this queue has signed, as opposed to its predecessors before a restore. */
+  private int ownLetters;
   private boolean more;
+  private boolean behindOpenTransaction;
+
+  /** @param queueId the queue to whose topic the origin refers */
+  private record Identity(UUID queueId, DeadLetter.Origin origin) {}
+
+  private record Start(RedriveCursor cursor, LetterLedger.Examined examined, LetterLedger.Restored restored,
+      long written) {}
 
   Redrive(QueueStore store, QueueServices services, QueueCall.Redrive call) {
     this.store = store;
@@ -43,63 +73,90 @@ final class Redrive {
     this.call = call;
     this.queue = store.definition();
     this.topic = services.topicOf(queue);
+    this.letters = deadLetterTopic(queue, services);
     this.deadlineMs = services.time().get().monotonicMs() + MAX_SCAN_MS;
   }
 
-  QueueCall.Redriven run() {
-    TopicImage letters = deadLetterTopic();
-    RedriveCursor before = store.await(store.run((state, _) -> state.redriveCursor()));
-    if (before.requestId() == call.requestId()) {
-      return new QueueCall.Redriven(before.redriven(), before.missing(), before.more());
-    }
-    List<Long> from = before.topicId().equals(letters.id()) ? before.offsets() : List.of();
-    List<Long> offsets = new ArrayList<>();
-    for (int partition = 0; partition < letters.partitions().size(); partition++) {
-      offsets.add(scan(letters, partition, partition < from.size() ? from.get(partition) : 0));
-    }
-    store.await(store.change((state, _) -> {
-      found.forEach(origin -> state.partition(origin.partition()).reopen(origin.offset()));
-      state.setRedriveCursor(new RedriveCursor(letters.id(), offsets, call.requestId(), found.size(), missing, more));
-    }));
-    return new QueueCall.Redriven(found.size(), missing, more);
-  }
-
-  private TopicImage deadLetterTopic() {
+  private static TopicImage deadLetterTopic(QueueDefinition queue, QueueServices services) {
     String name = queue.settings().deadLetterTopic();
     if (name == null) {
       throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The " + queue.kind().label() + " " + queue.name()
           + " has no dead-letter topic, so there is nothing to redrive.");
     }
-    if (QueueStore.uncommitted(store.run((state, _) -> state.isFull()))) {
-      throw ErrorCode.BUSY.exception("The queue " + queue.name()
-          + " has too many waiting records to redrive more. Retry when its workers have processed some.");
-    }
     return services.view().image().topic(name).orElseThrow(
         () -> ErrorCode.ILLEGAL_GROUP_STATE.exception("The dead-letter topic " + name + " does not exist."));
   }
 
+  QueueCall.Redriven run() {
+    Start start = store.await(store.run((state, _) -> new Start(state.redriveCursor(), state.letters().examined(),
+        state.letters().restoredIn(letters.id()), state.letters().written())));
+    RedriveCursor before = start.cursor();
+    if (before.requestId() == call.requestId()) {
+      return new QueueCall.Redriven(before.redriven(), before.missing(), before.more(), start.examined().lastRemoved());
+    }
+    prepare();
+    LetterVerifier verifier = new LetterVerifier(queue, topic.name(), letters.name(), start.restored());
+    windows.addAll(start.examined().windowsOf(letters.name()));
+    while (windows.size() < letters.partitions().size()) {
+      windows.add(ReplayWindow.EMPTY);
+    }
+    List<Long> from = before.topicId().equals(letters.id()) ? before.offsets() : List.of();
+    List<Long> offsets = new ArrayList<>();
+    for (int partition = 0; partition < letters.partitions().size(); partition++) {
+      offsets.add(scan(verifier, partition, partition < from.size() ? from.get(partition) : 0));
+    }
+    long accounted = start.examined().accounted() + ownLetters;
+    int removed = more || behindOpenTransaction ? 0 : Math.clamp(start.written() - accounted, 0, Integer.MAX_VALUE);
+    store.await(store.change((state, _) -> {
+      // A failover can lose a suffix of these changes, so each one must imply only those before it.
+      found.values().forEach(reopen -> reopen.accept(state));
+      if (queue.deadLetterSecret() != null) {
+        state.letters().set(
+            new LetterLedger.Examined(letters.name(), letters.id(), List.copyOf(windows), accounted + removed,
+                removed));
+      }
+      state.setRedriveCursor(new RedriveCursor(letters.id(), offsets, call.requestId(), found.size(), missing, more));
+    }));
+    return new QueueCall.Redriven(found.size(), missing, more, removed);
+  }
+
+  private void prepare() {
+    if (QueueStore.uncommitted(store.run((state, _) -> state.isRestoring()))) {
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The restore of " + queue.name() + " is not complete.");
+    }
+    if (QueueStore.uncommitted(store.run((state, _) -> state.isFull()))) {
+      throw ErrorCode.BUSY.exception("The queue " + queue.name()
+          + " has too many waiting records to redrive more. Retry when its workers have processed some.");
+    }
+    if (queue.deadLetterSecret() != null
+        && !QueueStore.uncommitted(store.run((state, _) -> state.letters().takeCopiesFrom(letters.id())))) {
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The " + queue.kind().label() + " " + queue.name()
+          + " has redriven copies from its previous dead-letter topic. Retry when they are settled.");
+    }
+  }
+
   /** Examines one partition of the dead-letter topic, and returns the first offset that is not examined. */
-  private long scan(TopicImage letters, int partition, long from) {
+  private long scan(LetterVerifier verifier, int partition, long from) {
     if (more) {
       return from;
     }
     PartitionOffsets range = services.records().offsets(letters.name(), partition);
+    behindOpenTransaction |= range.end() < range.highWatermark();
     long offset = Math.clamp(from, range.beginning(), range.end());
     while (offset < range.end()) {
       try (HeldMemory held = services.openRead()) {
         ReadResult page = services.records().read(new ReadCommand(letters.name(), partition, new OffsetSpec.At(offset),
             READ_BYTES, 1, Integer.MAX_VALUE, 0, letters.id()), held);
         for (Record record : page.records()) {
-          DeadLetter.Origin origin = DeadLetter.origin(record, queue, topic);
+          DeadLetter.Origin origin =
+              DeadLetter.names(record, queue.name(), topic.name()) ? DeadLetter.origin(record) : null;
           more = (origin != null && found.size() + missing >= call.maxRecords())
               || services.time().get().monotonicMs() > deadlineMs;
           if (more) {
             return record.offset();
           }
-          if (origin != null && exists(origin)) {
-            found.add(origin);
-          } else if (origin != null) {
-            missing++;
+          if (origin != null) {
+            examine(verifier, new LetterPosition(partition, record.offset()), record, origin);
           }
         }
         if (page.nextOffset() <= offset) {
@@ -111,14 +168,76 @@ final class Redrive {
     return offset;
   }
 
-  private boolean exists(DeadLetter.Origin origin) {
-    if (services.view().image().settings(topic).compacts()) {
-      try (HeldMemory held = services.openRead()) {
-        return services.read(topic, origin.partition(), origin.offset(), held) != null;
+  private void examine(LetterVerifier verifier, LetterPosition position, Record letter, DeadLetter.Origin origin) {
+    LetterSignature signature = verifier.verify(position.partition(), letter);
+    ReplayWindow window = windows.get(position.partition());
+    if (signature != null) {
+      if (!services.rules().isReplay(window, signature.queueId(), signature.serial())) {
+        windows.set(position.partition(), window.accept(signature.queueId(), signature.serial()));
+        add(new Identity(signature.queueId(), origin), reopenSigned(verifier, signature, position, letter, origin));
       }
+    } else if (verifier.restored().contains(position)) {
+      missing++;
+    } else if (letter.timestamp() >= queue.createdMs()) {
+      DeadLetterSecret secret = queue.deadLetterSecret();
+      boolean predatesSecret = secret == null || (secret.addedLater() && window.equals(ReplayWindow.EMPTY));
+      add(new Identity(queue.queueId(), origin),
+          predatesSecret && exists(origin) ? state -> state.partition(origin.partition()).reopen(origin.offset())
+              : null);
+    }
+  }
+
+  /** @param reopen null if the record cannot be delivered */
+  private void add(Identity identity, @Nullable Consumer<QueueState> reopen) {
+    if (reopen == null) {
+      missing++;
+    } else {
+      found.put(identity, reopen);
+    }
+  }
+
+  private @Nullable Consumer<QueueState> reopenSigned(LetterVerifier verifier, LetterSignature signature,
+      LetterPosition position, Record letter, DeadLetter.Origin origin) {
+    LetterPosition copy = signature.content() == LetterSignature.Content.OMITTED ? null : position;
+    if (signature.queueId().equals(queue.queueId())) {
+      ownLetters++;
+      if (exists(origin)) {
+        return state -> state.partition(origin.partition()).reopen(origin.offset(), copy);
+      }
+      return copy == null ? null : state -> state.reopenCopy(position);
+    }
+    if (copy == null) {
+      return null;
+    }
+    // A restore has changed the offsets. A record is the original only if it equals the copy and is not unsettled.
+    DeadLetter.Origin moved = new DeadLetter.Origin(origin.partition(),
+        origin.offset() - Objects.requireNonNull(verifier.signer(signature.queueId())).shift(origin.partition()));
+    boolean equal = isInRange(moved) && DeadLetter.original(letter, moved.offset()).equals(read(moved));
+    return state -> {
+      if (equal && state.partition(moved.partition()).isSettled(moved.offset())) {
+        state.partition(moved.partition()).reopen(moved.offset(), position);
+      } else {
+        state.reopenCopy(position);
+      }
+    };
+  }
+
+  private boolean exists(DeadLetter.Origin origin) {
+    return isInRange(origin) && (!services.view().image().settings(topic).compacts() || read(origin) != null);
+  }
+
+  private boolean isInRange(DeadLetter.Origin origin) {
+    if (origin.offset() < 0 || topic.partition(origin.partition()).isEmpty()) {
+      return false;
     }
     PartitionOffsets range =
         ranges.computeIfAbsent(origin.partition(), partition -> services.records().offsets(topic.name(), partition));
     return origin.offset() >= range.beginning() && origin.offset() < range.end();
+  }
+
+  private @Nullable Record read(DeadLetter.Origin origin) {
+    try (HeldMemory held = services.openRead()) {
+      return services.read(topic, origin.partition(), origin.offset(), held);
+    }
   }
 }

@@ -86,6 +86,10 @@ final class RunningQueue {
       case QueueCall.Settle settle -> settle(settle);
       case QueueCall.Positions _ -> throw new IllegalArgumentException("the request is for several queues");
       case QueueCall.Describe _ -> CompletableFuture.supplyAsync(this::status, services.scheduler());
+      case QueueCall.Backup backup -> CompletableFuture
+          .supplyAsync(() -> new Checkpoints(store, services).read(backup.from()), services.scheduler());
+      case QueueCall.Restore restore ->
+          CompletableFuture.supplyAsync(() -> new Checkpoints(store, services).restore(restore), services.scheduler());
       case QueueCall.Redrive redrive -> CompletableFuture.supplyAsync(() -> redrive(redrive), services.scheduler());
     };
   }
@@ -155,8 +159,9 @@ final class RunningQueue {
         counts = counts.plus(state.counts(number, range == null ? 0 : range.end()));
         positions.add(state.start(number));
       }
+      counts = counts.plus(state.copyCounts());
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
-          counts.dying() == 0 ? null : deadLetters.error());
+          counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring());
     }));
   }
 

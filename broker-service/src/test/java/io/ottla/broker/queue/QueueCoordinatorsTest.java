@@ -171,7 +171,7 @@ class QueueCoordinatorsTest {
     assertThat(errorOf(send(redrive))).isEqualTo(ErrorCode.INDETERMINATE);
     assertThat(errorOf(send(redrive))).isEqualTo(ErrorCode.NOT_COORDINATOR);
     commit();
-    assertThat(send(redrive)).isCompletedWithValue(new QueueCall.Redriven(1, 0, false));
+    assertThat(send(redrive)).isCompletedWithValue(new QueueCall.Redriven(1, 0, false, 0));
   }
 
   @Test

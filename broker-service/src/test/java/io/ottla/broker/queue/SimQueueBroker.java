@@ -19,6 +19,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,10 @@ public final class SimQueueBroker implements BrokerView {
   public long timeMs = 1_000_000_000;
   /** Receives the attempts of subscriptions. */
   public WebhookSender webhooks = (_, _, _, _) -> new WebhookSender.Result(204, "", 0);
+  /** Receives the coordinators' requests to the controller. */
+  Consumer<Object> admin = request -> {
+    throw new UnsupportedOperationException(request.toString());
+  };
   final QueueMemory memory = new QueueMemory(64 << 20);
   boolean outdated;
   private final QueueRules rules;
@@ -92,7 +98,7 @@ public final class SimQueueBroker implements BrokerView {
     long originMs = monotonicOriginMs += 777_777;
     Supplier<Now> time = () -> new Now(timeMs - originMs, timeMs + skewMs);
     Scheduler scheduler = (delayMs, action) -> tasks.add(new Task(timeMs + delayMs, action));
-    QueueServices services = new QueueServices(this, topics, unused(AdminGateway.class),
+    QueueServices services = new QueueServices(this, topics, adminGateway(),
         (subscription, webhook, topic, message) -> webhooks.send(subscription, webhook, topic, message),
         rules, memory, MemoryBudget.unlimited(), time, randomSource(), scheduler, new LongAdder(),
         new AtomicInteger(), owners);
@@ -114,10 +120,11 @@ public final class SimQueueBroker implements BrokerView {
     };
   }
 
-  /** Returns a service that only disabling a subscription uses. */
-  private static <T> T unused(Class<T> type) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
-      throw new UnsupportedOperationException(method.getName());
+  private AdminGateway adminGateway() {
+    Class<AdminGateway> type = AdminGateway.class;
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, _, arguments) -> {
+      admin.accept(arguments[0]);
+      return null;
     }));
   }
 
@@ -132,7 +139,7 @@ public final class SimQueueBroker implements BrokerView {
   /** Returns the first revision of a queue, or of a subscription if it has a webhook. */
   public QueueDefinition define(String name, QueueSettings settings, @Nullable Webhook webhook) {
     return new QueueDefinition(name, new UUID(9, image.index()), 1, WORK, 0, "earliest", 0, List.of(), settings,
-        webhook);
+        webhook).signingWith(DeadLetterSecret.create(randomSource(), false));
   }
 
   public QueueCall.Target put(QueueDefinition queue) {

@@ -14,6 +14,7 @@ import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
@@ -40,6 +41,7 @@ public final class SimTopics implements RecordGateway {
 
   private static final class Partition {
     final NavigableMap<Long, Record> records = new TreeMap<>();
+    long start;
     long end;
 
     long append(long timestamp, List<Header> headers) {
@@ -69,6 +71,27 @@ public final class SimTopics implements RecordGateway {
     return offset;
   }
 
+  /** Appends a record's content to any topic, and returns it with its offset. */
+  Record append(String topic, int number, Record content) {
+    Partition partition = partition(topic, number);
+    Record record = new Record(partition.end++, content.timestamp(), content.key(), content.value(), content.headers());
+    partition.records.put(record.offset(), record);
+    readers.forEach(reader -> reader.complete(true));
+    readers.clear();
+    return record;
+  }
+
+  List<Record> records(String topic, int number) {
+    return List.copyOf(partition(topic, number).records.values());
+  }
+
+  /** Removes the records below an offset, as retention does. */
+  void trim(String topic, int number, long offset) {
+    Partition partition = partition(topic, number);
+    partition.start = Math.max(partition.start, offset);
+    partition.records.headMap(offset).clear();
+  }
+
   /** Removes a record from the queue's topic, as compaction does. */
   public void remove(int partition, long offset) {
     partition(WORK, partition).records.remove(offset);
@@ -77,7 +100,9 @@ public final class SimTopics implements RecordGateway {
   private RecordResult store(ProduceCommand command) {
     ProducerRecord letter = command.records().getFirst();
     long timestamp = Objects.requireNonNull(letter.timestamp());
-    return new RecordResult.Written(0, partition(command.topic(), 0).append(timestamp, letter.headers()), timestamp);
+    int number = Objects.requireNonNullElse(letter.partition(), 0);
+    Record record = new Record(0, timestamp, letter.key(), letter.value(), letter.headers());
+    return new RecordResult.Written(number, append(command.topic(), number, record).offset(), timestamp);
   }
 
   @Override
@@ -90,7 +115,7 @@ public final class SimTopics implements RecordGateway {
     Partition partition = partition(command.topic(), command.partition());
     long from = ((OffsetSpec.At) command.from()).offset();
     List<Record> found = partition.read(from, command.maxRecords());
-    return new ReadResult(found, partition.after(from, found), new PartitionOffsets(0, partition.end),
+    return new ReadResult(found, partition.after(from, found), new PartitionOffsets(partition.start, partition.end),
         Objects.requireNonNull(command.topicId()));
   }
 
@@ -102,6 +127,11 @@ public final class SimTopics implements RecordGateway {
     for (ReadPosition position : command.positions()) {
       Partition partition = partition(command.topic(), position.partition());
       long from = ((OffsetSpec.At) position.from()).offset();
+      if (from < partition.start) {
+        return new TopicReadResult(Objects.requireNonNull(command.topicId()), List.of(),
+            List.of(new ReadPosition(position.partition(), new OffsetSpec.At(partition.start))), List.of(),
+            ErrorCode.OFFSET_TRIMMED.exception("Offset " + from + " was removed."));
+      }
       List<Record> found = partition.read(from, left);
       left -= found.size();
       records.add(new PartitionRecords(position.partition(), found));
@@ -128,7 +158,7 @@ public final class SimTopics implements RecordGateway {
 
   @Override
   public PartitionOffsets offsets(String topic, int number) {
-    return new PartitionOffsets(0, partition(topic, number).end);
+    return new PartitionOffsets(partition(topic, number).start, partition(topic, number).end);
   }
 
   @Override

@@ -1,10 +1,13 @@
 package io.ottla.broker.queue.core;
 
+import org.jspecify.annotations.Nullable;
+
 /** The state of one unsettled record. Only its {@link QueuePartition} changes it. */
 final class Entry {
   static final long NO_HOLDER = 0;
   /** The estimated heap size of an entry with its index nodes. */
   private static final int HEAP_BYTES = 200;
+  private static final int LETTER_BYTES = 32;
 
   enum State {
     AVAILABLE,
@@ -28,12 +31,15 @@ final class Entry {
   long timestampMs = -1;
   boolean rejected;
   String reason = "";
+  /** The dead letter of a redriven original, which takes its place if the original is removed. */
+  @Nullable
+  LetterPosition letter;
 
   Entry(long offset) {
     this.offset = offset;
   }
 
   long heapBytes() {
-    return HEAP_BYTES + 2L * reason.length();
+    return HEAP_BYTES + 2L * reason.length() + (letter == null ? 0 : LETTER_BYTES);
   }
 }

@@ -5,6 +5,7 @@ import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongBinaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one partition of a queue. The queue has not yet looked at the offsets from {@link #next} on.
@@ -112,7 +114,27 @@ public final class QueuePartition {
   }
 
   Stream<DeadRecord> dying() {
-    return dying.stream().map(entry -> new DeadRecord(leaseOf(entry), entry.deliveries, entry.rejected, entry.reason));
+    return dying.stream().map(this::dead);
+  }
+
+  /** Returns the dead record of a lease, or null unless it is still to be copied. */
+  @Nullable
+  DeadRecord dying(long offset, long holder) {
+    Entry entry = entries.get(offset);
+    return entry != null && entry.state == Entry.State.DYING && entry.holder == holder ? dead(entry) : null;
+  }
+
+  private DeadRecord dead(Entry entry) {
+    return new DeadRecord(leaseOf(entry), entry.deliveries, entry.rejected, entry.reason,
+        Copies.areIn(number) ? new LetterPosition(Copies.topicPartition(number), entry.offset) : entry.letter);
+  }
+
+  Collection<Entry> entriesFrom(long offset) {
+    return entries.tailMap(offset).values();
+  }
+
+  public boolean isSettled(long offset) {
+    return offset < next && !entries.containsKey(offset);
   }
 
   /** Returns how old a delayed record will be when it is due, or 0 if it is not delayed or its age is unknown. */
@@ -192,7 +214,11 @@ public final class QueuePartition {
 
   private void lose(Entry entry) {
     unlink(entry);
-    lose(entry.offset, 1);
+    if (entry.letter == null) {
+      lose(entry.offset, 1);
+    } else {
+      queue.reopenCopy(entry.letter);
+    }
   }
 
   /** Settles the waiting records in a range that no longer has records, and counts them as lost. */
@@ -205,8 +231,10 @@ public final class QueuePartition {
   /** Follows the log start offset, and counts the waiting records and the unread offsets below it as lost. */
   public void trim(long logStartOffset) {
     forget(0, logStartOffset);
-    lose(Losses.IN_HEADER, logStartOffset - next);
-    advanceTo(logStartOffset);
+    if (!Copies.areIn(number)) {
+      lose(Losses.IN_HEADER, logStartOffset - next);
+      advanceTo(logStartOffset);
+    }
   }
 
   /** Follows a log that an unclean election has shortened, so that new records at the lost offsets are delivered. */
@@ -219,13 +247,29 @@ public final class QueuePartition {
 
   /** Makes a dead record available again, with a delivery count of zero. Does nothing if the record is not dead. */
   public void reopen(long offset) {
+    reopen(offset, null);
+  }
+
+  /** @param letter a complete copy of the record, or null */
+  public void reopen(long offset, @Nullable LetterPosition letter) {
     Entry entry = entries.get(offset);
     if (offset < next && (entry == null || entry.state == Entry.State.DYING)) {
       if (entry != null) {
         unlink(entry);
       }
-      link(new Entry(offset), Entry.State.AVAILABLE);
+      Entry reopened = new Entry(offset);
+      reopened.letter = letter;
+      link(reopened, Entry.State.AVAILABLE);
       queue.markDeliverable();
+    }
+  }
+
+  /** Removes the references to a former dead-letter topic. */
+  void forgetLetters() {
+    for (Entry entry : entries.values().stream().filter(one -> one.letter != null).toList()) {
+      unlink(entry);
+      entry.letter = null;
+      link(entry, entry.state);
     }
   }
 

@@ -19,9 +19,11 @@ import java.util.UUID;
  *  2 page       queue, partition, slot  generation, first offset, list of entries, [lost records]
  *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
  *  4 failure    queue                   time, status or -1, error
+ *  5 to 7       queue                   see {@link LetterLedger}
  *
  *  entry        offset - first offset, deliveries, holder, and one of:
  *               0 (available) | 1 (delayed), until | 2 (leased), until, length | 3 (dying), rejected, reason
+ *               [4 to 7 mean the same, followed by the partition and the offset of the entry's dead letter]
  *  reason       optional text; absent if it equals the page's previous reason
  * </pre>
  *
@@ -33,6 +35,8 @@ public final class QueueRecordFormat {
   static final int REDRIVE = 3;
   static final int FAILURE = 4;
   private static final int VERSION = 1;
+  /** The bit in the state of an entry that has a dead letter. */
+  private static final int HAS_LETTER = 4;
 
   private QueueRecordFormat() {
   }
@@ -72,14 +76,19 @@ public final class QueueRecordFormat {
     String reason = "";
     for (Entry entry : entries) {
       out.number(entry.offset - first).number(entry.deliveries).number(entry.holder);
+      LetterPosition letter = entry.letter;
+      int flag = letter == null ? 0 : HAS_LETTER;
       switch (entry.state) {
-        case AVAILABLE -> out.number(0);
-        case DELAYED -> out.number(1).number(entry.untilMs);
-        case LEASED -> out.number(2).number(entry.untilMs).number(entry.leaseMs);
+        case AVAILABLE -> out.number(flag);
+        case DELAYED -> out.number(flag | 1).number(entry.untilMs);
+        case LEASED -> out.number(flag | 2).number(entry.untilMs).number(entry.leaseMs);
         case DYING -> {
-          out.number(3).flag(entry.rejected).optionalText(entry.reason.equals(reason) ? null : entry.reason);
+          out.number(flag | 3).flag(entry.rejected).optionalText(entry.reason.equals(reason) ? null : entry.reason);
           reason = entry.reason;
         }
+      }
+      if (letter != null) {
+        out.number(letter.partition()).number(letter.offset());
       }
     }
     return (lost > 0 ? out.number(lost) : out).bytes();
@@ -94,7 +103,7 @@ public final class QueueRecordFormat {
       entry.deliveries = in.natural();
       entry.holder = in.number();
       int state = in.integer();
-      switch (state) {
+      switch (state & ~HAS_LETTER) {
         case 0 -> entry.state = Entry.State.AVAILABLE;
         case 1 -> {
           entry.state = Entry.State.DELAYED;
@@ -113,6 +122,7 @@ public final class QueueRecordFormat {
         }
         default -> throw new RecordReader.MalformedStateException("unknown record state " + state);
       }
+      entry.letter = (state & HAS_LETTER) == 0 ? null : new LetterPosition(in.natural(), in.number());
       entries.add(entry);
     }
     return entries;

@@ -2,6 +2,7 @@ package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.metadata.queue.QueueSettings;
+import java.util.UUID;
 
 /** The safety rules of a queue. Mutation tests override them to inject bugs. */
 public class QueueRules {
@@ -22,6 +23,10 @@ public class QueueRules {
 
   boolean isExhausted(Entry entry, QueueSettings settings) {
     return entry.deliveries >= settings.maxDeliveries();
+  }
+
+  public boolean isReplay(ReplayWindow window, UUID signer, long serial) {
+    return window.isReplay(signer, serial);
   }
 
   boolean isDue(long deliverAtMs, Now now) {

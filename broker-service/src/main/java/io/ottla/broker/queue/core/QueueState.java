@@ -10,11 +10,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +30,13 @@ public final class QueueState {
   private final QueueMemory memory;
   private final QueueRules rules;
   private final IntSupplier level;
-  private final Map<Integer, QueuePartition> partitions = new TreeMap<>();
+  private final NavigableMap<Integer, QueuePartition> partitions = new TreeMap<>();
   /** The partitions that may have entries. */
   private final NavigableMap<Integer, QueuePartition> active = new TreeMap<>();
   private final Set<QueuePartition> changed = new LinkedHashSet<>();
   /** Changes of the queue as a whole, which are written after those of the partitions. */
   private final List<StateRecord> trailing = new ArrayList<>();
+  private final LetterLedger letters = new LetterLedger(this);
   private QueueDefinition definition;
   private RedriveCursor redriveCursor = RedriveCursor.NONE;
   private @Nullable PushFailure lastFailure;
@@ -69,6 +70,8 @@ public final class QueueState {
         case QueueRecordFormat.PAGE -> partition(key.natural()).restorePage(key.natural(), value, now);
         case QueueRecordFormat.REDRIVE -> redriveCursor = QueueRecordFormat.redrive(value);
         case QueueRecordFormat.FAILURE -> lastFailure = QueueRecordFormat.failure(value);
+        case LetterLedger.BATCH, LetterLedger.EXAMINED, LetterLedger.RESTORED ->
+            letters.restore(type, value, record.value().length);
         default -> throw new RecordReader.MalformedStateException("unknown record type " + type);
       }
       value.end();
@@ -195,6 +198,57 @@ public final class QueueState {
     return result;
   }
 
+  /** Returns the dead record of a lease, or null unless it is still to be copied. */
+  @Nullable
+  DeadRecord dying(Lease lease) {
+    QueuePartition partition = of(lease);
+    return partition == null ? null : partition.dying(lease.offset(), lease.holder());
+  }
+
+  public LetterLedger letters() {
+    return letters;
+  }
+
+  /** Makes a dead letter available in place of its original. */
+  public void reopenCopy(LetterPosition letter) {
+    QueuePartition copies = partition(Copies.partitionOf(letter.partition()));
+    copies.advanceTo(letter.offset() + 1);
+    copies.reopen(letter.offset());
+  }
+
+  /** Returns the partitions of the {@link Copies}. */
+  Collection<QueuePartition> copies() {
+    return partitions.tailMap(Copies.FIRST_PARTITION).values();
+  }
+
+  public QueueCounts copyCounts() {
+    return copies().stream().map(copies -> copies.counts(0)).reduce(QueueCounts.ZERO, QueueCounts::plus);
+  }
+
+  /** Counts the waiting copies as lost, because their topic was deleted. */
+  public void forgetCopies() {
+    copies().forEach(copies -> copies.forget(0, Long.MAX_VALUE));
+  }
+
+  /**
+   * Returns the lowest offset that the queue needs in a partition of a dead-letter topic, or {@link Long#MAX_VALUE}.
+   *
+   * @param awaitsRedrive whether the queue also needs the dead letters that no redrive has examined
+   */
+  public long lowestLetter(UUID topicId, int partition, boolean awaitsRedrive) {
+    QueuePartition copies = partitions.get(Copies.partitionOf(partition));
+    long lowest = copies != null && copies.hasEntries() && letters.examined().topicId().equals(topicId) ? copies.start()
+        : Long.MAX_VALUE;
+    List<Long> examined = redriveCursor.topicId().equals(topicId) ? redriveCursor.offsets() : List.of();
+    return awaitsRedrive ? Math.min(lowest, partition < examined.size() ? examined.get(partition) : 0) : lowest;
+  }
+
+  /** Returns whether the queue delivers nothing, because a restore has not set its progress yet. A seek ends that. */
+  public boolean isRestoring() {
+    return definition.generation() == 0 && letters.restored() == null
+        && definition.start().equals(QueueDefinition.RESTORE);
+  }
+
   public RedriveCursor redriveCursor() {
     return redriveCursor;
   }
@@ -211,6 +265,10 @@ public final class QueueState {
   public void setLastFailure(PushFailure failure) {
     lastFailure = failure;
     trailing.add(new StateRecord(key(QueueRecordFormat.FAILURE), QueueRecordFormat.failure(failure)));
+  }
+
+  void append(int type, byte[] value) {
+    trailing.add(new StateRecord(key(type), value));
   }
 
   private byte[] key(int type) {
@@ -230,6 +288,12 @@ public final class QueueState {
       return List.of();
     }
     List<StateRecord> records = new ArrayList<>();
+    // A copy must be stored before the removal of the original that it replaces.
+    for (QueuePartition partition : changed) {
+      if (Copies.areIn(partition.number())) {
+        partition.writeChanges(records);
+      }
+    }
     changed.forEach(partition -> partition.writeChanges(records));
     records.addAll(trailing);
     changed.clear();
@@ -243,6 +307,7 @@ public final class QueueState {
     partitions.values().forEach(partition -> partition.writeTombstones(records));
     records.add(new StateRecord(key(QueueRecordFormat.REDRIVE), null));
     records.add(new StateRecord(key(QueueRecordFormat.FAILURE), null));
+    letters.storedTypes().forEach(type -> records.add(new StateRecord(key(type), null)));
     return records;
   }
 
@@ -302,7 +367,7 @@ public final class QueueState {
     dying += entry.state == Entry.State.DYING ? sign : 0;
   }
 
-  private void charge(long bytes) {
+  void charge(long bytes) {
     heapBytes += bytes;
     memory.add(definition.owner(), bytes);
   }

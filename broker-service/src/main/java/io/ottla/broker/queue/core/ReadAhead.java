@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.record.ObjectSize;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -116,9 +117,18 @@ public final class ReadAhead {
 
   /** Plans a read of the available records that are not cached, for receivers that want this many records. */
   public Plan planReread(int demand) {
+    return planReread(queue.active().headMap(Copies.FIRST_PARTITION).values(), demand);
+  }
+
+  /** Like {@link #planReread(int)}, for the {@link Copies} in the dead-letter topic. */
+  public Plan planCopies(int demand) {
+    return planReread(queue.active().tailMap(Copies.FIRST_PARTITION).values(), demand);
+  }
+
+  private Plan planReread(Collection<QueuePartition> partitions, int demand) {
     SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
     long span = 0;
-    for (QueuePartition partition : queue.active().values()) {
+    for (QueuePartition partition : queue.isRestoring() ? List.<QueuePartition>of() : partitions) {
       List<Entry> missing = partition.available().stream().limit(Math.min(partition.freeLeases(), demand))
           .filter(entry -> !records.containsKey(entry)).toList();
       if (!missing.isEmpty()) {
@@ -137,7 +147,7 @@ public final class ReadAhead {
         Math.max(MIN_RECORDS, window >> Math.min(Integer.SIZE - 1, (now.monotonicMs() - readMs) / (MAX_AGE_MS / 4)));
     SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
     boolean blocked = false;
-    for (int i = 0; i < partitions; i++) {
+    for (int i = 0; i < partitions && !queue.isRestoring(); i++) {
       int number = (firstToRead + i) % partitions;
       QueuePartition partition = queue.existing(number);
       if (partition == null ? queue.mayGrow()

@@ -4,7 +4,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.resolver.NoopAddressResolverGroup;
-import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.records.fetch.RawRecordHeaders;
 import io.ottla.broker.records.fetch.StoredJson;
@@ -113,14 +112,13 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
 
   private void addHeaders(HttpHeaders headers, QueueDefinition subscription, Webhook webhook, String topic,
       Message message, byte[] body) {
-    Lease lease = message.lease();
     RawRecordHeaders stored =
-        new RawRecordHeaders(topic, lease.partition(), PackedRecords.of(List.of(message.record())));
+        new RawRecordHeaders(topic, message.partition(), PackedRecords.of(List.of(message.record())));
     stored.lines().forEach(line -> headers.add(line.getKey(), line.getValue()));
     if (message.record().value() == null) {
       headers.set("Record-Tombstone", "true");
     }
-    String id = "msg_" + subscription.queueId() + "_" + lease.partition() + "_" + lease.offset();
+    String id = "msg_" + subscription.queueId() + "_" + message.partition() + "_" + message.record().offset();
     long nowMs = wallClock.getAsLong();
     long seconds = nowMs / 1000;
     headers.set("Content-Type", contentType(stored, body))

@@ -9,6 +9,8 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.Webhook;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -153,16 +155,23 @@ class QueueDefinitionsApiTest {
   void everyExampleWorks() throws Exception {
     List<ApiDocument.Operation> operations =
         ApiServer.document().operations().stream().filter(QueueDefinitionsApiTest::isAboutQueues).toList();
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     for (ApiDocument.Operation operation : operations) {
       send("PUT", "/queues/jobs", "{'topic':'orders','dead_letter_topic':'dead'}");
       send("PUT", "/subscriptions/billing-hook", HOOK.replace("work", "orders") + ",'dead_letter_topic':'dead'}");
       append(cluster, 2);
       String receipt = json(send("POST", "/queues/jobs/receive", "")).at("/0/receipt").asText();
+      if (operation.node().path("operationId").asText().startsWith("restore")) {
+        String path = operation.example().replace("/checkpoint", "");
+        send("DELETE", path, "");
+        send("PUT", path, (path.startsWith("/queues") ? "{'topic':'orders'" : HOOK.replace("work", "orders"))
+            + ",'start':'restore'}");
+      }
       String body = operation.bodies().isEmpty() ? "" : operation.bodies().getFirst().getValue();
       HttpResponse<String> response = send(operation.method(), operation.example(), body.replace("RECEIPT", receipt));
       assertThat(response.statusCode()).as(operation + " " + response.body()).isBetween(200, 299);
     }
-    assertThat(operations).hasSize(22);
+    assertThat(operations).hasSize(26);
   }
 
   static boolean isAboutQueues(ApiDocument.Operation operation) {

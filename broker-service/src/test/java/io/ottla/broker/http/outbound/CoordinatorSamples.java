@@ -18,11 +18,15 @@ import io.ottla.broker.group.core.Poll;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.queue.QueueCall;
+import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueuePartition;
+import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
@@ -125,14 +129,31 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Settle(queue, List.of(lease), new Settlement(Settlement.Action.RELEASE, 500, "timeout")),
         new QueueCall.Settled(List.of(0L), 1_500));
     exchanges.queue("describe", new QueueCall.Describe(queue), new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5),
-        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null));
+        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null, false));
     exchanges.queue("describe with losses", new QueueCall.Describe(queue),
-        new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6), List.of(6L, 7L), List.of(), null, "No leader."));
+        new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6), List.of(6L, 7L), List.of(), null, "No leader.", false));
     exchanges.queue("positions",
         new QueueCall.Positions(queue,
             List.of(new QueueCall.TopicQueues(new UUID(1, 2), List.of(3, 5), List.of(queue)))),
         new QueueCall.Lowest(List.of(List.of(new QueueCall.Position("jobs", 41), new QueueCall.Position("jobs", -1)))));
-    exchanges.queue("redrive", new QueueCall.Redrive(queue, 9, 100), new QueueCall.Redriven(98, 2, true));
+    exchanges.queue("redrive", new QueueCall.Redrive(queue, 9, 100), new QueueCall.Redriven(98, 2, true, 0));
+    checkpoints(queue);
+  }
+
+  private void checkpoints(QueueCall.Target queue) {
+    exchanges.queue("redrive with removed letters", new QueueCall.Redrive(queue, 9, 100),
+        new QueueCall.Redriven(98, 2, false, 3));
+    exchanges.queue("receive of a copy", new QueueCall.Receive(queue, -77, 10, 4_096, 30_000, 500, 101, List.of()),
+        new QueueCall.Received(List.of(new Message(new Lease(2, Copies.partitionOf(1), 41, -77), 3,
+            new Record(-42, TIME_MS, null, null, List.of()), 5, TIME_MS + 2))));
+    exchanges.queue("describe during a restore", new QueueCall.Describe(queue),
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, true));
+    Checkpoint checkpoint = new Checkpoint(List.of(6L, 7L), List.of(new Checkpoint.Unsettled(1, 2, TIME_MS)),
+        new Checkpoint.Letters(List.of(8L), List.of(new ReplayWindow(new UUID(1, 2), 9, -10)),
+            List.of(new LetterSigner(new UUID(1, 2), "secret", List.of(11L), List.of(12L, 13L))), List.of(14L)));
+    exchanges.queue("backup", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41)),
+        new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 4, 42), 15));
+    exchanges.queue("restore", new QueueCall.Restore(queue, 9, checkpoint), 1);
   }
 
   private void transactions() {

@@ -112,8 +112,8 @@ class QueueStateTest {
     assertThat(queue.receive(1)).isEmpty();
     queue.failOver();
 
-    assertThat(queue.state.dying(10)).containsExactly(new DeadRecord(rejected.lease(), 1, true, "reason"),
-        new DeadRecord(last.lease(), 3, false, "The lease expired."));
+    assertThat(queue.state.dying(10)).containsExactly(new DeadRecord(rejected.lease(), 1, true, "reason", null),
+        new DeadRecord(last.lease(), 3, false, "The lease expired.", null));
     assertThat(queue.state.start(0)).isZero();
     queue.state.dying(10).forEach(dead -> queue.state.settleDead(dead.lease(), true));
     assertThat(queue.state.start(0)).isEqualTo(2);

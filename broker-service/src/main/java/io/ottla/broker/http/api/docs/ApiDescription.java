@@ -81,8 +81,9 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup
       tailGroup
       listQueues putQueue receive extend release ack reject queuePositions redriveQueue seekQueue
+      queueCheckpoint restoreQueueCheckpoint
       listSubscriptions putSubscription pauseSubscription resumeSubscription subscriptionPositions redriveSubscription
-      seekSubscription rotateSubscriptionSecret
+      seekSubscription rotateSubscriptionSecret subscriptionCheckpoint restoreSubscriptionCheckpoint
       writeAtomically listTransactions describeTransaction abortTransaction
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader

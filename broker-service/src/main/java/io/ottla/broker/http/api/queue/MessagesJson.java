@@ -37,9 +37,9 @@ final class MessagesJson {
   MessagesJson(AuthorizedQueues.Found found, List<Message> messages, EmbeddedFormat format, HeldMemory memory) {
     length = "[]".length() + Math.max(0L, messages.size() - 1L);
     for (int from = 0, to; from < messages.size(); from = to) {
-      int partition = messages.get(from).lease().partition();
+      int partition = messages.get(from).partition();
       to = from + 1;
-      while (to < messages.size() && messages.get(to).lease().partition() == partition) {
+      while (to < messages.size() && messages.get(to).partition() == partition) {
         to++;
       }
       PackedRecords records = PackedRecords.of(messages.subList(from, to).stream().map(Message::record).toList());

@@ -39,7 +39,7 @@ final class QueueBodies {
       "string", "integer"}, description = QueueFields.START) Object to,
       @Schema(
           description = "Instead of `to`: an offset for each partition, starting with partition "
-              + "0.") List<Long> positions){
+              + "0. A partition without one continues at its first unsettled record.") List<Long> positions){
     QueueStart start() {
       if (positions == null) {
         return QueueFields.start("to", QueueFields.required("to", to));
@@ -67,13 +67,15 @@ final class QueueBodies {
   @ApiDoc(example = "{'redriven':3,'missing':0}")
   @Required({"redriven", "missing"})
   record RedriveResult(int redriven,
-      @Schema(description = "The dead letters whose originals are no longer in the topic.") int missing,
+      @Schema(description = "The dead letters without an original and a complete, signed copy.") int missing,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
-          description = "True if the request stopped before the end of the dead-letter topic.") boolean more) {
+          description = "True if the request stopped before the end of the dead-letter topic.") boolean more,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
+          description = "The dead letters that were deleted or compacted before a redrive.") int removed) {
     static RedriveResult of(AuthorizedQueues queues, QueueKind kind, String name, @Nullable RedriveRequest body) {
       QueueCall.Redriven result = queues.redrive(kind, name,
           (int) QueueFields.number("max_records", body == null ? null : body.maxRecords(), 1000, 1, 10_000));
-      return new RedriveResult(result.redriven(), result.missing(), result.more());
+      return new RedriveResult(result.redriven(), result.missing(), result.more(), result.removed());
     }
   }
 }

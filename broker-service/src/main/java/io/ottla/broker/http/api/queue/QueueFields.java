@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates the fields of request bodies. A wrong type is a 400 error, and a missing or out-of-range value a 422. */
 final class QueueFields {
   static final String START = "`earliest`, `latest`, milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
+  static final String RESTORING = "True while nothing is delivered, because a restore is not complete.";
   static final String DEAD_LETTER_TOPIC = "An existing topic that receives a copy of each dead record. Without one, "
       + "dead records are only counted.";
   static final String OWNER = "The principal that last saved the settings, and whose permissions posting records and "
@@ -51,6 +52,9 @@ final class QueueFields {
     if (value.equals("latest")) {
       return QueueStart.LATEST;
     }
+    if (field.equals("start") && value.equals(QueueDefinition.RESTORE)) {
+      return QueueStart.RESTORE;
+    }
     if (!(value instanceof String || value instanceof Number)) {
       throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be a string or a number.");
     }
@@ -73,6 +77,9 @@ final class QueueFields {
 
   /** Returns a stored start position as it appears in a description. */
   static Object start(QueueDefinition queue) {
+    if (queue.start().equals(QueueDefinition.RESTORE)) {
+      return "earliest"; // the restored topic starts there, and clients know only the released values
+    }
     return Character.isDigit(queue.start().charAt(0)) ? Long.valueOf(queue.start()) : queue.start();
   }
 }

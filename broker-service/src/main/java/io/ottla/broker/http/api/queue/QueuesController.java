@@ -82,7 +82,8 @@ public final class QueuesController {
       QueueBodies.@Nullable Counts counts,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "The partitions without a leader, whose new records are not "
-              + "counted.") List<Integer> unavailablePartitions){
+              + "counted.") List<Integer> unavailablePartitions,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.RESTORING) boolean restoring){
     static QueueResource of(QueueAdmin.Described described) {
       QueueDefinition queue = described.found().queue();
       QueueSettings settings = queue.settings();
@@ -92,7 +93,8 @@ public final class QueuesController {
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
           settings.maxInFlight(),
           described.owner(), described.needsOwner(), described.blockedReason(),
-          QueueBodies.Counts.of(status), status == null ? List.of() : status.unavailable());
+          QueueBodies.Counts.of(status), status == null ? List.of() : status.unavailable(),
+          status != null && status.restoring());
     }
   }
 
@@ -153,12 +155,12 @@ public final class QueuesController {
   @ApiDoc(example = "{'to':'earliest'}", errors = ErrorResponse.NO_QUEUE)
   @PostMapping("/{queue}/seek")
   ResponseEntity<Void> seek(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueBodies.Seek body) {
-    queues.seek(QueueKind.QUEUE, queue, body.start());
-    return ResponseEntity.noContent().build();
+    return ResponseEntity.noContent().headers(Warnings.headers(queues.seek(QueueKind.QUEUE, queue, body.start())))
+        .build();
   }
 
   @Operation(operationId = "redriveQueue", summary = "Deliver a queue's dead records again",
-      description = "Makes the original of each dead letter available again, once. Needs a dead-letter topic.")
+      description = "Delivers the original of each dead letter again, or else its copy, once.")
   @ApiDoc(example = "{'max_records':1000}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
   @PostMapping("/{queue}/redrive")
   QueueBodies.RedriveResult redrive(AuthorizedQueues queues, @PathVariable String queue,

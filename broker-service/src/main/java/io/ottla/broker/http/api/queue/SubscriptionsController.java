@@ -108,6 +108,7 @@ public final class SubscriptionsController {
           description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
       @Nullable LastFailure lastFailure,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.RESTORING) boolean restoring,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = "Only in the response that creates the subscription.") @Nullable String secret){
     static PushResource of(QueueAdmin.Described described, boolean withSecret) {
@@ -121,6 +122,7 @@ public final class SubscriptionsController {
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
+          status != null && status.restoring(),
           withSecret ? webhook.secret() : null);
     }
 
@@ -218,12 +220,12 @@ public final class SubscriptionsController {
   @ApiDoc(example = "{'to':'earliest'}", errors = ErrorResponse.NO_QUEUE)
   @PostMapping("/{subscription}/seek")
   ResponseEntity<Void> seek(QueueAdmin queues, @PathVariable String subscription, @RequestBody QueueBodies.Seek body) {
-    queues.seek(QueueKind.SUBSCRIPTION, subscription, body.start());
-    return ResponseEntity.noContent().build();
+    return ResponseEntity.noContent()
+        .headers(Warnings.headers(queues.seek(QueueKind.SUBSCRIPTION, subscription, body.start()))).build();
   }
 
   @Operation(operationId = "redriveSubscription", summary = "Post a subscription's dead records again",
-      description = "Makes the original of each dead letter available again, once. Needs a dead-letter topic.")
+      description = "Delivers the original of each dead letter again, or else its copy, once.")
   @ApiDoc(example = "{'max_records':1000}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
   @PostMapping("/{subscription}/redrive")
   QueueBodies.RedriveResult redrive(AuthorizedQueues queues, @PathVariable String subscription,

@@ -1,0 +1,184 @@
+package io.ottla.broker.http.api.queue;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.Copies;
+import io.ottla.broker.queue.core.LetterSigner;
+import io.ottla.broker.queue.core.ReplayWindow;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
+import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON form of a queue's {@link Checkpoint}. */
+final class CheckpointBodies {
+  private static final String UNSETTLED = "Unsettled records of the topic, in the order of partition and offset.";
+  private static final String COPIES = "Unsettled redriven copies, by their position in the dead-letter topic.";
+  private static final String NEXT_OFFSETS = "For each partition, the offset from which all records are unsettled.";
+  private static final String SIGNERS =
+      "The secrets that have signed the dead letters, oldest first. Absent without `WRITE` on the queue's topic.";
+
+  private CheckpointBodies() {
+  }
+
+  @Schema(name = "UnsettledRecord")
+  @Required({"partition", "offset"})
+  record Unsettled(Integer partition, Long offset,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = "The end of a delay.") @Nullable Long dueAt) {
+    static List<Unsettled> of(Checkpoint page, boolean copies) {
+      return page.unsettled().stream().filter(one -> Copies.areIn(one.partition()) == copies).map(one -> new Unsettled(
+          Copies.topicPartition(one.partition()), one.offset(), one.dueAtMs() == 0 ? null : one.dueAtMs())).toList();
+    }
+
+    Checkpoint.Unsettled parse(boolean copy) {
+      int number = (int) QueueFields.number("partition", (long) QueueFields.required("partition", partition), 0, 0,
+          Copies.partitionOf(-1));
+      return new Checkpoint.Unsettled(copy ? Copies.partitionOf(number) : number, natural("offset", offset),
+          QueueFields.number("due_at", dueAt, 0, 0, Long.MAX_VALUE));
+    }
+  }
+
+  @Schema(name = "ReplayWindow", description = "The last dead letters that a redrive has accepted in a partition.")
+  record Window(UUID signer, Long batch, Integer seen) {
+    ReplayWindow parse() {
+      return new ReplayWindow(QueueFields.required("signer", signer), natural("batch", batch),
+          QueueFields.required("seen", seen));
+    }
+  }
+
+  @Schema(name = "DeadLetterSigner")
+  record Signer(UUID queueId, String secret,
+      @Schema(description = "For each partition of the dead-letter topic, the offset from which the secret is not "
+          + "valid. It is empty for the secret that the queue signs with.") List<Long> endOffsets,
+      @Schema(description = "For each partition of the topic, by how much restores have lowered the offsets that the "
+          + "dead letters name.") List<Long> shifts) {
+    LetterSigner parse() {
+      if (QueueFields.required("secret", secret).length() != DeadLetterSecret.LENGTH) {
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("'secret' must have " + DeadLetterSecret.LENGTH + " characters.");
+      }
+      return new LetterSigner(QueueFields.required("queue_id", queueId), secret, offsets("end_offsets", endOffsets),
+          offsets("shifts", shifts));
+    }
+
+    @Override
+    public String toString() {
+      return "Signer[" + queueId + "]";
+    }
+  }
+
+  @Schema(name = "DeadLetterProgress")
+  @Required({})
+  record Letters(
+      @Schema(
+          description = "By partition, the first offset that no redrive has examined.") List<Long> redriveOffsets,
+      List<Window> windows,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = SIGNERS) @Nullable List<Signer> signers,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
+          description = "In a restore: by partition, the end of the restored records.") List<Long> endOffsets) {
+    static Letters of(Checkpoint.Letters letters, @Nullable List<LetterSigner> signers) {
+      return new Letters(letters.redriveOffsets(),
+          letters.windows().stream().map(one -> new Window(one.signer(), one.batch(), one.seen())).toList(),
+          signers == null ? null
+              : signers.stream().map(one -> new Signer(one.queueId(), one.secret(), one.endOffsets(), one.shifts()))
+                  .toList(),
+          List.of());
+    }
+
+    Checkpoint.Letters parse() {
+      List<Signer> given = items("signers", signers);
+      if (given.size() > Checkpoint.MAX_SIGNERS) {
+        throw ErrorCode.INCOMPLETE_REQUEST
+            .exception("'signers' may have at most " + Checkpoint.MAX_SIGNERS + " items.");
+      }
+      return new Checkpoint.Letters(offsets("redrive_offsets", redriveOffsets),
+          items("windows", windows).stream().map(Window::parse).toList(), given.stream().map(Signer::parse).toList(),
+          offsets("end_offsets", endOffsets));
+    }
+  }
+
+  @Schema(name = "CheckpointPage")
+  @ApiDoc(example = "{'next_offsets':[201],'unsettled':[{'partition':0,'offset':0,'due_at':1700086400000}],"
+      + "'copies':[]}")
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  @Required({"unsettled", "copies"})
+  record Page(@Schema(description = NEXT_OFFSETS + " Only in the first page.") @Nullable List<Long> nextOffsets,
+      @Schema(description = UNSETTLED) List<Unsettled> unsettled, @Schema(description = COPIES) List<Unsettled> copies,
+      @Nullable Letters deadLetters,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
+          description = "The number of redriven copies in a former dead-letter topic.") long omittedCopies,
+      @Schema(description = "The `page` of the next request. Absent in the last page.") @Nullable String nextPage) {
+    /** @param signers null if the caller may not see them */
+    static Page of(Checkpoint.Page page, @Nullable List<LetterSigner> signers) {
+      Checkpoint checkpoint = page.checkpoint();
+      Checkpoint.Letters letters = checkpoint.letters();
+      Checkpoint.Cursor next = page.next();
+      return new Page(checkpoint.nextOffsets(), Unsettled.of(checkpoint, false), Unsettled.of(checkpoint, true),
+          letters == null ? null : Letters.of(letters, signers), page.omittedCopies(),
+          next == null ? null : next.generation() + "." + next.partition() + "." + next.offset());
+    }
+  }
+
+  static Checkpoint.@Nullable Cursor cursor(@Nullable String page) {
+    if (page == null) {
+      return null;
+    }
+    String[] parts = page.split("\\.", -1);
+    try {
+      if (parts.length == 3) {
+        return new Checkpoint.Cursor(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
+      }
+    } catch (NumberFormatException e) {
+      // reported below
+    }
+    throw ErrorCode.INVALID_REQUEST.exception("'page' must be the 'next_page' of the previous response.");
+  }
+
+  @Schema(name = "CheckpointRestore")
+  @Required({})
+  record Restore(@Schema(description = UNSETTLED) List<Unsettled> unsettled,
+      @Schema(description = COPIES) List<Unsettled> copies,
+      @Schema(description = NEXT_OFFSETS + " This field completes the restore.") List<Long> nextOffsets,
+      Letters deadLetters) {
+    Checkpoint parse() {
+      List<Checkpoint.Unsettled> all = new ArrayList<>();
+      items("unsettled", unsettled).forEach(one -> all.add(one.parse(false)));
+      items("copies", copies).forEach(one -> all.add(one.parse(true)));
+      if (all.size() > Checkpoint.MAX_UNSETTLED || !all.equals(all.stream().sorted(
+          Comparator.comparingInt(Checkpoint.Unsettled::partition).thenComparingLong(Checkpoint.Unsettled::offset))
+          .toList())) {
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("'unsettled' and 'copies' must be ordered by partition and "
+            + "offset, and may have at most " + Checkpoint.MAX_UNSETTLED + " records together.");
+      }
+      if (deadLetters != null) {
+        QueueFields.required("next_offsets", nextOffsets);
+      }
+      return new Checkpoint(nextOffsets == null ? null : offsets("next_offsets", nextOffsets), all,
+          deadLetters == null ? null : deadLetters.parse());
+    }
+  }
+
+  @ApiDoc(example = "{'accepted':1}")
+  record CheckpointAccepted(@Schema(description = "The number of leading records that fit into the memory for queues. "
+      + "If it is lower than the number sent, the request has not completed the restore.") int accepted) {}
+
+  private static <T> List<T> items(String field, @Nullable List<T> given) {
+    List<T> items = Objects.requireNonNullElse(given, List.of());
+    items.forEach(item -> QueueFields.required(field, item));
+    return items;
+  }
+
+  private static List<Long> offsets(String field, @Nullable List<Long> given) {
+    return items(field, given).stream().map(offset -> natural(field, offset)).toList();
+  }
+
+  private static long natural(String field, @Nullable Long value) {
+    return QueueFields.number(field, QueueFields.required(field, value), 0, 0, Long.MAX_VALUE);
+  }
+}

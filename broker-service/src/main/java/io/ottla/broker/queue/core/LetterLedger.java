@@ -1,0 +1,201 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.broker.coordinator.core.RecordReader;
+import io.ottla.broker.coordinator.core.RecordWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a queue's state that tells its own dead letters from forged and replayed ones. Its size does not depend
+ * on the number of dead letters. A queue changes it only from metadata level 4. Not thread-safe.
+ *
+ * <pre>
+ *  type        key    value, version 1
+ *  ----------  -----  ------------------------------------------------------------------------------------------
+ *  5 batch     queue  number, partitions, written, list of leases (generation, partition, offset, holder)
+ *  6 examined  queue  topic, topic id, list of windows (signer, batch, seen), accounted, last removed
+ *  7 restored  queue  request id, topic id, list of end offsets, list of signers (id, secret, end offsets, shifts)
+ * </pre>
+ */
+public final class LetterLedger {
+  static final int BATCH = 5;
+  static final int EXAMINED = 6;
+  static final int RESTORED = 7;
+  private static final UUID NO_TOPIC = new UUID(0, 0);
+  /** The estimated heap size of a decoded record for each of its stored bytes. */
+  private static final int HEAP_FACTOR = 4;
+
+  private final QueueState queue;
+  /** The size of the stored value of each type. */
+  private final Map<Integer, Integer> stored = new HashMap<>();
+  private Batch batch = new Batch(0, 1, 0, List.of());
+  private Examined examined = new Examined("", NO_TOPIC, List.of(), 0, 0);
+  private @Nullable Restored restored;
+
+  /**
+   * The dead records that are being copied.
+   *
+   * @param partitions the partition count of the dead-letter topic, so that each attempt chooses the same partition
+   * @param written the running total of signed dead letters
+   */
+  private record Batch(long number, int partitions, long written, List<Lease> leases) {}
+
+  /** A dead record with the serial number of its letter, and the partition count with which the letter is routed. */
+  public record Numbered(DeadRecord dead, long serial, int partitions) {}
+
+  /**
+   * What redrives have found in the dead-letter topic.
+   *
+   * @param topic the topic to which the windows apply, also after it was deleted and created again
+   * @param topicId the topic of the redriven copies
+   * @param accounted the running total of the queue's signed letters that were found, or reported as removed
+   * @param lastRemoved the number that the last redrive has reported as removed, for a retry of that request
+   */
+  public record Examined(String topic, UUID topicId, List<ReplayWindow> windows, long accounted, int lastRemoved) {
+    public List<ReplayWindow> windowsOf(String name) {
+      return topic.equals(name) ? windows : List.of();
+    }
+  }
+
+  /**
+   * The dead letters from before the queue was restored.
+   *
+   * @param requestId identifies the retries of the request that has completed the restore
+   * @param endOffsets by partition of the dead-letter topic, the end of the restored records
+   */
+  public record Restored(long requestId, UUID topicId, List<Long> endOffsets, List<LetterSigner> signers) {
+    public static Restored nothing(long requestId) {
+      return new Restored(requestId, NO_TOPIC, List.of(), List.of());
+    }
+
+    public boolean contains(LetterPosition letter) {
+      return letter.partition() < endOffsets.size() && letter.offset() < endOffsets.get(letter.partition());
+    }
+  }
+
+  LetterLedger(QueueState queue) {
+    this.queue = queue;
+  }
+
+  /**
+   * Returns the dead records to copy next: the rest of the current batch, or else a new batch. The caller may copy them
+   * only after the current state is committed.
+   *
+   * @param partitions the partition count of the dead-letter topic
+   */
+  public List<Numbered> nextBatch(int partitions) {
+    List<Numbered> rest = rest();
+    if (!rest.isEmpty() || !queue.hasDying()) {
+      return rest;
+    }
+    set(new Batch(batch.number() + 1, partitions, batch.written(),
+        queue.dying(ReplayWindow.BATCH_SIZE).stream().map(DeadRecord::lease).toList()));
+    return rest();
+  }
+
+  private List<Numbered> rest() {
+    List<Numbered> rest = new ArrayList<>();
+    for (int i = 0; i < batch.leases().size(); i++) {
+      DeadRecord dead = queue.dying(batch.leases().get(i));
+      if (dead != null) {
+        rest.add(new Numbered(dead, batch.number() * ReplayWindow.BATCH_SIZE + i, batch.partitions()));
+      }
+    }
+    return rest;
+  }
+
+  /** Counts signed letters whose writes are acknowledged. */
+  public void addWritten(int letters) {
+    if (letters > 0) {
+      set(new Batch(batch.number(), batch.partitions(), batch.written() + letters, batch.leases()));
+    }
+  }
+
+  public long written() {
+    return batch.written();
+  }
+
+  private void set(Batch next) {
+    batch = next;
+    RecordWriter out = QueueRecordFormat.value().number(next.number()).number(next.partitions()).number(next.written());
+    store(BATCH, out.list(next.leases(), lease -> out.number(lease.generation()).number(lease.partition())
+        .number(lease.offset()).number(lease.holder())));
+  }
+
+  public Examined examined() {
+    return examined;
+  }
+
+  public void set(Examined next) {
+    examined = next;
+    RecordWriter out = QueueRecordFormat.value().text(next.topic()).id(next.topicId());
+    out.list(next.windows(), window -> out.id(window.signer()).number(window.batch()).number(window.seen()));
+    store(EXAMINED, out.number(next.accounted()).number(next.lastRemoved()));
+  }
+
+  /**
+   * Makes a topic the source of redriven copies, and returns false if copies in another topic are not settled. The
+   * change must be appended before any entry refers to the topic.
+   */
+  public boolean takeCopiesFrom(UUID topicId) {
+    if (!examined.topicId().equals(topicId)) {
+      if (queue.copies().stream().anyMatch(QueuePartition::hasEntries)) {
+        return false;
+      }
+      List.copyOf(queue.active().values()).forEach(QueuePartition::forgetLetters);
+      set(new Examined(examined.topic(), topicId, examined.windows(), examined.accounted(), examined.lastRemoved()));
+    }
+    return true;
+  }
+
+  /** Returns null unless a restore of the queue is complete. */
+  public @Nullable Restored restored() {
+    return restored;
+  }
+
+  /** Returns the restored dead letters in a topic. */
+  public Restored restoredIn(UUID topicId) {
+    return restored != null && restored.topicId().equals(topicId) ? restored : Restored.nothing(0);
+  }
+
+  void set(Restored next) {
+    restored = next;
+    RecordWriter out = QueueRecordFormat.value().number(next.requestId()).id(next.topicId());
+    store(RESTORED, out.list(next.endOffsets(), out::number).list(next.signers(), signer -> out.id(signer.queueId())
+        .text(signer.secret()).list(signer.endOffsets(), out::number).list(signer.shifts(), out::number)));
+  }
+
+  private void store(int type, RecordWriter value) {
+    byte[] bytes = value.bytes();
+    queue.append(type, bytes);
+    account(type, bytes.length);
+  }
+
+  private void account(int type, int bytes) {
+    queue.charge((long) HEAP_FACTOR * (bytes - stored.getOrDefault(type, 0)));
+    stored.put(type, bytes);
+  }
+
+  /** Returns the types that have a stored record. */
+  List<Integer> storedTypes() {
+    return stored.keySet().stream().sorted().toList();
+  }
+
+  /** @param bytes the size of the stored value */
+  void restore(int type, RecordReader in, int bytes) {
+    switch (type) {
+      case BATCH -> batch = new Batch(in.number(), in.natural(), in.number(),
+          in.list(() -> new Lease(in.natural(), in.natural(), in.number(), in.number())));
+      case EXAMINED -> examined = new Examined(in.text(), in.id(),
+          in.list(() -> new ReplayWindow(in.id(), in.number(), in.integer())), in.number(), in.natural());
+      case RESTORED -> restored = new Restored(in.number(), in.id(), in.list(in::number),
+          in.list(() -> new LetterSigner(in.id(), in.text(), in.list(in::number), in.list(in::number))));
+      default -> throw new RecordReader.MalformedStateException("unknown record type " + type);
+    }
+    account(type, bytes);
+  }
+}

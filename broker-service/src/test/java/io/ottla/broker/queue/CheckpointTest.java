@@ -1,0 +1,172 @@
+package io.ottla.broker.queue;
+
+import static io.ottla.broker.queue.core.Settlement.Action.ACK;
+import static io.ottla.broker.queue.core.Settlement.Action.REJECT;
+import static io.ottla.broker.queue.core.Settlement.Action.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.Copies;
+import io.ottla.broker.queue.core.LetterSigner;
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.record.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Moves a queue from one simulated cluster to another, as a backup and a restore do. */
+class CheckpointTest {
+  private final RedriveFixture source = new RedriveFixture(new QueueRules(), UnaryOperator.identity());
+  private final RedriveFixture target = new RedriveFixture(new QueueRules(),
+      one -> new QueueDefinition("jobs", new UUID(10, 10), 1, one.topicId(), Long.MAX_VALUE / 2,
+          QueueDefinition.RESTORE, 0, List.of(), one.settings(), null, null, new DeadLetterSecret("other", false)));
+
+  private static ErrorCode errorOf(CompletableFuture<?> response) {
+    return ((OttlaException) response.exceptionNow()).code();
+  }
+
+  private List<Checkpoint> backUp() {
+    List<Checkpoint> pages = new ArrayList<>();
+    Checkpoint.Cursor next = null;
+    do {
+      Checkpoint.Page page = source.send(new QueueCall.Backup(source.queue(), next)).resultNow();
+      pages.add(page.checkpoint());
+      next = page.next();
+    } while (next != null);
+    return pages;
+  }
+
+  private CompletableFuture<Integer> restore(Checkpoint page) {
+    return target.send(new QueueCall.Restore(target.queue(), target.newId(), page));
+  }
+
+  /** Lowers each offset of the queue's topic by its partition's start offset. */
+  private void backUpAndRestore() {
+    List<Checkpoint> pages = backUp();
+    for (String topic : List.of(SimTopics.WORK, SimTopics.DEAD)) {
+      IntStream.range(0, 2).forEach(partition -> source.topics.records(topic, partition)
+          .forEach(record -> target.topics.append(topic, partition, record)));
+    }
+    List<Long> shifts =
+        IntStream.range(0, 2).mapToObj(p -> source.topics.offsets(SimTopics.WORK, p).beginning()).toList();
+    for (Checkpoint page : pages) {
+      assertThat(target.receive()).isEmpty();
+      restore(new Checkpoint(null, page.unsettled().stream().map(one -> new Checkpoint.Unsettled(one.partition(),
+          one.offset() - (Copies.areIn(one.partition()) ? 0 : shifts.get(one.partition())), one.dueAtMs())).toList(),
+          null)).resultNow();
+      target.failOver();
+    }
+    assertThat(target.receive()).isEmpty();
+    List<Long> next = Objects.requireNonNull(pages.getFirst().nextOffsets());
+    Checkpoint.Letters letters = Objects.requireNonNull(pages.getFirst().letters());
+    List<Long> ends = IntStream.range(0, 2).mapToObj(p -> target.topics.offsets(SimTopics.DEAD, p).end()).toList();
+    LetterSigner signer = new LetterSigner(source.definition().queueId(),
+        Objects.requireNonNull(source.definition().deadLetterSecret()).secret(), ends, shifts);
+    restore(new Checkpoint(IntStream.range(0, 2).mapToObj(p -> next.get(p) - shifts.get(p)).toList(), List.of(),
+        new Checkpoint.Letters(letters.redriveOffsets(), letters.windows(), List.of(signer), ends))).resultNow();
+    target.failOver();
+  }
+
+  @Test
+  void onlyUnsettledAndLaterRecordsAreDeliveredWithTheirDelays() {
+    source.produce(0, "delayed");
+    source.settle(source.receive(), RELEASE, 86_400_000);
+    IntStream.range(0, 200).forEach(i -> source.produce(i % 2, "done"));
+    source.drain(ACK);
+    source.produce(0, "leased");
+    source.receive();
+    source.produce(1, "unread");
+
+    backUpAndRestore();
+    assertThat(target.drain(ACK)).containsExactlyInAnyOrder("leased", "unread");
+    target.broker.timeMs += 86_399_999;
+    assertThat(target.receive()).isEmpty();
+    target.broker.timeMs += 1;
+    assertThat(target.drain(ACK)).containsExactly("delayed");
+  }
+
+  @Test
+  void pagesListEachUnsettledRecordOnceUnlessTheQueueIsRepositioned() {
+    IntStream.range(0, Checkpoint.MAX_UNSETTLED + 2).forEach(i -> source.produce(i % 2, "a"));
+    source.receive();
+    assertThat(backUp()).hasSize(2).flatExtracting(Checkpoint::unsettled).doesNotHaveDuplicates()
+        .hasSize(Checkpoint.MAX_UNSETTLED + 2);
+
+    Checkpoint.Cursor second = source.send(new QueueCall.Backup(source.queue(), null)).resultNow().next();
+    source.broker.put(source.definition().startingAt(List.of()));
+    assertThat(errorOf(source.send(new QueueCall.Backup(source.queue(), second))))
+        .isEqualTo(ErrorCode.ILLEGAL_GROUP_STATE);
+  }
+
+  @Test
+  void restoredDeadLettersAreRedrivenOnceAndNeverAsAnotherRecord() {
+    source.produce(0, "redriven and done");
+    source.drain(REJECT);
+    source.redrive();
+    source.drain(ACK);
+    source.produce(0, "redriven copy");
+    source.drain(REJECT);
+    source.trim(SimTopics.WORK);
+    source.redrive();
+    source.receive();
+    source.produce(0, "gone");
+    source.drain(REJECT);
+    source.trim(SimTopics.WORK);
+    IntStream.range(0, 5).forEach(_ -> source.produce(0, "done"));
+    source.drain(ACK);
+    source.produce(0, "kept");
+    source.drain(REJECT);
+
+    backUpAndRestore();
+    assertThat(target.drain(ACK)).containsExactly("redriven copy");
+    assertThat(target.redrive()).isEqualTo(new QueueCall.Redriven(2, 0, false, 0));
+    List<Message> redriven = target.receive();
+    assertThat(redriven).extracting(one -> RedriveFixture.text(one.record().value()) + " "
+        + Math.max(-1, one.record().offset())).containsExactlyInAnyOrder("gone -1", "kept 5");
+
+    target.settle(redriven, REJECT, 0);
+    target.repeatLetters(0, UnaryOperator.identity());
+    assertThat(target.redrive().redriven()).isEqualTo(2);
+    assertThat(target.receive()).extracting(Message::record)
+        .containsExactlyInAnyOrderElementsOf(redriven.stream().map(Message::record).toList());
+  }
+
+  @Test
+  void theSecretInABackupCannotSignLettersOfTheRestoredQueue() {
+    backUpAndRestore();
+    source.produce(0, "forged");
+    source.drain(REJECT);
+    for (int partition = 0; partition < 2; partition++) {
+      for (Record letter : source.topics.records(SimTopics.DEAD, partition)) {
+        target.topics.append(SimTopics.DEAD, partition, letter);
+      }
+    }
+    assertThat(target.redrive().redriven()).isZero();
+  }
+
+  @Test
+  void aCheckpointMustStayWithinTheTopicsAndIsAcceptedOnlyOnce() {
+    target.produce(0, "a");
+    Checkpoint.Letters beyond = new Checkpoint.Letters(List.of(), List.of(),
+        List.of(new LetterSigner(new UUID(1, 1), "secret", List.of(1L), List.of())), List.of(0L));
+    assertThat(List.of(new Checkpoint(List.of(2L), List.of(), null), new Checkpoint(List.of(0L), List.of(), beyond),
+        new Checkpoint(null, List.of(new Checkpoint.Unsettled(0, 1, 0)), null),
+        new Checkpoint(null, List.of(new Checkpoint.Unsettled(Copies.partitionOf(2), 0, 0)), null)))
+        .allMatch(page -> errorOf(restore(page)) == ErrorCode.INCOMPLETE_REQUEST);
+
+    QueueCall.Restore last = new QueueCall.Restore(target.queue(), 77, new Checkpoint(List.of(0L), List.of(), null));
+    assertThat(List.of(target.send(last), target.send(last))).allMatch(response -> response.resultNow() == 0);
+    assertThat(errorOf(restore(new Checkpoint(List.of(1L), List.of(), null)))).isEqualTo(ErrorCode.ILLEGAL_GROUP_STATE);
+    assertThat(target.drain(ACK)).containsExactly("a");
+  }
+}
