@@ -42,6 +42,7 @@ public final class CrossSiteFilter extends HttpFilter implements HandlerIntercep
     if (!ApiFilter.isRead(request) && !request.getMethod().equals("OPTIONS")) {
       request.setAttribute(ClientListener.ATTRIBUTE, listeners.apply(request.getLocalPort()));
       if (isForeign(request)) {
+        request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
         ErrorResponseWriter.write(request, response, rejection(request));
         return;
       }
