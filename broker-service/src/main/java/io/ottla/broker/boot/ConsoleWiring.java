@@ -23,7 +23,7 @@ class ConsoleWiring {
       ObjectProvider<InternalServer> internal) {
     InternalServer server = internal.getIfAvailable();
     return new SessionCookies(
-        new Sessions(authenticator, () -> view.image().security(),
+        new Sessions(authenticator, config.security(), view::image,
             server == null ? List::of : server.credentials()::brokerSecrets, System::currentTimeMillis),
         config.console() && !config.security().mechanisms().isEmpty());
   }

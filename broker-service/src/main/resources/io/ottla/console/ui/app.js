@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { connection, exchange, onUnauthenticated } from '../core/api.js';
+import { connection, errorOf, exchange, onUnauthenticated } from '../core/api.js';
 import { clusterEvents, followCluster } from '../core/cluster-events.js';
 import { applyTheme, isDark, setPreference } from '../core/preferences.js';
 import { currentPath, interceptLinks, match } from '../core/router.js';
@@ -91,7 +91,11 @@ class App extends PlainElement {
   }
 
   async #signOut() {
-    await exchange({ method: 'DELETE', path: '/ottla/v1/login' });
+    const response = await exchange({ method: 'DELETE', path: '/ottla/v1/login' });
+    if (!response.ok && response.status !== 401) {
+      // The page must not keep showing its data, so the sign-in dialog shows the error after the reload.
+      history.replaceState({ signOutError: (await errorOf(response)).message }, '');
+    }
     location.reload();
   }
 

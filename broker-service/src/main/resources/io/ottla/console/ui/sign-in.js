@@ -21,6 +21,10 @@ class SignIn extends PlainElement {
   constructor(done) {
     super();
     this.#done = done;
+    if (history.state?.signOutError) {
+      this.#error = new Error(history.state.signOutError);
+      history.replaceState(null, '');
+    }
   }
 
   firstUpdated() {

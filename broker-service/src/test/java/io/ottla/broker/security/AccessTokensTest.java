@@ -19,9 +19,11 @@ import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
+import io.ottla.formats.security.NodeSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -241,6 +244,21 @@ class AccessTokensTest {
     assertThat(token).hasSizeGreaterThan(10_000);
     try (Authenticator authenticator = authenticator()) {
       assertThat(caller(authenticator, token).groups()).hasSize(200);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"authentication.mechanisms, basic", "sasl.oauthbearer.expected.issuer, https://other.test",
+      "sasl.oauthbearer.expected.audience, other", "sasl.oauthbearer.groups.claim.name, roles"})
+  void aConsoleSessionEndsWhenTheSettingsThatAcceptedItsTokenChange(String setting, String value) throws Exception {
+    try (Authenticator authenticator = authenticator()) {
+      List<NodeSecret> secret = NodeSecret.parse("a".repeat(32));
+      Supplier<Sessions> restarted = () -> new Sessions(authenticator, NodeSettings.read(settings).security(),
+          () -> MetadataImage.EMPTY, () -> secret, () -> NOW_SECONDS * 1_000);
+      String session = restarted.get().start(new Credentials.Bearer(token("", "")), "h", this);
+      restarted.get().resume(session, "h");
+      settings.put(setting, value);
+      assertThatThrownBy(() -> restarted.get().resume(session, "h")).hasMessageContaining("session has ended");
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -14,7 +15,9 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.Caller;
+import io.ottla.common.security.EndedSessions;
 import io.ottla.common.security.User;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.formats.security.Hmac;
 import io.ottla.formats.security.NodeSecret;
 import io.ottla.formats.security.PasswordVerifier;
@@ -23,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,10 +39,8 @@ class SessionsTest {
 
   private MetadataImage image = MetadataImage.EMPTY;
   private long nowMs = 1_000_000;
-  private final Authenticator authenticator = new Authenticator(
-      NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
-          "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms", "basic")).security(),
-      () -> image.security(), null, () -> 0, () -> nowMs, new SimpleMeterRegistry());
+  private final Authenticator authenticator = new Authenticator(settings("basic"), () -> image.security(), null,
+      () -> 0, () -> nowMs, new SimpleMeterRegistry());
   private final Sessions sessions = broker(SECRET);
 
   @BeforeEach
@@ -59,7 +61,12 @@ class SessionsTest {
   }
 
   private Sessions broker(List<NodeSecret> secrets) {
-    return new Sessions(authenticator, () -> image.security(), () -> secrets, () -> nowMs);
+    return new Sessions(authenticator, settings("basic"), () -> image, () -> secrets, () -> nowMs);
+  }
+
+  private static ClientSecurity settings(String mechanisms) {
+    return NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
+        "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms", mechanisms)).security();
   }
 
   private String signIn() {
@@ -80,7 +87,60 @@ class SessionsTest {
     assertThat(resumed.byPassword()).isFalse();
     assertEnded(broker(NodeSecret.parse("b".repeat(32))), token);
     assertEnded(broker(List.of()), token);
-    assertThat(broker(List.of()).resume(broker(List.of()).start(KEY, "h", this), "h").renewal()).isNull();
+  }
+
+  @Test
+  void withoutASharedSecretTheKeyIsRandomAndTheStoredHashCannotForgeASession() {
+    Sessions one = broker(List.of());
+    Sessions other = broker(List.of());
+    String local = one.start(KEY, "h", this);
+    one.resume(local, "h");
+    assertEnded(other, local);
+
+    MetadataImage backup = image;
+    change(new MetadataRecord.ScramSeed("random"));
+    String token = one.start(KEY, "h", this);
+    assertThat(other.resume(token, "h").authentication().caller().principal()).isEqualTo("User:alice");
+    String payload = token.substring(0, token.indexOf('.'));
+    assertEnded(one, payload + "."
+        + Hmac.of(new SecretKeySpec(ApiKey.hashOf("secret").getBytes(UTF_8), "HmacSHA256"), payload));
+
+    image = backup;
+    change(new MetadataRecord.ScramSeed("of the restored cluster"));
+    assertEnded(one, token);
+  }
+
+  @Test
+  void theKeyOfTheReleasedVersionIsAcceptedOnlyBelowLevelFour() {
+    change(new MetadataRecord.ScramSeed("random"));
+    String payload = Hmac.text("""
+        {"user":"alice","groups":[],"keyId":null,"external":false,"usedMs":1000000,"endMs":2000000}""");
+    String key = Hmac.of(SECRET.getFirst().key(), "console session", ALICE.verifier());
+    String released = payload + "." + Hmac.of(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"), payload);
+    assertThat(sessions.resume(released, "h").authentication().caller().principal()).isEqualTo("User:alice");
+    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    assertEnded(sessions, released);
+  }
+
+  @Test
+  void aSignOutEndsEveryCopyRenewalAndStreamButNoLaterSession() {
+    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    String token = signIn();
+    EndSessionsRequest end = sessions.signOut(token).orElseThrow();
+    assertThat(end).isEqualTo(new EndSessionsRequest("alice", image.index()));
+    nowMs += Sessions.MAX_IDLE_MS - 1;
+    Sessions.Resumed stream = sessions.resume(token, "h");
+    change(new MetadataRecord.EndSessions(EndedSessions.keyOf("alice"), image.index() + 1));
+    assertEnded(sessions, token);
+    assertEnded(sessions, Objects.requireNonNull(stream.renewal()));
+    assertThat(stream.authentication().stillValid().getAsBoolean()).isFalse();
+    assertThat(sessions.signOut(token)).isEmpty();
+    sessions.resume(signIn(), "h").authentication().revalidate();
+  }
+
+  @Test
+  void aSessionFromAPasswordEndsWithTheMechanismBasic() {
+    assertEnded(new Sessions(authenticator, settings("mtls"), () -> image, () -> SECRET, () -> nowMs), signIn());
   }
 
   @Test

@@ -4,11 +4,13 @@ import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.Sessions;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.formats.security.Hmac;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseCookie;
@@ -48,8 +50,13 @@ public final class SessionCookies {
     set(request, response, CSRF, UUID.randomUUID().toString());
   }
 
-  /** Makes the browser discard its session. */
-  public void signOut(HttpServletRequest request, HttpServletResponse response) {
+  /** Makes the browser discard its session. Returns the request that ends copies of the cookie, if it is valid. */
+  public Optional<EndSessionsRequest> signOut(HttpServletRequest request, HttpServletResponse response) {
+    clear(request, response);
+    return Optional.ofNullable(enabled ? get(request, SESSION) : null).flatMap(sessions::signOut);
+  }
+
+  private static void clear(HttpServletRequest request, HttpServletResponse response) {
     set(request, response, SESSION, "");
     set(request, response, CSRF, "");
   }
@@ -73,7 +80,7 @@ public final class SessionCookies {
     try {
       resumed = sessions.resume(token, request.getRemoteAddr());
     } catch (OttlaException e) {
-      signOut(request, response);
+      clear(request, response);
       throw e;
     }
     if (resumed.renewal() != null) {

@@ -1,13 +1,19 @@
 package io.ottla.broker.http.console;
 
+import io.ottla.broker.admin.AdminFacade;
+import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.http.api.SessionCookies;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
+import io.ottla.common.wire.admin.EndSessionsRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.LinkedHashMap;
@@ -29,6 +35,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/ottla/v1")
 public final class SessionController {
   private final Access access;
+  private final AdminFacade admin;
   private final SessionCookies cookies;
   private final BrokerView view;
   private final NodeConfig config;
@@ -36,8 +43,9 @@ public final class SessionController {
   /** @param login the authentication mechanisms */
   record Me(String principal, List<String> login, String clusterId, boolean acls, Map<String, Boolean> may) {}
 
-  SessionController(Access access, SessionCookies cookies, BrokerView view, NodeConfig config) {
+  SessionController(Access access, AdminFacade admin, SessionCookies cookies, BrokerView view, NodeConfig config) {
     this.access = access;
+    this.admin = admin;
     this.cookies = cookies;
     this.view = view;
     this.config = config;
@@ -79,9 +87,23 @@ public final class SessionController {
   }
 
   @DeleteMapping("/login")
-  ResponseEntity<Void> signOut(HttpServletRequest request, HttpServletResponse response) {
+  ResponseEntity<Void> signOut(RequestContext context, HttpServletRequest request, HttpServletResponse response) {
     ConsolePages.requireEnabled(config.console());
-    cookies.signOut(request, response);
+    cookies.signOut(request, response).ifPresent(end -> endCopies(admin.forClient(context), end, response));
     return ResponseEntity.noContent().build();
+  }
+
+  private static void endCopies(AuthorizedAdmin cluster, EndSessionsRequest end, HttpServletResponse response) {
+    if (cluster.image().level() < MetadataLevel.RELEASE_0_3) {
+      Warnings.add(response, "Copies of the session cookie stay valid, because ending them requires metadata level "
+          + MetadataLevel.RELEASE_0_3 + ". To raise the level, run: ottla features upgrade");
+      return;
+    }
+    try {
+      cluster.administer(end);
+    } catch (OttlaException e) {
+      throw e.code().exception("The session cookie is removed, but copies of it may stay valid. To end them, sign in "
+          + "and sign out again. " + e.getMessage());
+    }
   }
 }

@@ -2,6 +2,9 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -95,6 +98,33 @@ class ConsoleSessionApiTest {
     assertThat(server.send(login.apply("POST")).statusCode()).as("a session cannot extend itself").isEqualTo(401);
     assertThat(server.send(login.apply("DELETE")).headers().allValues("Set-Cookie")).hasSize(2)
         .allMatch(cookie -> cookie.contains("Max-Age=0"));
+  }
+
+  private static HttpResponse<String> signOut(List<String> cookies) throws Exception {
+    HttpResponse<String> response = server.send(with(cookies, "/ottla/v1/login")
+        .header("X-Ottla-Csrf", cookies.getLast().replaceFirst("^[^=]+=([^;]+);.*", "$1")).DELETE().build());
+    assertThat(response.headers().allValues("Set-Cookie")).hasSize(2).allMatch(cookie -> cookie.contains("Max-Age=0"));
+    return response;
+  }
+
+  @Test
+  void aSignOutEndsCopiesOfTheCookieOrReportsThatItCouldNot() throws Exception {
+    server.reset();
+    HttpResponse<String> belowLevelFour = signOut(signIn("bob"));
+    assertThat(belowLevelFour.statusCode()).isEqualTo(204);
+    assertThat(belowLevelFour.headers().firstValue("Warning").orElseThrow()).contains("stay valid");
+
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    server.cluster.failure = ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("No controller responds.");
+    List<String> cookies = signIn("bob");
+    HttpResponse<String> withoutQuorum = signOut(cookies);
+    assertThat(withoutQuorum.statusCode()).isEqualTo(503);
+    assertThat(withoutQuorum.body()).contains("copies of it may stay valid");
+
+    server.cluster.failure = null;
+    assertThat(signOut(cookies).statusCode()).isEqualTo(204);
+    assertThat(server.send(with(cookies, "/topics").build()).statusCode()).isEqualTo(401);
+    assertThat(server.send(with(signIn("bob"), "/topics").build()).statusCode()).isEqualTo(200);
   }
 
   @Test
