@@ -93,7 +93,7 @@ public final class IdempotencyBench implements Callable<Integer> {
   }
 
   private HttpTarget target(String... arguments) throws InterruptedException {
-    return new HttpTarget(urls, options(arguments), ClientCredentials.NONE);
+    return new HttpTarget(urls, options(arguments), ClientCredentials.NONE, System.err::println);
   }
 
   /** Reverses the order of the variants in every second round, so that a drift in speed favors neither. */

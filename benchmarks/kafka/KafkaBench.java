@@ -91,7 +91,8 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
     largeProducer = newProducer(largeBatchSize);
     consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap), new ByteArrayDeserializer(),
         new ByteArrayDeserializer());
-    try (HttpTarget http = new HttpTarget(allBrokers ? ottla : ottla.subList(0, 1), options, ClientCredentials.NONE)) {
+    try (HttpTarget http = new HttpTarget(allBrokers ? ottla : ottla.subList(0, 1), options, ClientCredentials.NONE,
+        System.err::println)) {
       Bench ofKafka = new Bench(options, this, line -> System.err.println("Kafka: " + line));
       Bench ofOttla = new Bench(options, http, line -> System.err.println("Ottla: " + line));
       Bench.runInterleaved(List.of(ofKafka, ofOttla));
