@@ -273,7 +273,7 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    return topicRead(command, true, memory).run(command.timeoutMs(), limits.leaderWaitMs());
+    return topicRead(command, !command.listedOnly(), memory).run(command.timeoutMs(), limits.leaderWaitMs());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public enum EmbeddedFormat {
       }
     }
     return null;
+  }
+
+  /** Returns the format with this {@link #shortName}, or null. */
+  public static @Nullable EmbeddedFormat ofShortName(String name) {
+    return Arrays.stream(values()).filter(format -> format.shortName().equals(name)).findFirst().orElse(null);
   }
 
   public String shortName() {

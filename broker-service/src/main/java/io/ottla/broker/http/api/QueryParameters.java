@@ -5,10 +5,12 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses query parameters. An error names the parameter. */
@@ -23,11 +25,13 @@ public final class QueryParameters {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }
 
-  /** Returns the id after which a stream's client resumes, or null. In server-sent events, an empty id means none. */
+  /**
+   * Returns the id after which a stream's client resumes, or null. In server-sent events, an empty id means none. When
+   * a polyfill of EventSource reconnects, it adds {@code lastEventId} to a URL that may have an older id.
+   */
   public static @Nullable String lastEventId(HttpServletRequest request) {
-    String header = request.getHeader("Last-Event-ID");
-    String id = header == null || header.isEmpty() ? text(request, "last_event_id") : header;
-    return id == null || id.isEmpty() ? null : id;
+    return Stream.of(request.getHeader("Last-Event-ID"), text(request, "lastEventId"), text(request, "last_event_id"))
+        .filter(id -> id != null && !id.isEmpty()).findFirst().orElse(null);
   }
 
   public static boolean flag(HttpServletRequest request, String name, boolean absent) {
@@ -55,10 +59,29 @@ public final class QueryParameters {
   /** Parses the {@code format} query parameter, or returns null if it is absent. */
   public static @Nullable EmbeddedFormat format(HttpServletRequest request) {
     String name = text(request, "format");
-    return name == null ? null : Arrays.stream(EmbeddedFormat.values())
-        .filter(format -> format.shortName().equals(name)).findFirst()
+    return name == null ? null : Optional.ofNullable(EmbeddedFormat.ofShortName(name))
         .orElseThrow(
             () -> ErrorCode.INVALID_REQUEST.exception("Query parameter 'format' must be auto, json, text or binary."));
+  }
+
+  /**
+   * Returns the {@code format} of a read in which {@code Accept} can also select the format. Returns null if the
+   * parameter is absent, and null with a warning if it is invalid or {@code Accept} excludes the format.
+   */
+  public static @Nullable EmbeddedFormat acceptedFormat(HttpServletRequest request, HttpServletResponse response) {
+    String name = text(request, "format");
+    EmbeddedFormat format = name == null ? null : EmbeddedFormat.ofShortName(name);
+    if (name == null || (format != null && Accept.allows(request, format))) {
+      return format;
+    }
+    warn(response, "format", format == null ? "It must be auto, json, text or binary."
+        : "The Accept header does not allow " + format.mediaType() + ".");
+    return null;
+  }
+
+  /** Reports that a parameter has no effect. */
+  public static void warn(HttpServletResponse response, String name, String advice) {
+    Warnings.add(response, UnknownNames.noEffect("query parameter", name, advice));
   }
 
   /** Parses {@code isolation}, whose default is {@code read_committed}. */

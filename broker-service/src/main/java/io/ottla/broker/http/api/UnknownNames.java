@@ -35,6 +35,15 @@ public final class UnknownNames {
         + misspellingOf(name, known).map(meant -> "Did you mean '" + meant + "'?").orElse(advice));
   }
 
+  /**
+   * Returns the warning for an option that a request ignores.
+   *
+   * @param kind such as {@code query parameter}
+   */
+  public static String noEffect(String kind, String name, String advice) {
+    return "The " + kind + " " + quoted(List.of(name)) + " has no effect. " + advice;
+  }
+
   /** Lists names in quotes. The result has a bounded length, however many and however long the names are. */
   public static String quoted(Collection<String> names) {
     String listed = names.stream().limit(MAX_LISTED)

@@ -4,12 +4,15 @@ import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.security.AccessCheck;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stateless read of all partitions of a topic.
+ * A stateless read of several partitions of a topic.
  *
  * @param positions the start positions, in the order in which the partitions are served
  * @param start the start position for partitions that are not in {@code positions}
@@ -19,9 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param topicId the expected topic id, or null to accept any; a mismatch fails with UNKNOWN_TOPIC_ID
  * @param check runs periodically while the read waits, and aborts the read by throwing
  * @param maxHeapBytes the limit on the heap size of the records; at least one record is returned if any is available
+ * @param listedOnly whether the read omits the partitions that are not in {@code positions}
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
-    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes, Isolation isolation) {
+    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes, Isolation isolation,
+    boolean listedOnly) {
+  public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
+      int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes,
+      Isolation isolation) {
+    this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check, maxHeapBytes, isolation,
+        false);
+  }
+
   /** Creates a read of committed transactions. */
   public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
       int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes) {
@@ -41,7 +53,7 @@ public record TopicReadCommand(String topic, List<ReadPosition> positions, Offse
 
   public TopicReadCommand checkedBy(AccessCheck access) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access,
-        maxHeapBytes, isolation);
+        maxHeapBytes, isolation, listedOnly);
   }
 
   /** Returns this read with another limit on its bytes. */
@@ -53,6 +65,20 @@ public record TopicReadCommand(String topic, List<ReadPosition> positions, Offse
 
   public TopicReadCommand with(Isolation level) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check,
-        maxHeapBytes, level);
+        maxHeapBytes, level, listedOnly);
+  }
+
+  /** Returns a read of only these partitions, which keeps the order of their positions. */
+  public TopicReadCommand only(List<Integer> partitions) {
+    Set<Integer> unlisted = new LinkedHashSet<>(partitions);
+    List<ReadPosition> listed = new ArrayList<>();
+    for (ReadPosition at : positions) {
+      if (unlisted.remove(at.partition())) {
+        listed.add(at);
+      }
+    }
+    unlisted.forEach(partition -> listed.add(new ReadPosition(partition, start)));
+    return new TopicReadCommand(topic, List.copyOf(listed), start, maxBytes, minBytes, maxRecords, timeoutMs, topicId,
+        check, maxHeapBytes, isolation, true);
   }
 }

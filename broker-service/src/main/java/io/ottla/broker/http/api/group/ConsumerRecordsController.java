@@ -17,7 +17,6 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
-import io.ottla.broker.http.api.UnknownNames;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
@@ -44,7 +43,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +61,6 @@ public final class ConsumerRecordsController {
   /** The size limit of the header Offset-Skip, because proxies limit all headers together to about 4 KiB. */
   private static final int MAX_SKIP_CHARACTERS = 1_000;
   private static final int SHORT_POLL_MS = 100;
-  private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records", "last_poll_id");
 
   private final MonotonicClock clock = MonotonicClock.system();
   private final HttpLimits limits;
@@ -85,6 +83,7 @@ public final class ConsumerRecordsController {
   @Parameter(name = "last_poll_id", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
       description = "The `Poll-Id` header of the last response that the client received, or `0` before the first one. "
           + "The records of a later response are delivered again.")
+  @ReadParameters.Formatted
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT, EmbeddedFormat.AUTO},
       headers = {ResponseHeader.GROUP_GENERATION, ResponseHeader.OFFSET_RESET, ResponseHeader.OFFSET_SKIP,
@@ -105,7 +104,8 @@ public final class ConsumerRecordsController {
     }
     ConsumerSettings stored = ConsumerSettings.of(consumer.settings());
     ConsumerSettings settings = ClientListener.of(request).usesShortPolls() ? stored.waiting(1, SHORT_POLL_MS) : stored;
-    EmbeddedFormat format = format(request, EmbeddedFormat.valueOf(settings.format()));
+    EmbeddedFormat format = Objects.requireNonNullElseGet(QueryParameters.acceptedFormat(request, response),
+        () -> format(request, EmbeddedFormat.valueOf(settings.format())));
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     int timeoutMs = limit(request, "timeout", Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0,
         limits.maxPollWaitMs());
@@ -143,7 +143,6 @@ public final class ConsumerRecordsController {
             + "rejoined the group. Records may be "
             + "delivered again. Poll more often, or raise 'session.timeout.ms'.");
       }
-      warnOfOtherParameters(request, response);
       json.writeTo(request, response);
       response.flushBuffer();
       poll.confirm();
@@ -191,16 +190,6 @@ public final class ConsumerRecordsController {
   private static boolean isGiven(HttpServletRequest request, String name) {
     String text = QueryParameters.text(request, name);
     return text != null && !text.equals("-1");
-  }
-
-  private static void warnOfOtherParameters(HttpServletRequest request, HttpServletResponse response) {
-    if (request.getQueryString() != null) {
-      List<String> ignored = request.getParameterMap().keySet().stream().filter(name -> !PARAMETERS.contains(name))
-          .toList();
-      if (!ignored.isEmpty()) {
-        Warnings.add(response, "These query parameters have no effect: " + UnknownNames.quoted(ignored) + ".");
-      }
-    }
   }
 
   /** Returns the format that the consumer was created with, unless the client prefers {@link EmbeddedFormat#AUTO}. */

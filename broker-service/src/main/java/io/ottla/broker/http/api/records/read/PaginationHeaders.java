@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import org.springframework.http.HttpHeaders;
 
 /**
  * Writes the headers that describe the next read request (RFC 8288). They include the topic's ID, so that a client that
@@ -18,8 +19,11 @@ import java.util.UUID;
 public final class PaginationHeaders {
   private static final String TOPIC_ID = "Topic-Id";
   /** The query parameters that are copied into the link to the next page. */
-  private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records", "isolation");
+  private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records", "isolation",
+      "format");
   private static final int LONGEST_VALUE = 20;
+  /** Two copies of a longer cursor leave the response's header buffer space for only one warning. */
+  private static final int LONG_CURSOR = 6_000;
   private static final String NEXT = ">; rel=\"next\"";
 
   private PaginationHeaders() {
@@ -58,7 +62,11 @@ public final class PaginationHeaders {
     String text = cursor.text(startMs);
     response.setHeader("Next-Cursor", text);
     response.setHeader(TOPIC_ID, cursor.topicId().toString());
-    response.setHeader("Link", link(request, TopicCursor.PARAMETER + "=" + text) + NEXT);
+    response.setHeader("Link",
+        link(request, TopicCursor.PARAMETER + "=" + text) + PartitionSelection.linkSuffix(request) + NEXT);
+    if (text.length() > LONG_CURSOR && response.containsHeader(HttpHeaders.WARNING)) {
+      response.setHeader(HttpHeaders.WARNING, response.getHeader(HttpHeaders.WARNING));
+    }
   }
 
   private static String link(HttpServletRequest request, String position) {

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api.records.read;
 
+import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
@@ -9,6 +11,7 @@ import io.swagger.v3.oas.annotations.Parameters;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.UUID;
@@ -52,6 +55,18 @@ public record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time,
       schema = @Schema(implementation = String.class, defaultValue = "read_committed",
           allowableValues = {"read_committed", "read_uncommitted"}))
   public @interface Isolated {}
+
+  /** The OpenAPI description of the parameter {@code format} in a read that returns an array of records. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "format", in = ParameterIn.QUERY, description = "The encoding of keys and values, unless `Accept` "
+      + "excludes it: `auto`, `json`, `text` or `binary`.", schema = @Schema(implementation = String.class))
+  public @interface Formatted {}
+
+  /** Returns the format that the parameter {@code format} selects, or else the header {@code Accept}. */
+  static EmbeddedFormat format(HttpServletRequest request, HttpServletResponse response) {
+    EmbeddedFormat named = QueryParameters.acceptedFormat(request, response);
+    return named == null ? Accept.embedded(request, EmbeddedFormat.BINARY) : named;
+  }
 
   static ReadParameters of(HttpServletRequest request, HttpLimits limits) {
     String timestamp = request.getParameter("timestamp");

@@ -8,6 +8,7 @@ import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
@@ -59,7 +60,7 @@ public final class RecordsController {
 
   @Operation(operationId = "readRecords", summary = "Read records from any offset", description = """
       The broker keeps no state: the headers `Next-Offset` and `Link` with `rel=next` describe the next request. With \
-      `timeout`, the request waits for the first record. `Accept` selects the encoding of keys and values, and the \
+      `timeout`, the request waits for the first record. `format` or `Accept` selects the encoding of keys and values. The \
       default is binary. The `auto` format can represent every record: it returns JSON as JSON and anything else as \
       text or base64, and names the encoding. Only records that are on every in-sync replica are returned.""")
   @Parameter(name = "offset", in = ParameterIn.QUERY, example = "earliest",
@@ -70,6 +71,7 @@ public final class RecordsController {
           + "record at or after that time, or else at the end.")
   @ReadParameters.Described
   @ReadParameters.Isolated
+  @ReadParameters.Formatted
   @ApiResponse(responseCode = "200", description = "The records in offset order. The array may be empty.",
       content = @Content(mediaType = MediaTypes.BATCHES, schema = @Schema(type = "string", format = "binary",
           description = "Whole Kafka record batches (v2) as they are stored. `max_bytes` and `max_records` end the "
@@ -90,10 +92,13 @@ public final class RecordsController {
       return;
     }
     if (Accept.prefersBatches(request)) {
+      if (QueryParameters.text(request, "format") != null) {
+        QueryParameters.warn(response, "format", "The Accept header selects record batches.");
+      }
       readBatches(records, command(topic, number, request), request, response);
       return;
     }
-    EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
+    EmbeddedFormat format = ReadParameters.format(request, response);
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);

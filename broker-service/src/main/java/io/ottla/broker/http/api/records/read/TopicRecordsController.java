@@ -4,6 +4,8 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorResponseWriter;
+import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
@@ -14,6 +16,7 @@ import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
@@ -45,9 +48,13 @@ import org.springframework.web.bind.annotation.RestController;
 public final class TopicRecordsController {
   private final HttpLimits limits;
   private final TailOpener tails;
+  private final StartedInterceptor started;
+  private final BrokerView cluster;
 
-  TopicRecordsController(NodeConfig config, TailOpener tails) {
+  TopicRecordsController(NodeConfig config, TailOpener tails, StartedInterceptor started, BrokerView cluster) {
     this.tails = tails;
+    this.started = started;
+    this.cluster = cluster;
     limits = config.http();
   }
 
@@ -65,6 +72,8 @@ public final class TopicRecordsController {
           + "starts at the first record at or after that time.")
   @ReadParameters.Described
   @ReadParameters.Isolated
+  @ReadParameters.Formatted
+  @PartitionSelection.Described
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
@@ -74,16 +83,16 @@ public final class TopicRecordsController {
   @GetMapping("/topics/{topic}/records")
   public void read(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response)
-      throws IOException {
+      throws IOException, InterruptedException {
     TailType tail = Accept.preferredTail(request, false);
     if (tail != null) {
-      tails.topic(command(topic, request), tail, request, response);
+      tails.topic(command(topic, request, response), tail, request, response);
       return;
     }
     long startMs = System.currentTimeMillis();
-    EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
+    EmbeddedFormat format = ReadParameters.format(request, response);
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
-    TopicReadCommand command = command(topic, request);
+    TopicReadCommand command = command(topic, request, response);
     HeldMemory memory = ApiFilter.memory(request);
     TopicReadResult result = records.readTopic(command, memory);
     if (result.lost() != null) {
@@ -109,7 +118,8 @@ public final class TopicRecordsController {
     json.writeTo(request, response);
   }
 
-  private TopicReadCommand command(String topic, HttpServletRequest request) {
+  private TopicReadCommand command(String topic, HttpServletRequest request, HttpServletResponse response)
+      throws InterruptedException {
     String text = request.getParameter(TopicCursor.PARAMETER);
     TopicCursor cursor = text == null ? null : TopicCursor.parse(text);
     ReadParameters query = ReadParameters.of(request, limits);
@@ -123,10 +133,23 @@ public final class TopicRecordsController {
     }
     // The start position applies to the partitions that the cursor does not list. If there is a cursor, those
     // partitions are new, so they are read from their first record.
-    OffsetSpec start = query.time() != null ? query.time() : start(cursor == null ? query.offset() : "earliest");
-    return new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start, query.maxBytes(),
+    List<Integer> selected = PartitionSelection.of(request, response);
+    String offset = cursor == null ? query.offset() : "earliest";
+    OffsetSpec start =
+        query.time() != null ? query.time() : selected.isEmpty() ? start(offset) : RecordsController.offset(offset);
+    TopicReadCommand all = new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start,
+        query.maxBytes(),
         query.minBytes(), query.maxRecords(), query.timeoutMs(), cursor == null ? query.topicId() : cursor.topicId())
         .with(query.isolation());
+    if (selected.isEmpty()) {
+      return all;
+    }
+    String highest = selected.getLast().toString();
+    started.admit(request, topic, highest);
+    if (cluster.image().topic(topic).filter(known -> known.partition(selected.getLast()).isEmpty()).isPresent()) {
+      throw PathParameters.unknownPartition(highest);
+    }
+    return all.only(selected);
   }
 
   private static OffsetSpec start(@Nullable String offset) {

@@ -14,8 +14,8 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -62,6 +62,12 @@ record TailParameters(TailType type, EmbeddedFormat format, boolean control, Tai
           description = "Like the header `Last-Event-ID`, which takes precedence.")})
   @interface Resumable {}
 
+  /** The OpenAPI description of the parameter with which polyfills of EventSource resume a stream. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "lastEventId", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "Like `last_event_id`, over which it takes precedence. Polyfills of `EventSource` send it.")
+  @interface Polyfilled {}
+
   static TailParameters of(TailType type, HttpServletRequest request) {
     int maxRecords = QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
     return new TailParameters(type, format(request), QueryParameters.flag(request, "control", false),
@@ -72,7 +78,7 @@ record TailParameters(TailType type, EmbeddedFormat format, boolean control, Tai
 
   private static EmbeddedFormat format(HttpServletRequest request) {
     String name = Objects.requireNonNullElse(QueryParameters.text(request, "format"), "auto");
-    return Arrays.stream(EmbeddedFormat.values()).filter(format -> format.shortName().equals(name)).findFirst()
+    return Optional.ofNullable(EmbeddedFormat.ofShortName(name))
         .orElseThrow(() -> ErrorCode.INVALID_QUERY_PARAMETER
             .exception("Query parameter 'format' must be auto, json, text or binary."));
   }

@@ -35,8 +35,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +100,10 @@ public final class TailRequests implements TailOpener {
     TailParameters query = TailParameters.of(type, request);
     String lastId = QueryParameters.lastEventId(request);
     TopicCursor resumed = lastId == null ? null : topicId(lastId);
-    List<ReadPosition> given = resumed == null ? command.positions() : resumed.positions();
+    IntPredicate selected =
+        partition -> !command.listedOnly() || command.positions().stream().anyMatch(at -> at.partition() == partition);
+    List<ReadPosition> given = (resumed == null ? command.positions() : resumed.positions()).stream()
+        .filter(at -> selected.test(at.partition())).toList();
     int highest = given.stream().mapToInt(ReadPosition::partition).max().orElse(0);
     awaitMetadata(request, command.topic(), highest);
     open(List.of(command.topic()), null, query, request, response, session -> {
@@ -110,11 +115,11 @@ public final class TailRequests implements TailOpener {
       }
       // A partition that an event id omits was added later, so the client has missed any records removed from it.
       Map<Integer, ReadPosition> start = new TreeMap<>();
-      for (int partition = 0; partition < topic.partitions().size(); partition++) {
-        start.put(partition, new ReadPosition(partition, resumed == null ? command.start() : new OffsetSpec.At(0)));
-      }
+      OffsetSpec omitted = resumed == null ? command.start() : new OffsetSpec.At(0);
+      IntStream.range(0, topic.partitions().size()).filter(selected)
+          .forEach(partition -> start.put(partition, new ReadPosition(partition, omitted)));
       given.forEach(at -> start.put(at.partition(), at));
-      TopicTail tail = new TopicTail(session, List.copyOf(start.values()), true);
+      TopicTail tail = new TopicTail(session, List.copyOf(start.values()), !command.listedOnly());
       tail.locateStart(resumed != null, startMs);
       Function<List<ReadPosition>, String> ids = id -> new TopicCursor(id, topicId).text(startMs);
       var _ = ids.apply(tail.cursor().position()); // throws if the topic has too many partitions for a cursor

@@ -9,6 +9,7 @@ import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.records.read.PartitionSelection;
 import io.ottla.broker.http.api.records.read.ReadParameters;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TopicRecordsController;
@@ -63,6 +64,7 @@ public final class TailsController {
   @TailParameters.Resumable
   @TailParameters.Described
   @ReadParameters.Isolated
+  @TailParameters.Polyfilled
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED)
   @GetMapping("/topics/{topic}/partitions/{partition}/records/")
   void partition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -81,10 +83,12 @@ public final class TailsController {
   @TailParameters.Resumable
   @TailParameters.Described
   @ReadParameters.Isolated
+  @TailParameters.Polyfilled
+  @PartitionSelection.Described
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED_IN_TOPIC)
   @GetMapping("/topics/{topic}/records/")
   void topic(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
-      HttpServletResponse response) throws IOException {
+      HttpServletResponse response) throws IOException, InterruptedException {
     topicReads.read(records, topic, request, response);
   }
 
