@@ -95,7 +95,6 @@ class ProduceRecordsApiTest {
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.body().lines()).hasSize(2).allMatch(line -> line.contains("\"error_code\":40401"));
     assertThat(post(RECORDS.replace("c1", "c2"), "{}").statusCode()).isEqualTo(404);
-    assertThat(ApiServer.get("/v3/clusters/-/topics").statusCode()).isEqualTo(404);
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,8 @@ record Examples(String clusterId, List<Integer> brokers) {
     operation.getResponses().values().stream().filter(response -> response.getContent() != null)
         .flatMap(response -> response.getContent().values().stream()).forEach(media -> {
           if (media.getExample() == null && media.getSchema().get$ref() != null) {
-            media.setExample(of(media.getSchema().get$ref().replaceAll(".*/", ""), components));
+            Optional.ofNullable(of(media.getSchema().get$ref().replaceAll(".*/", ""), components))
+                .ifPresent(media::setExample);
           }
           adapt(media);
         });
@@ -59,7 +61,7 @@ record Examples(String clusterId, List<Integer> brokers) {
 
   private void describe(Parameter parameter) {
     switch (parameter.getName()) {
-      case "cluster" -> parameter.description("The cluster's ID, from `GET /v3/clusters`.").example(clusterId);
+      case "cluster" -> parameter.description("The cluster's ID, from `GET /v3/clusters`, or `-`.").example(clusterId);
       case "topic" -> describe(parameter, "The topic's name.", "orders");
       case "partition" -> describe(parameter, "The partition's number, starting at 0.", "0");
       case "offset" -> describe(parameter, "The record's offset.", "0");
