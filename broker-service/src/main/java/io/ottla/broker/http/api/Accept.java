@@ -24,6 +24,9 @@ public final class Accept {
   private static final List<EmbeddedFormat> ALL = List.of(EmbeddedFormat.AUTO, EmbeddedFormat.JSON,
       EmbeddedFormat.TEXT, EmbeddedFormat.BINARY);
 
+  /** The default header of Java's HttpURLConnection, whose users expect JSON. */
+  private static final String JAVA_DEFAULT = "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2";
+
   private Accept() {
   }
 
@@ -135,6 +138,17 @@ public final class Accept {
       }
     }
     return best;
+  }
+
+  /** Returns whether the client gives HTML a higher weight than JSON, as a browser does that opens an address. */
+  public static boolean prefersPage(HttpServletRequest request) {
+    String header = header(request);
+    if (header == null || header.equals(JAVA_DEFAULT)) {
+      return false;
+    }
+    List<Range> ranges = ranges(header);
+    float json = quality(MediaTypes.V2, ranges);
+    return ranges.stream().anyMatch(range -> range.type().equals("text/html") && range.quality() > json);
   }
 
   /** Returns whether the client accepts this format, by name or through a wildcard. */

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.console;
 
+import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MinimumDataRate;
@@ -12,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Serves {@code /console}. Every path that is not a file returns the same page, whose script selects the view. The page
+ * Serves {@code /console}, and redirects a browser from {@code /} to it.
+ *
+ * <p>Every path that is not a file returns the same page, whose script selects the view. The page
  * refers to everything by relative URLs, so it works behind any path prefix without a header from the proxy.
  */
 public final class ConsolePages implements DirectHandler {
@@ -40,12 +44,17 @@ public final class ConsolePages implements DirectHandler {
   @Override
   public boolean handle(HttpServletRequest request, HttpServletResponse response) throws IOException {
     String path = request.getRequestURI();
+    if (enabled && path.equals("/") && isRead(request) && Accept.prefersPage(request)) {
+      response.setStatus(HttpServletResponse.SC_FOUND);
+      response.setHeader("Location", BaseUrl.prefix(request) + ROOT + "/");
+      return true;
+    }
     if (!path.startsWith(ROOT) || (path.length() > ROOT.length() && path.charAt(ROOT.length()) != '/')) {
       return false;
     }
     if (!enabled) {
       ErrorResponseWriter.write(request, response, disabled());
-    } else if (!request.getMethod().equals("GET") && !request.getMethod().equals("HEAD")) {
+    } else if (!isRead(request)) {
       response.setHeader("Allow", "GET, HEAD");
       ErrorResponseWriter.write(request, response,
           ErrorCode.METHOD_NOT_ALLOWED.exception(ErrorResponseWriter.message(405)));
@@ -58,6 +67,10 @@ public final class ConsolePages implements DirectHandler {
       }
     }
     return true;
+  }
+
+  private static boolean isRead(HttpServletRequest request) {
+    return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
   }
 
   private void writePage(String path, HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -22,6 +22,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -48,8 +49,12 @@ public final class MetadataController {
   private static final String PARTITION_EXAMPLE =
       "{'partition':0,'leader':101,'replicas':[{'broker':101,'leader':true,'in_sync':true}]}";
 
-  @Operation(operationId = "root", summary = "Check that the API responds")
-  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.")
+  @Operation(operationId = "root", summary = "Check that the API responds",
+      description = "A request that prefers `text/html` is redirected to the web console.")
+  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.",
+      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "302", description = "The redirect of a browser.", content = @Content,
+      headers = @Header(name = "Location", schema = @Schema(implementation = String.class)))
   @GetMapping("/")
   Map<String, String> root(ClientListener listener) {
     return listener.reportsBridgeVersion() ? Map.of("bridge_version", MetadataLevel.VERSION) : Map.of();
