@@ -67,6 +67,35 @@ public final class TopicAdmin {
     return cluster.administer(request);
   }
 
+  /**
+   * Creates a topic unless it exists as the request specifies it. An existing topic is never changed.
+   *
+   * @return the new topic, or empty if the topic exists
+   * @throws OttlaException TOPIC_EXISTS if the topic has another value for something that the request specifies
+   */
+  public Optional<CreateTopicResponse> createIfAbsent(CreateTopicRequest request) {
+    if (find(request.name()).isEmpty()) {
+      try {
+        return Optional.of(create(request));
+      } catch (OttlaException e) {
+        if (e.code() != ErrorCode.TOPIC_EXISTS) {
+          throw e;
+        }
+      }
+    }
+    cluster.requireLatest(); // another broker may just have created, changed or deleted the topic
+    TopicImage topic = find(request.name()).orElseThrow(() -> ErrorCode.CONTROLLER_NOT_AVAILABLE
+        .exception("Topic " + request.name() + " was deleted during the request. Retry the request."));
+    if (!request.configs().isEmpty()) {
+      cluster.requireOnTopic(AclOperation.DESCRIBE_CONFIGS, topic.name());
+    }
+    TopicDifference.first(request, topic, cluster.image().effectiveTopicConfigs(topic.id())).ifPresent(difference -> {
+      throw ErrorCode.TOPIC_EXISTS.exception("Topic " + topic.name() + " already exists " + difference + ". To change "
+          + "it, use the routes under /v3/clusters/-/topics/" + topic.name() + ".");
+    });
+    return Optional.empty();
+  }
+
   /** Deletes a topic and returns its id. */
   public UUID delete(String topic) {
     cluster.requireOnTopic(AclOperation.DESCRIBE, topic);

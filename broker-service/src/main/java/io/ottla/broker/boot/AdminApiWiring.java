@@ -27,8 +27,10 @@ import io.ottla.broker.http.api.admin.security.AclsController;
 import io.ottla.broker.http.api.admin.security.ApiKeysController;
 import io.ottla.broker.http.api.admin.security.QuotasController;
 import io.ottla.broker.http.api.admin.security.UsersController;
+import io.ottla.broker.http.api.admin.topics.ShortTopicsController;
 import io.ottla.broker.http.api.admin.topics.TopicsController;
 import io.ottla.broker.http.api.group.ConsumerBody;
+import io.ottla.broker.http.api.group.GroupsController;
 import io.ottla.broker.http.api.group.v3.ConsumerGroupsController;
 import io.ottla.broker.http.api.group.v3.ConsumerLagsController;
 import io.ottla.broker.http.api.group.v3.GroupConsumersController;
@@ -79,7 +81,7 @@ import org.springframework.web.util.UriTemplate;
     TopicConfigsController.class, BrokerConfigsController.class, ClustersController.class, BrokersController.class,
     MaintenanceController.class, ConsumerGroupsController.class, GroupConsumersController.class,
     ConsumerLagsController.class, UsersController.class, ApiKeysController.class, AclsController.class,
-    QuotasController.class})
+    ShortTopicsController.class, GroupsController.class, QuotasController.class})
 class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final Map<Class<?>, Function<HttpServletRequest, ?>> arguments = new HashMap<>();
   private final BodyReader bodies;

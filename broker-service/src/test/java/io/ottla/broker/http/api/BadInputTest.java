@@ -216,7 +216,7 @@ class BadInputTest {
       "/topics/orders/partitions/-1, 40402", "/topics/orders/partitions/2/offsets, 40402",
       "/topics/orders/partitions/x, 404", "/topics/orders/partitions/99999999999, 404",
       "/topics/orders/partitions/x/offsets, 404", "/topics/orders/partitions/x/records, 404", "/nowhere, 404",
-      "/topics/orders/nothing, 404", "/topics/orders/partitions/0/nothing, 404", "/consumers, 404",
+      "/topics/orders/nothing, 404", "/topics/orders/partitions/0/nothing, 404", "/consumer, 404",
       "/index.html, 404", "/favicon.ico, 404", "/actuator, 404", "/error, 404", "/raft/v1/vote, 404",
       "/cluster/v1/metadata, 404", "/replica/v1/status, 404"})
   void whatIsNotThereIsNotFound(String path, int code) throws Exception {
@@ -257,7 +257,7 @@ class BadInputTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
       "PUT    | /topics                      | GET, HEAD       | " + V2,
-      "DELETE | /topics/orders               | GET, HEAD, POST | " + V2,
+      "PATCH  | /topics/orders               | DELETE, GET, HEAD, POST, PUT | " + V2,
       "POST   | /brokers                     | GET, HEAD       | " + V2,
       "PATCH  | /topics/orders/partitions/0  | GET, HEAD, POST | " + V2,
       "GET    | /admin/topics                | POST            | " + V2,

@@ -73,6 +73,22 @@ public final class TopicRequests {
     }
   }
 
+  @Schema(name = "PutTopicRequest")
+  record Put(
+      @Schema(description = CLUSTER_DEFAULT) @Nullable Integer partitionsCount,
+      @Schema(description = CLUSTER_DEFAULT) @Nullable Integer replicationFactor,
+      @Schema(description = "Broker ids by partition number, the preferred leader first, instead of the two counts.")
+      @Nullable Map<String, @NotNull(message = JsonErrors.NO_BROKERS) List<
+          @NotNull(message = JsonErrors.NO_BROKER_ID) Integer>> replicasAssignments,
+      @Nullable List<@NotNull(message = "An element of 'configs' must be an object with 'name' and 'value'.")
+          @Valid Config> configs) {
+    static final Put DEFAULTS = new Put(null, null, null, null);
+
+    CreateTopicRequest toCommand(String topic) {
+      return new Create(topic, partitionsCount, replicationFactor, replicasAssignments, configs, false).toCommand();
+    }
+  }
+
   @Schema(name = "ConfigSetting")
   public record Config(
       @NotNull(message = "An element of 'configs' has no 'name'.") String name,
