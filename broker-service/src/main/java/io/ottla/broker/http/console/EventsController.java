@@ -20,6 +20,13 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -57,6 +64,24 @@ public final class EventsController {
     this.maxAgeMs = config.http().maxTailAgeMs();
   }
 
+  @Tag(name = "Console")
+  @Operation(operationId = "consoleEvents",
+      summary = "Stream the changes of topics, partitions, brokers and the quorum",
+      description = "The stream does not end, so Swagger UI cannot show it. Use `curl -N`.")
+  @Parameter(name = "keepalive", in = ParameterIn.QUERY,
+      description = "After this many milliseconds without data, the broker sends a comment.",
+      schema = @Schema(implementation = Integer.class, minimum = "1000", defaultValue = "15000"))
+  @Parameter(name = "Last-Event-ID", in = ParameterIn.HEADER,
+      description = "Resumes after the event with this id.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "last_event_id", in = ParameterIn.QUERY,
+      description = "Like the header `Last-Event-ID`, which takes precedence.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "lastEventId", in = ParameterIn.QUERY,
+      description = "Like `last_event_id`, over which it takes precedence.",
+      schema = @Schema(implementation = String.class))
+  @ApiResponse(responseCode = "200", description = "The events `topic`, `partition`, `broker`, `quorum`, `reset` and "
+      + "`failure`.", content = @Content(mediaType = TailType.SSE, schema = @Schema(type = "string")))
   @GetMapping(TailType.CLUSTER_EVENTS)
   void events(RequestContext opening, HttpServletRequest request, HttpServletResponse response) throws IOException {
     int keepAliveMs = QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000);

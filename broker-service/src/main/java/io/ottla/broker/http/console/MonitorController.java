@@ -11,11 +11,19 @@ import io.ottla.broker.admin.monitor.QuorumMonitor;
 import io.ottla.broker.admin.monitor.QuorumView;
 import io.ottla.broker.admin.monitor.TopicMonitor;
 import io.ottla.broker.admin.monitor.TopicMonitor.SortKey;
+import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +37,8 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** The console's views of the cluster, its topics and its metadata log. */
 @RestController
-@RequestMapping("/ottla/v1")
+@RequestMapping(path = "/ottla/v1", produces = MediaTypes.JSON)
+@Tag(name = "Console")
 public final class MonitorController {
   private static final int PAGE_SIZE = 50;
   private static final int MAX_TOPICS = 500;
@@ -43,8 +52,10 @@ public final class MonitorController {
   private final MetadataBrowser metadata;
   private final NodeConfig config;
 
+  @Schema(name = "BrokerSummaries")
   record Brokers(List<ClusterMonitor.BrokerSummary> brokers) {}
 
+  @Schema(name = "TopicReplicas")
   record Replicas(List<PartitionMonitor.PartitionLogs> partitions) {}
 
   MonitorController(AdminFacade adminFacade, NodeQueries nodes, QuorumMonitor quorum, MetadataBrowser metadata,
@@ -56,22 +67,48 @@ public final class MonitorController {
     this.config = config;
   }
 
+  @Operation(operationId = "consoleOverview", summary = "Count the topics, partitions and brokers")
+  @ApiDoc(errors = ErrorResponse.NO_CONSOLE)
   @GetMapping("/overview")
   ClusterMonitor.Overview overview(RequestContext context) {
     ConsolePages.requireEnabled(config.console());
     return new ClusterMonitor(adminFacade.forClient(context), nodes).overview();
   }
 
+  @Operation(operationId = "consoleBrokers", summary = "List all brokers with their disk and heap usage")
   @GetMapping("/brokers")
   Brokers brokers(RequestContext context) {
     return new Brokers(new ClusterMonitor(adminFacade.forClient(context), nodes).brokers());
   }
 
+  @Operation(operationId = "consoleQuorum", summary = "Describe the controller quorum")
   @GetMapping("/quorum")
   QuorumView quorum(RequestContext context) {
     return quorum.describe(adminFacade.forClient(context));
   }
 
+  @Operation(operationId = "consoleTopics", summary = "List topics with their sizes")
+  @Parameter(name = "q", in = ParameterIn.QUERY,
+      description = "A part of the name, in any case.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "problem", in = ParameterIn.QUERY,
+      description = "Only the topics with such a partition.",
+      schema = @Schema(implementation = String.class,
+          allowableValues = {"under_replicated", "under_min_isr", "offline"}))
+  @Parameter(name = "internal", in = ParameterIn.QUERY,
+      description = "Whether to include internal topics.",
+      schema = @Schema(implementation = Boolean.class, defaultValue = "false"))
+  @Parameter(name = "sort", in = ParameterIn.QUERY,
+      description = "`name`, `partitions`, `replication_factor`, `under_replicated`, `offline` or `bytes`. The "
+          + "prefix `-` reverses the order.",
+      schema = @Schema(implementation = String.class, defaultValue = "name"))
+  @Parameter(name = "page", in = ParameterIn.QUERY,
+      description = "The number of the page.",
+      schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1"))
+  @Parameter(name = "page_size", in = ParameterIn.QUERY,
+      description = "The limit for the entries of a page.",
+      schema = @Schema(implementation = Integer.class, minimum = "1", maximum = "" + MAX_TOPICS,
+          defaultValue = "" + PAGE_SIZE))
   @GetMapping("/topics")
   TopicMonitor.TopicList topics(RequestContext context, HttpServletRequest request, HeldMemory memory) {
     String sort = text(request, "sort");
@@ -83,6 +120,24 @@ public final class MonitorController {
     return new TopicMonitor(adminFacade.forClient(context), nodes).list(query, paging(request, MAX_TOPICS), memory);
   }
 
+  @Operation(operationId = "consolePartitions", summary = "List the partitions of all topics")
+  @Parameter(name = "q", in = ParameterIn.QUERY,
+      description = "A part of the topic's name, in any case.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "problem", in = ParameterIn.QUERY,
+      description = "Only such partitions.",
+      schema = @Schema(implementation = String.class,
+          allowableValues = {"under_replicated", "under_min_isr", "offline"}))
+  @Parameter(name = "broker", in = ParameterIn.QUERY,
+      description = "Only the partitions with a replica on this broker.",
+      schema = @Schema(implementation = Integer.class, minimum = "0"))
+  @Parameter(name = "page", in = ParameterIn.QUERY,
+      description = "The number of the page.",
+      schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1"))
+  @Parameter(name = "page_size", in = ParameterIn.QUERY,
+      description = "The limit for the entries of a page.",
+      schema = @Schema(implementation = Integer.class, minimum = "1", maximum = "" + MAX_PARTITIONS,
+          defaultValue = "" + PAGE_SIZE))
   @GetMapping("/partitions")
   PartitionMonitor.PartitionPage partitions(RequestContext context, HttpServletRequest request) {
     Integer broker =
@@ -92,11 +147,21 @@ public final class MonitorController {
         paging(request, MAX_PARTITIONS));
   }
 
+  @Operation(operationId = "consoleReplicas", summary = "Get the offsets and sizes of a topic's replicas")
   @GetMapping("/topics/{topic}/replicas")
   Replicas replicas(RequestContext context, @PathVariable String topic, HeldMemory memory) {
     return new Replicas(new PartitionMonitor(adminFacade.forClient(context), nodes).replicas(topic, memory));
   }
 
+  @Operation(operationId = "consoleMetadataLog", summary = "Read the metadata log")
+  @Parameter(name = "from", in = ParameterIn.QUERY,
+      description = "The index of the first entry. The default is the start of the log.",
+      schema = @Schema(implementation = Long.class, minimum = "1"))
+  @Parameter(name = "max", in = ParameterIn.QUERY,
+      description = "The limit for the number of entries.",
+      schema = @Schema(implementation = Integer.class, minimum = "1", maximum = "" + MAX_ENTRIES,
+          defaultValue = "" + ENTRIES))
+  @ApiDoc(errors = ErrorResponse.METADATA_TRIMMED)
   @GetMapping("/metadata")
   MetadataBrowser.LogPage metadata(RequestContext context, HttpServletRequest request, HeldMemory memory) {
     String from = text(request, "from");

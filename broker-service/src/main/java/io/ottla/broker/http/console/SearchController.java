@@ -7,6 +7,8 @@ import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.search.SearchScan;
 import io.ottla.broker.records.search.TopicSearch;
@@ -18,11 +20,19 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.security.Caller;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -46,6 +56,40 @@ public final class SearchController {
     this.tails = tails;
   }
 
+  @Tag(name = "Records")
+  @Operation(operationId = "searchRecords", summary = "Search the records of a topic",
+      description = "Scans the topic up to its current end, and streams the records that match a filter.")
+  @Parameter(name = "q", in = ParameterIn.QUERY,
+      description = "The filter, such as `key = \"user-7\" and value.amount > 10`. By default, every record matches.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "partition", in = ParameterIn.QUERY,
+      description = "Only these partitions, separated by commas.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "offset", in = ParameterIn.QUERY,
+      description = "The start in each partition: a number, `earliest`, `latest` or `-N`.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "timestamp", in = ParameterIn.QUERY,
+      description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "topic_id", in = ParameterIn.QUERY,
+      description = "The expected ID of the topic, from the header `Topic-Id`.",
+      schema = @Schema(implementation = UUID.class))
+  @Parameter(name = "cursor", in = ParameterIn.QUERY,
+      description = "The cursor of an event or of a read. It overrides `offset` and `timestamp`.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "format", in = ParameterIn.QUERY,
+      description = "The encoding of keys and values: `auto`, `json`, `text` or `binary`.",
+      schema = @Schema(implementation = String.class, defaultValue = "auto"))
+  @Parameter(name = "max_hits", in = ParameterIn.QUERY,
+      description = "The search ends after this many matches.",
+      schema = @Schema(implementation = Integer.class, minimum = "1", maximum = "10000", defaultValue = "100"))
+  @Parameter(name = "timeout", in = ParameterIn.QUERY,
+      description = "The search ends after this many milliseconds.",
+      schema = @Schema(implementation = Integer.class, minimum = "0", maximum = "60000", defaultValue = "30000"))
+  @ApiResponse(responseCode = "200", description = "The events `progress`, `hit`, `done` and `failure`.",
+      content = {@Content(mediaType = TailType.LINES, schema = @Schema(type = "string")),
+          @Content(mediaType = TailType.SSE, schema = @Schema(type = "string"))})
+  @ApiDoc(headers = ResponseHeader.TOPIC_ID)
   @GetMapping("/ottla/v1/topics/{topic}/search")
   void search(RequestContext context, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException {

@@ -2,8 +2,12 @@ package io.ottla.broker.http.console;
 
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.SessionCookies;
 import io.ottla.broker.http.api.Warnings;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
@@ -14,6 +18,11 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.admin.EndSessionsRequest;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.LinkedHashMap;
@@ -32,7 +41,8 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Tells the console who its user is and what the user may do, and starts and ends sessions. */
 @RestController
-@RequestMapping("/ottla/v1")
+@RequestMapping(path = "/ottla/v1", produces = MediaTypes.JSON)
+@Tag(name = "Console")
 public final class SessionController {
   private final Access access;
   private final AdminFacade admin;
@@ -41,6 +51,7 @@ public final class SessionController {
   private final NodeConfig config;
 
   /** @param login the authentication mechanisms */
+  @Schema(name = "Caller")
   record Me(String principal, List<String> login, String clusterId, boolean acls, Map<String, Boolean> may) {}
 
   SessionController(Access access, AdminFacade admin, SessionCookies cookies, BrokerView view, NodeConfig config) {
@@ -51,6 +62,9 @@ public final class SessionController {
     this.config = config;
   }
 
+  @Operation(operationId = "consoleCaller", summary = "Get the caller's principal and permissions")
+  @Parameter(name = "topic", description = "Adds the permissions on this topic.")
+  @Parameter(name = "group", description = "Adds the permissions on this consumer group or queue.")
   @GetMapping("/me")
   Me me(RequestContext context, @RequestParam(required = false) @Nullable String topic,
       @RequestParam(required = false) @Nullable String group) {
@@ -79,6 +93,10 @@ public final class SessionController {
         view.clusterId(), access.enforcesAcls(), may);
   }
 
+  @Operation(operationId = "consoleSignIn",
+      summary = "Start a session with the credentials in the Authorization header")
+  @ApiResponse(responseCode = "204", description = "The cookies have the session.")
+  @ApiDoc(headers = ResponseHeader.SET_COOKIE, errors = ErrorResponse.NO_CONSOLE)
   @PostMapping("/login")
   ResponseEntity<Void> signIn(HttpServletRequest request, HttpServletResponse response) {
     ConsolePages.requireEnabled(config.console());
@@ -86,6 +104,9 @@ public final class SessionController {
     return ResponseEntity.noContent().build();
   }
 
+  @Operation(operationId = "consoleSignOut", summary = "End the session")
+  @ApiResponse(responseCode = "204", description = "The session has ended.")
+  @ApiDoc(headers = ResponseHeader.SET_COOKIE, errors = ErrorResponse.NO_CONSOLE)
   @DeleteMapping("/login")
   ResponseEntity<Void> signOut(RequestContext context, HttpServletRequest request, HttpServletResponse response) {
     ConsolePages.requireEnabled(config.console());

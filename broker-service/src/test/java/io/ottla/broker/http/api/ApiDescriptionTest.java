@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.web.method.HandlerMethod;
 
 /**
  * The OpenAPI document tells the truth. {@link ApiServer} compares every answer that any test gets with it; here every
@@ -32,9 +33,10 @@ import org.springframework.core.io.ClassPathResource;
  */
 class ApiDescriptionTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  /** Their examples need a reassignment, a decommission or a transaction that the fake cluster does not have. */
+  /** Their examples need a reassignment, a controller or another thing that the fake cluster does not have. */
   private static final Set<String> ABOUT_CHANGES_UNDER_WAY = Set.of("describeReassignment", "describeDecommission",
-      "cancelDecommission", "describeTransaction", "abortTransaction");
+      "cancelDecommission", "describeTransaction", "abortTransaction", "deleteTopicShort", "deleteGroup",
+      "consoleMetadataLog");
 
   private FakeCluster cluster = ApiServer.freshCluster();
 
@@ -71,8 +73,9 @@ class ApiDescriptionTest {
   }
 
   private static List<String> declaredOperationIds() {
-    return ApiServer.handlers().stream().filter(handler -> !handler.isAnnotationPresent(Hidden.class))
-        .filter(handler -> handler.getDeclaringClass().getName().startsWith("io.ottla.broker.http.api."))
+    return ApiServer.mapping().getHandlerMethods().values().stream().map(HandlerMethod::getMethod)
+        .filter(handler -> !handler.isAnnotationPresent(Hidden.class))
+        .filter(handler -> handler.getDeclaringClass().getName().startsWith("io.ottla."))
         .map(handler -> Optional.ofNullable(handler.getAnnotation(io.swagger.v3.oas.annotations.Operation.class))
             .map(io.swagger.v3.oas.annotations.Operation::operationId).orElse("no id: " + handler))
         .toList();
@@ -105,7 +108,13 @@ class ApiDescriptionTest {
       if (QueueDefinitionsApiTest.isAboutQueues(operation)) {
         continue; // that test runs these examples
       }
-      if (operation.node().at("/responses/200/content").has(TailType.SSE)) {
+      if (isSlowStream(operation)) {
+        try (OpenTail events = OpenTail.sse(operation.example())) {
+          assertThat(events.status()).isEqualTo(200);
+        }
+        continue;
+      }
+      if (operation.id().startsWith("tail")) {
         try (OpenTail tail = OpenTail.sse(operation.example(),
             "Last-Event-ID", operation.path().equals("/topics/{topic}/records/") ? "0:0@" + new UUID(7, 7) : "")) {
           assertThat(tail.event()).as(operation.toString()).isEqualTo("retry: 1000");
@@ -133,6 +142,11 @@ class ApiDescriptionTest {
   @Test
   void everyRefusalIsDocumented() throws Exception {
     for (Operation operation : ApiServer.document().operations()) {
+      if (isSlowStream(operation)) {
+        assertThat(call(operation, operation.example() + "?keepalive=no&max_hits=no", "", "").statusCode())
+            .isEqualTo(400);
+        continue;
+      }
       String url = operation.example();
       Map.Entry<String, String> body = operation.bodies().isEmpty() ? Map.entry("", "") : operation.bodies().getFirst();
       for (String wrong : wrongUrls(operation)) {
@@ -155,6 +169,11 @@ class ApiDescriptionTest {
       call(operation, url, body.getKey(), body.getValue());
       cluster.failure = null;
     }
+  }
+
+  /** The stream of cluster events does not end, and a search waits for the partition that has no leader. */
+  private static boolean isSlowStream(Operation operation) {
+    return operation.id().equals("consoleEvents") || operation.id().equals("searchRecords");
   }
 
   private static List<String> wrongUrls(Operation operation) {

@@ -29,7 +29,7 @@ public final class ApiDocument {
   private static final Set<String> COMMON_HEADERS = Set.of("content-type", "content-length", "transfer-encoding",
       "date",
       "connection", "keep-alive", "cache-control", "x-content-type-options", "x-request-id", "vary",
-      "content-disposition", "content-security-policy");
+      "content-disposition", "content-security-policy", "x-accel-buffering");
 
   private final JsonNode document;
   private final List<Operation> operations = new ArrayList<>();
@@ -45,6 +45,10 @@ public final class ApiDocument {
 
   /** One operation, with its own examples. */
   public record Operation(String path, String method, JsonNode node) {
+    public String id() {
+      return node.path("operationId").asText();
+    }
+
     /** The path with the example of each parameter in it; query parameters that have an example are sent too. */
     public String example() {
       String url = path;
@@ -117,6 +121,8 @@ public final class ApiDocument {
       differences.removeIf(difference -> difference.matches("header (record-header|ce)-.*"));
     } else if (answer.body().isEmpty() != content.isEmpty()) {
       differences.add(content.isEmpty() ? "no body is documented" : "a body is documented");
+    } else if (content.has(type) && (type.equals(TailType.SSE) || type.equals(TailType.LINES))) {
+      return differences; // the document has no schema for the events of a stream
     } else if (!answer.body().isEmpty()) {
       differences.addAll(content.has(type)
           ? problems(content.path(type).path("schema"), parse(answer.body()))

@@ -30,7 +30,6 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Method;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -56,7 +55,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
-import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /**
@@ -189,10 +187,9 @@ final class ApiServer {
     return (AnyHostProtocol) server.getTomcat().getConnector().getProtocolHandler();
   }
 
-  /** Returns the methods that Spring MVC maps to routes. */
-  static List<Method> handlers() {
-    return CONTEXT.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods()
-        .values().stream().map(HandlerMethod::getMethod).toList();
+  /** Returns Spring MVC's table of routes. */
+  static RequestMappingHandlerMapping mapping() {
+    return CONTEXT.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class);
   }
 
   static int managementPort() {

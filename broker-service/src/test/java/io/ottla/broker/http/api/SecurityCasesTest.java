@@ -146,6 +146,9 @@ class SecurityCasesTest {
     server.cluster.change(List.of(new MetadataRecord.UserRecord(new User("mallory", ClosedServer.VERIFIER, true))));
     Set<String> open = new TreeSet<>();
     for (ApiDocument.Operation operation : new ApiDocument(server.get("admin", "/openapi").body()).operations()) {
+      if (operation.path().equals(TailType.CLUSTER_EVENTS)) {
+        continue; // the stream does not end, and has only the events that the caller may see
+      }
       Map.Entry<String, String> body = operation.bodies().isEmpty()
           ? Map.entry(JSON, "")
           : operation.bodies().getFirst();
@@ -161,10 +164,11 @@ class SecurityCasesTest {
       }
     }
     assertThat(open).containsExactlyInAnyOrder("root", "listBrokers", "listClusters", "describeCluster",
-        "listBrokerResources", "describeBroker",
+        "listBrokerResources", "describeBroker", "consoleCaller", "consoleSignIn", "consoleSignOut",
         // These lists contain only the resources that the caller may describe.
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
-        "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions",
+        "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions", "listGroups", "consoleOverview",
+        "consoleTopics", "consolePartitions",
         // Without the Accept header of a tail, the response is 406. TailAccessApiTest covers the ACLs of this route.
         "tailGroup");
     for (String undocumented : List.of("PUT configs/nope", "DELETE configs/node.id", "POST configs:alter")) {

@@ -47,8 +47,9 @@ import org.springframework.web.method.HandlerMethod;
     operation, press *Try it out*, then *Execute*. The examples work unchanged, from the top of the page to the bottom.
 
     Any broker serves any request, and forwards it to a partition's leader if necessary. Errors always have the form \
-    `{"error_code":40401,"message":"Topic orders not found.","outcome":"refused"}`. Every path also works with a \
-    trailing slash, and `/v3` also as `/kafka/v3`. This document describes the dialect of Confluent's REST proxy; \
+    `{"error_code":40401,"message":"Topic orders not found.","outcome":"refused"}`. A `Warning` header names each \
+    option that has no effect. Every path also works with a trailing slash, and `/v3` also as \
+    `/kafka/v3`. This document describes the dialect of Confluent's REST proxy; \
     other listeners may use that of Strimzi's bridge or Redpanda's proxy. `/livez` reports whether this broker is \
     alive, and `/readyz` whether it should receive requests.""",
     license = @License(name = "Apache-2.0", url = "https://www.apache.org/licenses/LICENSE-2.0.txt")),
@@ -65,7 +66,8 @@ import org.springframework.web.method.HandlerMethod;
         @Tag(name = "Topics", description = "List, describe, grow and delete topics."),
         @Tag(name = "Brokers", description = "Describe the cluster and its brokers, and decommission a broker."),
         @Tag(name = "Security", description = "Users, API keys, ACLs and quotas."),
-        @Tag(name = "Metadata", description = "Topics, partitions and brokers in the v2 API of Kafka's REST proxies.")})
+        @Tag(name = "Metadata", description = "Topics, partitions and brokers in the v2 API of Kafka's REST proxies."),
+        @Tag(name = "Console", description = "The web console's sessions, and its views of the cluster.")})
 public final class ApiDescription implements OperationCustomizer, OpenApiCustomizer {
   /**
    * The order of the paths in the document, chosen so that the examples work from top to bottom. Each path is
@@ -73,10 +75,10 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
    */
   private static final List<String> ORDER = List.of("""
       createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition readRecord produceRecords
-      tailPartition tailTopic
+      tailPartition tailTopic searchRecords
       produceBatch createConsumer subscribe assignPartitions poll commitOffsets seek seekToBeginning seekToEnd
       seekToCommitted
-      listConsumerGroups listGroupConsumers describeGroupConsumer listConsumerAssignments
+      listGroups listConsumerGroups listGroupConsumers describeGroupConsumer listConsumerAssignments
       describeConsumerAssignment listLags describeLag describeLagSummary deleteConsumer
       describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup
       tailGroup
@@ -109,6 +111,12 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
   public Operation customize(Operation operation, HandlerMethod handler) {
     ApiDoc doc = handler.getMethodAnnotation(ApiDoc.class);
     docs.put(operation.getOperationId(), doc == null ? AnnotationUtils.synthesizeAnnotation(ApiDoc.class) : doc);
+    if (handler.hasMethodAnnotation(QueryOrBody.class)) {
+      operation.setDescription((Objects.requireNonNullElse(operation.getDescription(), "") + " "
+          + (operation.getRequestBody() == null ? "A JSON body may have the query parameters as its fields."
+              : "The optional fields of the body may also be query parameters."))
+          .strip());
+    }
     return operation;
   }
 

@@ -101,6 +101,10 @@ public enum ErrorResponse {
   INCOMPLETE("A value is missing or invalid (422), or the body is empty or a topic name is illegal (42206). A "
       + "produce request also fails if a value does not match the topic's schema (42211).",
       ErrorCode.INCOMPLETE_REQUEST, "'records' is missing or empty."),
+  NO_CONSOLE("The console is disabled, or the topic (40401) or the broker (404) does not exist.", ErrorCode.NOT_FOUND,
+      "The console is disabled on this broker (console.enabled=false)."),
+  METADATA_TRIMMED("The entry is before the start of the metadata log (41001). Continue at `log_start_index`.",
+      ErrorCode.OFFSET_TRIMMED, "The metadata log starts at index 400."),
   NO_SCHEMA("The topic does not exist (40401), or has no schema (40413).", ErrorCode.SCHEMA_NOT_FOUND,
       "Topic orders has no schema."),
   NO_QUEUE("The queue or subscription does not exist (40410).", ErrorCode.QUEUE_NOT_FOUND,

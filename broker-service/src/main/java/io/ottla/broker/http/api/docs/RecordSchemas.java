@@ -40,6 +40,8 @@ public final class RecordSchemas {
       Outcome outcome, @Schema(description = REQUEST_ID) String requestId,
       @Schema(description = "With status 422 of a read: the topic of the undecodable record.") String topic,
       int partition, long offset,
+      @Schema(description = "For a malformed search filter: the index of the first wrong character.") int position,
+      @Schema(description = "With status 410 of the metadata log: the index of its first entry.") long logStartIndex,
       @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results) {}
 
   @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
@@ -108,6 +110,15 @@ public final class RecordSchemas {
 
   @Required("key")
   record RecordHeader(String key, @Schema(description = "Base64.") @Nullable String value) {}
+
+  /** Returns the type with the fields of a request schema that annotations refer to by name. */
+  public static Class<?> typeOf(String reference) {
+    return switch (reference) {
+      case "ProduceRequest" -> ProduceRequest.class;
+      case "AtomicRecord" -> ProduceRecord.class;
+      default -> Void.class;
+    };
+  }
 
   /** Adds the schemas that no annotation refers to, and the parts that annotations cannot express. */
   static void declare(Components components) {

@@ -12,6 +12,7 @@ import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.Schema;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -80,11 +81,19 @@ public final class RecordShapes extends ModelResolver {
       if (!nullable || !request) {
         required.add(name);
       }
+      if (component.getAnnotatedType() instanceof AnnotatedParameterizedType list && component.getType() == List.class
+          && list.getAnnotatedActualTypeArguments()[0].isAnnotationPresent(Nullable.class)) {
+        properties.computeIfPresent(name, (key, property) -> withNullElements(property));
+      }
       if (nullable) {
         properties.computeIfPresent(name, (key, property) -> orNull(property));
       }
     }
     shape.setRequired(required);
+  }
+
+  private static Schema<?> withNullElements(Schema<?> array) {
+    return array.items(orNull(array.getItems()));
   }
 
   private static Schema<?> orNull(Schema<?> property) {

@@ -47,6 +47,7 @@ public enum ResponseHeader {
   RECORD_KEY("", false, "The record's key, if it is printable ASCII."),
   RECORD_KEY_BASE64("", false, "The record's key in base64, if it is not printable ASCII."),
   SCHEMA_VERSION("int32", true, "The version of the topic's schema."),
+  SET_COOKIE("", false, "The cookies of a console session."),
   LOCATION("uri", true, "The URL of the created resource.");
 
   private final String format;
