@@ -7,6 +7,9 @@ import io.ottla.broker.http.api.CrossSiteFilter;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.http.api.options.FieldsFromQuery;
+import io.ottla.broker.http.api.options.OptionCheck;
+import io.ottla.broker.http.api.options.ParametersFromBody;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import jakarta.servlet.http.HttpServletRequest;
@@ -15,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.format.FormatterRegistry;
@@ -26,6 +31,7 @@ import org.springframework.web.servlet.config.annotation.ContentNegotiationConfi
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /** Configures Spring MVC for the client API. {@link Accept} replaces Spring's content negotiation. */
 @Configuration(proxyBeanMethods = false)
@@ -35,12 +41,14 @@ class ClientApiMvc implements WebMvcConfigurer {
       "/v3/**", "/ottla/**");
   private final StartedInterceptor started;
   private final BrokerView view;
+  private final OptionCheck options;
   private final CrossSiteFilter crossSite;
 
-  ClientApiMvc(StartedInterceptor started, BrokerView view, CrossSiteFilter crossSite) {
+  ClientApiMvc(StartedInterceptor started, BrokerView view, CrossSiteFilter crossSite, OptionCheck options) {
     this.started = started;
     this.view = view;
     this.crossSite = crossSite;
+    this.options = options;
   }
 
   @Override
@@ -57,6 +65,7 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(crossSite);
+    registry.addInterceptor(options).addPathPatterns(API);
     registry.addInterceptor(started).addPathPatterns(API);
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)
@@ -64,6 +73,13 @@ class ClientApiMvc implements WebMvcConfigurer {
             "/topics/*/schema", "/consumers/*/records", "/consumers/*/instances/*/records", "/ottla/v1/events",
             "/ottla/v1/topics/*/search");
     registry.addInterceptor(new ClusterInterceptor(view)).addPathPatterns("/v3/**");
+  }
+
+  /** The mapping is resolved lazily, because it needs the interceptors. */
+  @Bean
+  static OptionCheck optionCheck(
+      @Qualifier("requestMappingHandlerMapping") ObjectProvider<RequestMappingHandlerMapping> mapping) {
+    return new OptionCheck(mapping::getObject);
   }
 
   private static HandlerInterceptor check(Consumer<HttpServletRequest> check) {
@@ -81,8 +97,9 @@ class ClientApiMvc implements WebMvcConfigurer {
   static SmartInitializingSingleton strictBodies(RequestMappingHandlerAdapter adapter, NodeConfig config,
       AdminApiWiring arguments) {
     return () -> {
-      List<HandlerMethodArgumentResolver> resolvers = new ArrayList<>(
-          List.of(arguments, new JsonBodyResolver(new BodyReader(config.http().maxBodyBytes()))));
+      JsonBodyResolver bodies = new JsonBodyResolver(new BodyReader(config.http().maxBodyBytes()));
+      List<HandlerMethodArgumentResolver> resolvers =
+          new ArrayList<>(List.of(arguments, new FieldsFromQuery(bodies), new ParametersFromBody(), bodies));
       resolvers.addAll(Objects.requireNonNull(adapter.getArgumentResolvers()));
       adapter.setArgumentResolvers(resolvers);
     };

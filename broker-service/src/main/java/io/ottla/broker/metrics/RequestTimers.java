@@ -26,6 +26,10 @@ public final class RequestTimers {
       this.method = method;
       this.path = path;
     }
+
+    public String path() {
+      return path;
+    }
   }
 
   private record Series(String method, String path, int status) {}

@@ -52,11 +52,12 @@ public final class AdmissionFilter extends HttpFilter {
     }
   }
 
-  /** A queue request without a body counts as a read, so that waiting workers cannot starve producers. */
-  private static MemoryUse use(HttpServletRequest request) {
+  /** A receive or another queue request without a body is a read, so that waiting workers cannot starve producers. */
+  static MemoryUse use(HttpServletRequest request) {
     String path = request.getRequestURI();
-    return ApiFilter.isRead(request) || (ApiPath.isQueue(path) && request.getContentLengthLong() <= 0) ? MemoryUse.READ
-        : MemoryUse.PRODUCE;
+    boolean queueRead = ApiPath.isQueue(path)
+        && (request.getContentLengthLong() <= 0 || ApiPath.normalise(path).endsWith("/receive"));
+    return ApiFilter.isRead(request) || queueRead ? MemoryUse.READ : MemoryUse.PRODUCE;
   }
 
   /** Applies admission control. Returns the error to send, or null if the request is admitted. */

@@ -123,6 +123,8 @@ public final class Conformance {
       assertThat(answer.body().isEmpty()).as(asked).isEqualTo(answer.statusCode() == 204);
       assertThat(answer.headers().firstValue("Content-Type").isPresent()).as(asked)
           .isEqualTo(!answer.body().isEmpty());
+      assertThat(answer.headers().allValues("Warning")).as(asked)
+          .noneMatch(text -> text.matches(".*The (query parameter|header|request body) .*has no effect.*"));
       Matcher base = BASE.matcher(answer.body());
       if (base.find()) {
         values.put("{base}", base.group(1));

@@ -18,6 +18,9 @@ public @interface ApiDoc {
   /** The schema of a request body that is parsed without data binding. */
   Class<?> body() default Void.class;
 
+  /** Whether a body causes no warning although it has no effect, because clients of another product send one. */
+  boolean ignoresBody() default false;
+
   /** On a method, an example of the request body. On a record, the example for all responses of that type. */
   String example() default "";
 

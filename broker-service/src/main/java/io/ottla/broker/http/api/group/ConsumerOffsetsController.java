@@ -21,10 +21,12 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletResponse;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.ArrayList;
@@ -69,6 +71,7 @@ public final class ConsumerOffsetsController {
   @ApiDoc(body = CommitRequest.class, errors = ErrorResponse.CONSUMER_CONFLICT,
       examples = {@ExampleObject(name = "delivered", summary = "All delivered records", value = "{}"),
           @ExampleObject(name = "chosen", summary = "The last processed record", value = FIRST_OFFSET)})
+  @Parameter(name = "async", in = ParameterIn.QUERY, hidden = true) // Confluent's; waiting for the commit is harmless
   @PostMapping("/instances/{instance}/offsets")
   ResponseEntity<List<Void>> commit(GroupGateway groups, ClientListener listener, @PathVariable String group,
       @PathVariable String instance, @RequestBody(required = false) ConsumerBody body,
@@ -92,9 +95,9 @@ public final class ConsumerOffsetsController {
   CommittedView committed(GroupGateway groups, ClientListener listener, HeldMemory memory, @PathVariable String group,
       @PathVariable String instance, @RequestBody(required = false) ConsumerBody body,
       @Parameter(description = ONLY_TOPIC) @RequestParam(required = false) @Nullable String topic,
-      @OnlyPartition @RequestParam(required = false) @Nullable String partition) {
+      @OnlyPartition @RequestParam(required = false) @Nullable String partition, HttpServletResponse response) {
     groups.call(new GroupCall.DescribeMember(group, instance)); // fails if the consumer does not exist
-    return committed(groups, listener, memory, group, body, topic, partition);
+    return committed(groups, listener, memory, group, body, topic, partition, response);
   }
 
   @Operation(operationId = "listGroupOffsets", summary = "List the committed offsets of a group", description = "A "
@@ -105,7 +108,8 @@ public final class ConsumerOffsetsController {
   CommittedView committed(GroupGateway groups, ClientListener listener, HeldMemory memory, @PathVariable String group,
       @RequestBody(required = false) ConsumerBody body,
       @Parameter(description = ONLY_TOPIC) @RequestParam(required = false) @Nullable String topic,
-      @OnlyPartition @RequestParam(required = false) @Nullable String partition) {
+      @OnlyPartition @RequestParam(required = false) @Nullable String partition, HttpServletResponse response) {
+    body.ignoredFields("partitions").forEach(text -> Warnings.add(response, text));
     SortedSet<TopicPartition> wanted = body.partitions();
     if (partition != null && topic == null) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'partition' needs 'topic'.");
@@ -165,11 +169,11 @@ public final class ConsumerOffsetsController {
   @ApiDoc(body = PartitionsRequest.class, example = ConsumerSchemas.PARTITIONS_EXAMPLE,
       errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/positions/beginning")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void seekToBeginning(GroupGateway groups, RecordGateway records, @PathVariable String group,
+  ResponseEntity<Void> seekToBeginning(GroupGateway groups, RecordGateway records, @PathVariable String group,
       @PathVariable String instance, @RequestBody(required = false) ConsumerBody body) {
     seek(groups, group, instance, body.requiredPartitions(),
         one -> records.offsets(one.topic(), one.partition()).beginning());
+    return ResponseEntity.noContent().headers(Warnings.headers(body.ignoredFields("partitions"))).build();
   }
 
   @Operation(operationId = "seekToEnd", summary = "Seek to the end")
@@ -177,11 +181,12 @@ public final class ConsumerOffsetsController {
   @ApiDoc(body = PartitionsRequest.class, example = ConsumerSchemas.PARTITIONS_EXAMPLE,
       errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/positions/end")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void seekToEnd(GroupGateway groups, RecordGateway records, @PathVariable String group, @PathVariable String instance,
+  ResponseEntity<Void> seekToEnd(GroupGateway groups, RecordGateway records, @PathVariable String group,
+      @PathVariable String instance,
       @RequestBody(required = false) ConsumerBody body) {
     seek(groups, group, instance, body.requiredPartitions(),
         one -> records.offsets(one.topic(), one.partition()).end());
+    return ResponseEntity.noContent().headers(Warnings.headers(body.ignoredFields("partitions"))).build();
   }
 
   @Operation(operationId = "seekToCommitted", summary = "Seek to the committed offsets", description = "Applies to all "

@@ -153,7 +153,7 @@ public final class ConsumersController {
 
   @Operation(operationId = "unsubscribe", summary = "End a subscription or an assignment")
   @ApiResponse(responseCode = "204", description = "The consumer has no partitions.")
-  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
+  @ApiDoc(ignoresBody = true, errors = ErrorResponse.CONSUMER_CONFLICT)
   @DeleteMapping("/instances/{instance}/subscription")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void unsubscribe(GroupGateway groups, @PathVariable String group, @PathVariable String instance) {

@@ -9,6 +9,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.QueryOrBody;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.ReceiveCommand;
@@ -131,6 +132,7 @@ public final class MessagesController {
       content = @Content(mediaType = MediaTypes.JSON,
           array = @ArraySchema(schema = @Schema(implementation = ReceivedRecord.class))))
   @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @QueryOrBody
   @PostMapping("/receive")
   void receive(AuthorizedQueues queues, @PathVariable String queue, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
@@ -168,6 +170,7 @@ public final class MessagesController {
   @ApiResponse(responseCode = "200", description = SETTLED, useReturnTypeSchema = true)
   @ApiDoc(example = "{'receipts':['RECEIPT'],'delay_ms':0}",
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
+  @QueryOrBody
   @PostMapping("/release")
   ReceiptResults release(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ReleaseRequest body,
       ClientListener listener) {
@@ -183,6 +186,7 @@ public final class MessagesController {
   @ApiResponse(responseCode = "200", description = SETTLED, useReturnTypeSchema = true)
   @ApiDoc(example = "{'receipts':['RECEIPT'],'lease_ms':30000}",
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
+  @QueryOrBody
   @PostMapping("/extend")
   ReceiptResults extend(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ExtendRequest body,
       ClientListener listener) {
@@ -196,6 +200,7 @@ public final class MessagesController {
   @ApiResponse(responseCode = "200", description = SETTLED, useReturnTypeSchema = true)
   @ApiDoc(example = "{'receipts':['RECEIPT'],'reason':'The amount is negative.'}",
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
+  @QueryOrBody
   @PostMapping("/reject")
   ReceiptResults reject(AuthorizedQueues queues, @PathVariable String queue, @RequestBody RejectRequest body,
       ClientListener listener) {

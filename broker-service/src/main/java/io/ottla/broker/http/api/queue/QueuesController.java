@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.QueryOrBody;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
@@ -162,6 +163,7 @@ public final class QueuesController {
   @Operation(operationId = "redriveQueue", summary = "Deliver a queue's dead records again",
       description = "Delivers the original of each dead letter again, or else its copy, once.")
   @ApiDoc(example = "{'max_records':1000}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
+  @QueryOrBody
   @PostMapping("/{queue}/redrive")
   QueueBodies.RedriveResult redrive(AuthorizedQueues queues, @PathVariable String queue,
       @RequestBody(required = false) QueueBodies.@Nullable RedriveRequest body) {

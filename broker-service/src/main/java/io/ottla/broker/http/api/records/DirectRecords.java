@@ -7,6 +7,7 @@ import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.http.api.options.OptionCheck;
 import io.ottla.broker.http.api.records.produce.BodyProduceController;
 import io.ottla.broker.http.api.records.produce.ProduceController;
 import io.ottla.broker.http.api.records.read.RecordsController;
@@ -37,18 +38,21 @@ public final class DirectRecords implements DirectHandler {
   private final RecordsController reads;
   private final TopicRecordsController topicReads;
   private final StartedInterceptor started;
+  private final OptionCheck options;
   private final ErrorAdvice errors;
   private final RequestTimers timers;
 
   DirectRecords(RecordFacade recordFacade, ProduceController produces, BodyProduceController bodies,
       RecordsController reads,
-      TopicRecordsController topicReads, StartedInterceptor started, ErrorAdvice errors, MeterRegistry meters) {
+      TopicRecordsController topicReads, StartedInterceptor started, OptionCheck options, ErrorAdvice errors,
+      MeterRegistry meters) {
     this.recordFacade = recordFacade;
     this.produces = produces;
     this.bodies = bodies;
     this.reads = reads;
     this.topicReads = topicReads;
     this.started = started;
+    this.options = options;
     this.errors = errors;
     timers = new RequestTimers(meters);
   }
@@ -67,10 +71,12 @@ public final class DirectRecords implements DirectHandler {
     String topic = path.group(1);
     String partition = path.group(2);
     boolean anyBody = records && !read;
-    RequestTimers.Sample sample = timers.start(partition == null
+    Call call = partition == null
         ? read ? Call.READ_TOPIC : anyBody ? Call.PRODUCE_BODY : Call.PRODUCE
-        : read ? Call.READ : anyBody ? Call.PRODUCE_BODY_TO_PARTITION : Call.PRODUCE_TO_PARTITION);
+        : read ? Call.READ : anyBody ? Call.PRODUCE_BODY_TO_PARTITION : Call.PRODUCE_TO_PARTITION;
+    RequestTimers.Sample sample = timers.start(call);
     try {
+      options.check(call.path(), request, response);
       handle(topic, partition, read, anyBody, request, response);
     } catch (Exception e) { // convert the exception to an error response, as Spring MVC does
       errors.handle(e, request, response);

@@ -13,10 +13,15 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.validation.Valid;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.net.URI;
 import java.util.List;
 import org.springframework.http.HttpStatus;
@@ -35,9 +40,17 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics", produces = MediaTypes.JSON)
 public final class TopicsController {
+  /** Confluent's parameter, in both of its spellings. {@code authorized_operations} is always empty. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "includeAuthorizedOperations", in = ParameterIn.QUERY, hidden = true,
+      schema = @Schema(allowableValues = "false"))
+  @Parameter(name = "include_authorized_operations", in = ParameterIn.QUERY, hidden = true,
+      schema = @Schema(allowableValues = "false"))
+  @interface AuthorizedOperations {}
 
   @Operation(operationId = "listTopicResources", tags = "Topics", summary = "List topics")
   @ApiResponse(responseCode = "200", description = "Sorted by name.")
+  @AuthorizedOperations
   @GetMapping
   Collection<TopicResource> list(TopicAdmin topics, Resources at) {
     return at.list("KafkaTopicList", "/topics", topics.list(), one -> resource(at, one, topics.isInternal(one)));
@@ -71,6 +84,7 @@ public final class TopicsController {
 
   @Operation(operationId = "describeTopicResource", tags = "Topics", summary = "Describe a topic")
   @ApiResponse(responseCode = "200", description = "The topic.")
+  @AuthorizedOperations
   @GetMapping("/{topic}")
   TopicResource describe(TopicAdmin topics, Resources at, @PathVariable String topic) {
     TopicImage found = topics.describe(topic);

@@ -1,0 +1,109 @@
+package io.ottla.broker.http.api;
+
+import static io.ottla.broker.http.api.OptionCheckApiTest.warnings;
+import static io.ottla.broker.http.api.QueueFixtures.append;
+import static io.ottla.broker.http.api.QueueFixtures.json;
+import static io.ottla.broker.http.api.QueueFixtures.prepare;
+import static io.ottla.broker.http.api.QueueFixtures.receipts;
+import static io.ottla.broker.http.api.QueueFixtures.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.common.memory.MemoryUse;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.mock.web.MockHttpServletRequest;
+
+/** A worker may send its options in the query or in the body. */
+class QueueOptionsApiTest {
+  private static final String QUEUE = "/queues/jobs";
+
+  private final FakeCluster cluster = ApiServer.freshCluster();
+
+  @BeforeEach
+  void createQueue() throws Exception {
+    prepare(cluster);
+    json(send("PUT", QUEUE, "{'topic':'work','dead_letter_topic':'dead'}"));
+    append(cluster, 5);
+  }
+
+  private static JsonNode receive(int records) throws Exception {
+    return json(send("POST", QUEUE + "/receive?max_records=" + records, ""));
+  }
+
+  private static long expiry(JsonNode response) {
+    return response.findValue("lease_expires_at").asLong();
+  }
+
+  @Test
+  void receiveTakesItsParametersFromTheBodyWhateverItsType() throws Exception {
+    long usual = expiry(receive(1));
+    HttpResponse<String> response = ApiServer.post(QUEUE + "/receive?max_records=3",
+        "application/x-www-form-urlencoded",
+        "{\"max_records\":3,\"lease_ms\":600000,\"format\":\"text\",\"timeout\":null}");
+    assertThat(json(response).findValues("value")).map(JsonNode::toString).containsExactly("\"1\"", "\"2\"", "\"3\"");
+    assertThat(expiry(json(response))).isGreaterThanOrEqualTo(usual + 570_000);
+    assertThat(warnings(response)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      ?max_records=2 | {'max_records':3}              | 2 | 'max_records' has no effect. The query has another value
+      ``             | {'max_records':2,'leaseMs':1}  | 2 | 'leaseMs' has no effect. Did you mean 'lease_ms'?
+      ``             | {'max_records':2,'lease_ms':5} | 2 | 'lease_ms' has no effect. It must be a whole number of at least 1000.
+      ``             | {'max_records':[2]}            | 1 | 'max_records' has no effect. It must be a whole number
+      ``             | {'format':'avro'}              | 1 | 'format' has no effect. It must be one of auto,
+      ``             | max_records=2                  | 1 | The request body has no effect
+      ``             | [2]                            | 1 | The request body has no effect
+      ``             | {'max_records':2PADDING}       | 1 | The request body has no effect
+      """)
+  void receiveReportsWhatItCannotApply(String query, String body, int records, String warning) throws Exception {
+    HttpResponse<String> response = send("POST", QUEUE + "/receive" + query, body.replace("PADDING", " ".repeat(2000)));
+    assertThat(json(response)).hasSize(records);
+    assertThat(warnings(response)).singleElement().asString().contains(warning);
+  }
+
+  @Test
+  void aWaitingWorkerHoldsNoMemoryOfProducers() {
+    MockHttpServletRequest request = new MockHttpServletRequest("POST", QUEUE + "/receive/");
+    request.setContent(new byte[20]);
+    assertThat(AdmissionFilter.use(request)).isEqualTo(MemoryUse.READ);
+  }
+
+  @Test
+  void extendTakesTheLeaseFromTheQueryUnlessTheBodyHasOne() throws Exception {
+    JsonNode received = receive(1);
+    HttpResponse<String> extended = send("POST", QUEUE + "/extend?lease_ms=600000", "{" + receipts(received) + "}");
+    assertThat(expiry(json(extended))).isGreaterThanOrEqualTo(expiry(received) + 570_000);
+    assertThat(warnings(extended)).isEmpty();
+
+    HttpResponse<String> both =
+        send("POST", QUEUE + "/extend?lease_ms=1000", "{" + receipts(received) + ",'lease_ms':6000000}");
+    assertThat(expiry(json(both))).isGreaterThanOrEqualTo(expiry(received) + 5_970_000);
+    assertThat(warnings(both)).containsExactly(
+        "The query parameter 'lease_ms' has no effect. The body has another value, which takes precedence.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600000, 1, 0", "999999999999, 1, 0", "soon, 0, 1", "-1, 0, 1"})
+  void releaseTakesAValidDelayFromTheQuery(String delay, int delayed, int warnings) throws Exception {
+    HttpResponse<String> released =
+        send("POST", QUEUE + "/release?delay_ms=" + delay, "{" + receipts(receive(1)) + "}");
+    assertThat(released.statusCode()).isEqualTo(200);
+    assertThat(warnings(released)).filteredOn(text -> text.contains("no effect")).hasSize(warnings);
+    assertThat(json(ApiServer.get(QUEUE)).at("/counts/delayed").asInt()).isEqualTo(delayed);
+  }
+
+  @Test
+  void redriveTakesItsLimitFromTheQuery() throws Exception {
+    json(send("POST", QUEUE + "/reject?reason=bad", "{" + receipts(receive(3)) + "}"));
+    await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).atMost(Duration.ofSeconds(60))
+        .until(() -> cluster.deadLetters.size() == 3);
+    assertThat(json(send("POST", QUEUE + "/redrive?max_records=1", "")).path("redriven").asInt()).isEqualTo(1);
+  }
+}
