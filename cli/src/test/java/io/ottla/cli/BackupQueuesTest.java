@@ -89,6 +89,14 @@ class BackupQueuesTest {
       return Json.mapper().readTree(home.resolve("b/cluster.json").toFile()).path(field);
     }
 
+    @Test
+    void theOwnerIsRecorded() throws IOException {
+      SERVER.answer("/queues",
+          "{\"queues\":[{\"name\":\"q\",\"owner\":\"User:amy\",\"blocked_reason\":\"Why.\"," + QUEUE + "}]}");
+      backup(ExitCode.OK);
+      assertThat(stored("queues").get(0).toString()).contains("\"owner\":\"User:amy\",\"blocked_reason\":\"Why.\"");
+    }
+
     private void offsetsInState(String state, long end, long highWatermark, String nextState) {
       SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("transaction")
           .whenScenarioStateIs(state).willSetStateTo(nextState)
@@ -378,6 +386,15 @@ class BackupQueuesTest {
       SERVER.answer("/topics/t/partitions/0/offsets", "{\"end_offset\":2}");
       assertThat(restore(ExitCode.PARTLY_DONE, "--only-queues").err()).contains("the backup has 3 records");
       assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aChangeOfTheOwnerAndTheEndOfABlockAreReported() throws IOException {
+      edit("\"positions\":[8]", "\"positions\":[8],\"owner\":\"User:amy\",\"blocked_reason\":\"Why.\"");
+      SERVER.stubFor(put("/queues/q").willReturn(jsonResponse("{\"owner\":\"User:admin\"}", 201)));
+      assertThat(restore(ExitCode.OK, "--only-queues").err())
+          .contains("queue q was owned by \"User:amy\", and now has the owner \"User:admin\"", "queue q was blocked")
+          .doesNotContain("subscription s was");
     }
 
     @Test

@@ -63,6 +63,28 @@ class QueueCommandsTest {
   }
 
   @Test
+  void adoptSavesTheSameSettingsAndFailsIfTheClusterStoresNoOwner() {
+    String settings = "\"topic\":\"t\",\"url\":\"u\",\"dead_letter_topic\":null,\"retry_ms\":[100],"
+        + "\"timeout_ms\":1000,\"max_in_flight\":3";
+    SERVER.answer("/subscriptions/s", "{\"name\":\"s\"," + settings + ",\"state\":\"paused\",\"needs_owner\":true}");
+    SERVER.stubFor(put("/subscriptions/s").willReturn(okJson("{\"owner\":\"User:amy\"}")));
+    assertThat(run("subscriptions adopt s").out()).isEqualTo("subscription s is now owned by User:amy\n");
+    assertThat(changes()).containsExactly("{" + settings + "}");
+
+    SERVER.stubFor(put("/queues/q").willReturn(okJson(QUEUE)));
+    assertThat(run("queues adopt q").exitCode()).isEqualTo(ExitCode.CONFLICT);
+  }
+
+  @Test
+  void describeAndListReportBlockedQueuesAndMissingOwners() {
+    String blocked = "{\"name\":\"b\",\"owner\":\"User:a\\u001b\",\"blocked_reason\":\"Revoked.\"}";
+    SERVER.answer("/queues/b", blocked);
+    SERVER.answer("/queues", "{\"queues\":[" + QUEUE + "," + blocked + ",{\"name\":\"old\",\"needs_owner\":true}]}");
+    assertThat(run("queues describe b").out()).contains("owner: User:a?\nblocked: Revoked.\n");
+    assertThat(run("queues list").err()).contains("queue b: Revoked.", "stops their work: old;");
+  }
+
+  @Test
   void createLeavesAnExistingQueueUnchanged() {
     assertThat(run("queues create q --topic t").exitCode()).isEqualTo(ExitCode.CONFLICT);
     assertThat(run("queues create q --topic t --if-not-exists").exitCode()).isEqualTo(ExitCode.OK);

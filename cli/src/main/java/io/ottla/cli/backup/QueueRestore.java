@@ -124,8 +124,23 @@ final class QueueRestore {
       warnings.add("cannot redrive its restored dead letters; to process them, create a queue on topic "
           + queue.deadLetterTopic());
     }
+    addOwnerWarnings(queue, created, warnings);
     report(queue, created);
     warnings.forEach(warning -> console.printErr("warning: " + queue.title() + " " + warning));
+  }
+
+  /** A restored queue belongs to the user who restores it, so revocations of its former owner no longer apply. */
+  private static void addOwnerWarnings(StoredQueue queue, JsonNode created, List<String> warnings) {
+    JsonNode former = queue.ownership().path("owner");
+    if (former.isTextual() && !former.equals(created.path("owner"))) {
+      warnings.add("was owned by " + former + ", and now has "
+          + (created.hasNonNull("owner") ? "the owner " + created.path("owner") : "no owner")
+          + "; the former owner can take it back with `ottla " + queue.kind().plural() + " adopt " + queue.name() + "`");
+    }
+    if (queue.ownership().has("blocked_reason")) {
+      warnings.add("was blocked at the time of the backup, because its owner was not authorized, and no longer is; "
+          + "check its destinations before you use it");
+    }
   }
 
   private void seek(StoredQueue queue, TopicContents topic) {

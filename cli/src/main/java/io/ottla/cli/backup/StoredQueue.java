@@ -11,9 +11,10 @@ import java.util.stream.Stream;
  *
  * @param state a subscription's state; empty for a queue
  * @param positions by partition, the lowest offset that was not settled; empty if the backup could not read them
+ * @param ownership the description's {@code owner} and {@code blocked_reason}, which a restore only reports
  */
 record StoredQueue(QueueKind kind, String name, String topic, ObjectNode settings, String state, List<Long> positions,
-    StoredCheckpoint checkpoint) {
+    StoredCheckpoint checkpoint, ObjectNode ownership) {
   private static final String CHECKPOINT = "checkpoint";
 
   /** Returns the subscriptions and queues of a backup. Older backups have none. */
@@ -27,13 +28,16 @@ record StoredQueue(QueueKind kind, String name, String topic, ObjectNode setting
   static StoredQueue of(QueueKind kind, JsonNode description, JsonNode positions) {
     ObjectNode settings = Json.object();
     kind.settings().stream().filter(description::has).forEach(name -> settings.set(name, description.get(name)));
+    ObjectNode ownership = Json.object();
+    Stream.of("owner", "blocked_reason").filter(description::hasNonNull)
+        .forEach(name -> ownership.set(name, description.get(name)));
     return new StoredQueue(kind, description.path("name").asText(), description.path("topic").asText(), settings,
         description.path("state").asText(), positions.valueStream().map(JsonNode::asLong).toList(),
-        new StoredCheckpoint(description.path(CHECKPOINT)));
+        new StoredCheckpoint(description.path(CHECKPOINT)), ownership);
   }
 
   StoredQueue with(StoredCheckpoint read) {
-    return new StoredQueue(kind, name, topic, settings, state, positions, read);
+    return new StoredQueue(kind, name, topic, settings, state, positions, read, ownership);
   }
 
   /** Returns the name of the dead-letter topic, or an empty string. */
@@ -44,6 +48,7 @@ record StoredQueue(QueueKind kind, String name, String topic, ObjectNode setting
   void addTo(ObjectNode cluster) {
     ObjectNode entry = cluster.withArrayProperty(kind.plural()).addObject().put("name", name).put("topic", topic);
     entry.setAll(settings);
+    entry.setAll(ownership);
     if (!state.isEmpty()) {
       entry.put("state", state);
     }

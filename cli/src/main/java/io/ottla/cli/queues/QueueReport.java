@@ -34,6 +34,23 @@ final class QueueReport {
     return table;
   }
 
+  /** Reports the entries of a list that are blocked or have no owner, on standard error. */
+  static void warnAboutOwners(Console console, QueueClient.Kind kind, JsonNode descriptions) {
+    descriptions.valueStream().filter(one -> one.hasNonNull("blocked_reason")).forEach(one -> console.printErr(
+        "warning: " + kind.label() + " " + one.path("name").asText() + ": " + printable(one.path("blocked_reason"))));
+    String ownerless = descriptions.valueStream().filter(one -> one.path("needs_owner").asBoolean())
+        .map(one -> one.path("name").asText()).collect(Collectors.joining(", "));
+    if (!ownerless.isEmpty()) {
+      console.printErr("warning: these " + kind.plural() + " have no owner, so no revocation stops their work: "
+          + ownerless + "; see `ottla " + kind.plural() + " adopt`");
+    }
+  }
+
+  /** Returns a text without control characters, which a principal from a token or a certificate may contain. */
+  static String printable(JsonNode text) {
+    return text.asText().replaceAll("\\p{Cc}", "?");
+  }
+
   private static String count(JsonNode description, String name) {
     JsonNode count = description.path("counts").path(name);
     if (!count.isNumber())
@@ -60,6 +77,14 @@ final class QueueReport {
       // The text of an error can come from the receiver, whose control characters must not reach a terminal.
       console.print("last failure at " + Instant.ofEpochMilli(failure.path("at").asLong()) + ": "
           + failure.path("error").asText().replaceAll("\\p{Cc}", "?"));
+    }
+    if (description.hasNonNull("owner")) {
+      console.print("owner: " + printable(description.path("owner")));
+    } else if (description.path("needs_owner").asBoolean()) {
+      console.print("owner: none, so no revocation stops its work; use `adopt` to become the owner");
+    }
+    if (description.hasNonNull("blocked_reason")) {
+      console.print("blocked: " + printable(description.path("blocked_reason")));
     }
     console.print("");
     settings(description).printTo(console);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(name = "queues", description = "Manage queues, which deliver the records of a topic to any number of workers.",
     subcommands = {QueuesCommand.Create.class, QueuesCommand.ListQueues.class, QueuesCommand.Describe.class,
-        QueuesCommand.Alter.class, QueuesCommand.Delete.class, QueuesCommand.Redrive.class, QueuesCommand.Seek.class},
+        QueuesCommand.Alter.class, QueuesCommand.Adopt.class, QueuesCommand.Delete.class, QueuesCommand.Redrive.class, QueuesCommand.Seek.class},
     footer = {"", "Examples:", "  ottla queues create jobs --topic orders", "  ottla queues describe jobs", "",
         "To process the records of a queue, use `ottla work`."})
 public final class QueuesCommand extends CommandGroup {
@@ -129,11 +129,7 @@ public final class QueuesCommand extends CommandGroup {
       if (changes.has("retry_ms"))
         body.remove("retry_delay_ms");
       QueueClient.Stored stored = queues.put(name, body.setAll(changes));
-      if (stored.created()) {
-        throw new CommandFailure(ExitCode.CONFLICT,
-            "another client deleted " + subject() + " at the same time, and this command has created it again",
-            "`ottla queues delete " + name + "` deletes the queue");
-      }
+      requireReplaced(stored);
       console().print(json ? Json.compact(stored.description()) : "altered " + subject());
       return ExitCode.OK;
     }
@@ -149,6 +145,15 @@ public final class QueuesCommand extends CommandGroup {
             "`ottla queues alter --help` shows the settings");
       }
       return changes;
+    }
+  }
+
+  @Command(name = "adopt", description = "Become the owner of a queue, with whose permissions it copies dead letters.",
+      footer = {"", "Examples:", "  ottla queues adopt jobs",
+          "  ottla queues list --json | jq -r '.[] | select(.needs_owner).name' | xargs -n1 ottla queues adopt"})
+  static final class Adopt extends SharedCommands.Adopt {
+    Adopt() {
+      super(Kind.QUEUE);
     }
   }
 

@@ -39,6 +39,15 @@ final class SharedCommands {
     final String subject() {
       return kind.label() + " " + name;
     }
+
+    /** Fails if a request that should have replaced the settings has created the queue. */
+    final void requireReplaced(QueueClient.Stored stored) {
+      if (stored.created()) {
+        throw new CommandFailure(ExitCode.CONFLICT,
+            "another client deleted " + subject() + " at the same time, and this command has created it again",
+            "`ottla " + kind.plural() + " delete " + name + "` deletes the " + kind.label());
+      }
+    }
   }
 
   abstract static class Create extends Named {
@@ -115,6 +124,7 @@ final class SharedCommands {
         console().print(Json.compact(all));
       } else {
         QueueReport.list(kind, all, fields).printTo(console());
+        QueueReport.warnAboutOwners(console(), kind, all);
       }
       return ExitCode.OK;
     }
@@ -136,6 +146,28 @@ final class SharedCommands {
       } else {
         QueueReport.describe(console(), description);
       }
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class Adopt extends Named {
+    Adopt(Kind kind) {
+      super(kind);
+    }
+
+    @Override
+    public final Integer call() {
+      QueueClient queues = queues();
+      // The caller of a request that replaces the settings becomes the owner.
+      QueueClient.Stored stored = queues.put(name, queues.describe(name).<ObjectNode>deepCopy().retain("topic", "url",
+          "lease_ms", "timeout_ms", "max_deliveries", "retry_delay_ms", "retry_ms", "dead_letter_topic",
+          "max_in_flight"));
+      requireReplaced(stored);
+      if (!stored.description().hasNonNull("owner")) {
+        throw new CommandFailure(ExitCode.CONFLICT, subject() + " still has no owner",
+            "owners require authentication and metadata level 4; see `ottla features upgrade`");
+      }
+      console().print(subject() + " is now owned by " + QueueReport.printable(stored.description().path("owner")));
       return ExitCode.OK;
     }
   }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     subcommands = {SubscriptionsCommand.Create.class, SubscriptionsCommand.ListSubscriptions.class,
         SubscriptionsCommand.Describe.class, SubscriptionsCommand.Pause.class, SubscriptionsCommand.Resume.class,
         SubscriptionsCommand.Seek.class, SubscriptionsCommand.Redrive.class, SubscriptionsCommand.RotateSecret.class,
-        SubscriptionsCommand.Delete.class},
+        SubscriptionsCommand.Adopt.class, SubscriptionsCommand.Delete.class},
     footer = {"", "Examples:", "  ottla subscriptions create hook --topic orders --url https://example.com/hook",
         "  ottla subscriptions describe hook"})
 public final class SubscriptionsCommand extends CommandGroup {
@@ -176,6 +176,16 @@ public final class SubscriptionsCommand extends CommandGroup {
         console().printErr("rotated the secret of " + subject() + SHOWN_ONCE);
       console().print(json ? Json.compact(result) : result.path("secret").asText());
       return ExitCode.OK;
+    }
+  }
+
+  @Command(name = "adopt", description = "Become the owner of a subscription, with whose permissions it posts records.",
+      footer = {"", "Examples:", "  ottla subscriptions adopt hook",
+          "  ottla subscriptions adopt hook --server broker-1:8081", "",
+          "Check the URL with `ottla subscriptions describe` first."})
+  static final class Adopt extends SharedCommands.Adopt {
+    Adopt() {
+      super(Kind.SUBSCRIPTION);
     }
   }
 

@@ -9,6 +9,7 @@ import { table } from '../../ui/table.js';
 import { messagesHref } from '../groups/parts.js';
 import { headerText, preview } from '../messages/content.js';
 import { toRow } from '../messages/record.js';
+import { HIDDEN_TOPIC } from './kinds.js';
 
 const PAGE_SIZE = 50;
 const POLL_MS = 1000;
@@ -110,7 +111,7 @@ export class DeadLetters {
   async #load(signal) {
     const queue = this.#queue();
     const { value: before, error } = this.#found;
-    if (!queue?.dead_letter_topic) {
+    if (!queue?.dead_letter_topic || queue.dead_letter_topic === HIDDEN_TOPIC) {
       return null;
     }
     if (error instanceof ApiError && error.status === 403) {
@@ -197,6 +198,9 @@ export class DeadLetters {
 
   /** @param {Queue} queue */
   render(queue) {
+    if (queue.dead_letter_topic === HIDDEN_TOPIC) {
+      return empty('The dead-letter topic is hidden', 'You have no permission to describe it.');
+    }
     return queue.dead_letter_topic
       ? loaded(this.#found, (found) => found && this.#list(queue, found))
       : empty(

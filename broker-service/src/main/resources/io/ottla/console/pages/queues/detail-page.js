@@ -116,7 +116,10 @@ export class DetailPage extends Page {
     const kind = this.#kind;
     const { counts, unavailable_partitions: unavailable } = queue;
     const mayRedrive = this.mayControl && queue.dead_letter_topic;
+    const noOwner = `This ${kind.noun} has no owner, so no revocation stops its work. Save its settings to adopt it.`;
     return html`${this.ownParts(queue).status}
+      ${queue.blocked_reason ? callout('bad', visible(queue.blocked_reason)) : nothing}
+      ${queue.needs_owner ? callout('warn', noOwner) : nothing}
       ${unavailable ? callout('warn', `The counts omit new records in partitions without a leader: ${unavailable.join(', ')}.`) : nothing}
       ${stats([
         { label: 'Available', value: (unavailable ? '≥ ' : '') + count(counts?.available), note: 'Ready for delivery' },

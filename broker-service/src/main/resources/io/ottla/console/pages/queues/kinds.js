@@ -12,6 +12,9 @@ import { badge } from '../../ui/parts.js';
  * @property {string | null} dead_letter_topic
  * @property {{available: number, leased: number, delayed: number, dead: number} | null} counts
  * @property {number[]} [unavailable_partitions]
+ * @property {string} [owner]
+ * @property {boolean} [needs_owner]
+ * @property {string} [blocked_reason]
  * @property {string} [state]
  * @property {number} [throttled_until]
  * @property {{at: number, status: number | null, error: string} | null} [last_failure]
@@ -114,6 +117,14 @@ export const SUBSCRIPTION = {
  */
 export function pathOf(kind, name) {
   return kind.path + path`/${name}`;
+}
+
+/** The `dead_letter_topic` in a description for a user who may not describe that topic. */
+export const HIDDEN_TOPIC = '(hidden)';
+
+/** @param {Queue} queue */
+export function ownerBadge(queue) {
+  return queue.blocked_reason ? badge('bad', 'Blocked') : queue.needs_owner ? badge('warn', 'No owner') : undefined;
 }
 
 /** @param {Queue} subscription */

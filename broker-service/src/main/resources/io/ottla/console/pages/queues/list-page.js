@@ -9,7 +9,7 @@ import { Page } from '../../ui/page.js';
 import { command, empty, loaded, searchBox } from '../../ui/parts.js';
 import { pageNumber, pager, table } from '../../ui/table.js';
 import { topicLink } from '../groups/parts.js';
-import { pathOf } from './kinds.js';
+import { ownerBadge, pathOf } from './kinds.js';
 import { create } from './settings.js';
 
 const PAGE_SIZE = 50;
@@ -45,7 +45,11 @@ export class ListPage extends Page {
     ];
     const bound = (/** @type {Queue} */ queue) => (queue.unavailable_partitions ? '≥ ' : '');
     this.#columns = [
-      { title: 'Name', sort: 'name', cell: ({ name }) => html`<a href=${pathOf(kind, name)}>${name}</a>` },
+      {
+        title: 'Name',
+        sort: 'name',
+        cell: (queue) => html`<a href=${pathOf(kind, queue.name)}>${queue.name}</a> ${ownerBadge(queue)}`,
+      },
       { title: 'Topic', cell: ({ topic }) => html`<span class="names">${topicLink(topic)}</span>` },
       ...columns,
       ...counts.map(([title, name]) => ({

@@ -8,7 +8,7 @@ import { act } from '../../ui/action.js';
 import { PlainElement } from '../../ui/element.js';
 import { copyButton, facts, field, time } from '../../ui/parts.js';
 import { parseTime, timeField, topicLink } from '../groups/parts.js';
-import { pathOf } from './kinds.js';
+import { HIDDEN_TOPIC, pathOf } from './kinds.js';
 
 /** @typedef {import('./kinds.js').Kind} Kind */
 /** @typedef {import('./kinds.js').Queue} Queue */
@@ -129,6 +129,7 @@ export function secretNotice(secret) {
  */
 export function settingFacts(kind, queue) {
   const start = typeof queue.start === 'number' ? time(queue.start) : `The ${queue.start} offset`;
+  const letters = queue.dead_letter_topic;
   return facts([
     ['Topic', topicLink(queue.topic)],
     ['Started at', start],
@@ -139,7 +140,8 @@ export function settingFacts(kind, queue) {
           one.type === 'number' ? count(queue[one.name]) : visible(format(one, queue)),
         ]),
     ),
-    ['Dead-letter topic', queue.dead_letter_topic ? topicLink(queue.dead_letter_topic) : 'None'],
+    ['Dead-letter topic', letters === HIDDEN_TOPIC ? 'Hidden' : letters ? topicLink(letters) : 'None'],
+    ...(queue.owner ? [/** @type {[string, unknown]} */ (['Owner', visible(queue.owner)])] : []),
   ]);
 }
 
@@ -190,11 +192,12 @@ export function create(kind, existing) {
  * @param {Queue} queue
  */
 export function editSettings(kind, queue) {
+  const ownership = queue.owner || queue.needs_owner ? ' Saving makes you the owner.' : '';
   return act({
     title: `Edit the settings of ${queue.name}`,
     submit: 'Save settings',
     wide: true,
-    form: () => html`<p class="muted">An empty field selects the default.</p>${controls(kind, queue)}`,
+    form: () => html`<p class="muted">An empty field selects the default.${ownership}</p>${controls(kind, queue)}`,
     call: (values) => ({
       method: 'PUT',
       path: `/${pathOf(kind, queue.name)}`,
