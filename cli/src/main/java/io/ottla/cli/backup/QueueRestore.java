@@ -135,7 +135,8 @@ final class QueueRestore {
     if (former.isTextual() && !former.equals(created.path("owner"))) {
       warnings.add("was owned by " + former + ", and now has "
           + (created.hasNonNull("owner") ? "the owner " + created.path("owner") : "no owner")
-          + "; the former owner can take it back with `ottla " + queue.kind().plural() + " adopt " + queue.name() + "`");
+          + "; the former owner can take it back with `ottla " + queue.kind().plural() + " adopt " + queue.name()
+          + "`");
     }
     if (queue.ownership().has("blocked_reason")) {
       warnings.add("was blocked at the time of the backup, because its owner was not authorized, and no longer is; "

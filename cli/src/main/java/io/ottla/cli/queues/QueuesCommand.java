@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 
 @Command(name = "queues", description = "Manage queues, which deliver the records of a topic to any number of workers.",
     subcommands = {QueuesCommand.Create.class, QueuesCommand.ListQueues.class, QueuesCommand.Describe.class,
-        QueuesCommand.Alter.class, QueuesCommand.Adopt.class, QueuesCommand.Delete.class, QueuesCommand.Redrive.class, QueuesCommand.Seek.class},
+        QueuesCommand.Alter.class, QueuesCommand.Adopt.class, QueuesCommand.Delete.class, QueuesCommand.Redrive.class,
+        QueuesCommand.Seek.class},
     footer = {"", "Examples:", "  ottla queues create jobs --topic orders", "  ottla queues describe jobs", "",
         "To process the records of a queue, use `ottla work`."})
 public final class QueuesCommand extends CommandGroup {
@@ -67,7 +68,7 @@ public final class QueuesCommand extends CommandGroup {
 
   @Command(name = "create", description = "Create a queue. Fails if the queue exists.",
       footer = {"", "Examples:", "  ottla queues create jobs --topic orders",
-          "  ottla queues create jobs --topic orders --retry-delays 1s,10s,1m,10m --dead-letter-topic orders-dead"})
+          "  ottla queues create jobs --topic orders --retry-delays 1s,1m,1h --dead-letter-topic dead"})
   static final class Create extends SharedCommands.Create {
     @Mixin
     private Settings settings = new Settings();
