@@ -19,7 +19,7 @@ after(async () => (await launched)?.close());
 
 /**
  * Opens a page of the console in a new browser profile. The test fails if a script throws, the content security policy
- * is violated, a dialog of the browser opens, or a request goes to another origin.
+ * is violated, a dialog of the browser opens, or a request goes to another origin or has an option without effect.
  *
  * @param path relative to the console, such as `topics/orders`
  * @param options `server` is the URL of a broker or a proxy; `user` signs in with the tests' password
@@ -43,6 +43,12 @@ export async function openConsole(t, path = '', { server = brokerUrl(), user } =
     'request',
     (request) => new URL(request.url()).origin === new URL(server).origin || problems.push(request.url()),
   );
+  context.on('response', (response) => {
+    const warning = response.headers().warning ?? '';
+    if (/The (query parameter|header|request body) .*has no effect/.test(warning)) {
+      problems.push(`${response.url()}: ${warning}`);
+    }
+  });
   if (process.env.OTTLA_CONSOLE_SOURCES) {
     await context.route(/\/console\/assets\//, (route) => {
       const file = join(
