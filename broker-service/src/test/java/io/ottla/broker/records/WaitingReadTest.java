@@ -11,6 +11,7 @@ import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.TopicReadCommand;
+import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
@@ -124,6 +125,20 @@ class WaitingReadTest {
       case TOPIC -> gateway.readTopic(all, memory).records().stream().flatMap(part -> part.records().stream())
           .map(Record::offset).toList();
     };
+  }
+
+  @Test
+  void aReadOfSomePartitionsOmitsTheOthers() {
+    UUID id = metadata.create("wide", 3, 1);
+    for (int number = 0; number < 3; number++) {
+      leader.logs.put(new TopicIdPartition(id, number), List.of(new Record(0, 1_000, null, new byte[1], List.of())));
+    }
+    TopicReadResult result = gateway.readTopic(
+        new TopicReadCommand("wide", List.of(), OffsetSpec.earliest(), MANY_BYTES, 1, 10, TIMEOUT_MS, null)
+            .only(List.of(1)).checkedBy(check).with(Isolation.READ_COMMITTED),
+        HeldMemory.unlimited());
+    assertThat(result.records()).map(part -> part.partition()).containsExactly(1);
+    assertThat(result.next()).containsExactly(new ReadPosition(1, new OffsetSpec.At(1)));
   }
 
   @ParameterizedTest
