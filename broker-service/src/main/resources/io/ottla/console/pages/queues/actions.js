@@ -77,8 +77,8 @@ export function redrive(kind, queue) {
     title: `Redrive ${queue.name}`,
     submit: 'Redrive',
     form: () => html`<p>
-        The ${kind.noun} delivers the originals of its dead letters again, with new delivery counts. Each dead letter is
-        redriven only once, and stays in ${queue.dead_letter_topic}.
+        The ${kind.noun} delivers its dead records again, with new delivery counts. Each dead letter is redriven only
+        once, and stays in ${queue.dead_letter_topic}.
       </p>
       ${field(
         'Maximum number of dead letters',
@@ -89,10 +89,11 @@ export function redrive(kind, queue) {
       path: `/${pathOf(kind, queue.name)}/redrive`,
       json: { max_records: Number(values.max_records) },
     }),
-    done: ({ redriven, missing, more }) =>
+    done: ({ redriven, missing, more, removed }) =>
       [
         `Redrove ${plural(redriven, 'record')} of ${queue.name}.`,
-        missing > 0 ? `Originals that are no longer in the topic: ${count(missing)}.` : '',
+        missing > 0 ? `Dead letters without an original or a signed copy: ${count(missing)}.` : '',
+        removed > 0 ? `Dead letters that were deleted or compacted before the redrive: ${count(removed)}.` : '',
         more ? 'More dead letters may remain. Redrive again to continue.' : '',
       ].join(' '),
   });
