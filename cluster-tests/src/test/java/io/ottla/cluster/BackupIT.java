@@ -103,7 +103,8 @@ class BackupIT {
   }
 
   @Test
-  void queuesAndSubscriptionsResumeAtTheirFirstUnsettledRecord(@TempDir Path directory) throws Exception {
+  void queuesAndSubscriptionsDeliverOnlyUnsettledRecordsAndRedriveTheirDeadLetters(@TempDir Path directory)
+      throws Exception {
     BlockingQueue<String> posted = new LinkedBlockingQueue<>();
     HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     receiver.createContext("/", exchange -> {
@@ -128,6 +129,8 @@ class BackupIT {
       JsonNode queue = api.get("/queues/work");
       assertThat(queue.path("max_deliveries").asInt()).isEqualTo(7);
       assertThat(queue.path("counts").toString()).contains("\"available\":0,\"leased\":1,\"delayed\":1");
+      assertThat(ottla("queues", "redrive", "work")).contains("1 redriven, 0 no longer");
+      assertThat(receive().findValuesAsText("value")).containsExactly("2");
       assertThat(api.get("/subscriptions/hook").path("state").asText()).isEqualTo("paused");
       assertThat(posted).isEmpty();
       send("POST", "/subscriptions/hook/resume", "{}");

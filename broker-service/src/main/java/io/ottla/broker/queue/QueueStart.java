@@ -13,10 +13,10 @@ public sealed interface QueueStart {
   record Named(String name) implements QueueStart {}
 
   record AtTime(long timestampMs) implements QueueStart {
-    /** Any offset or current time in seconds is below this value, which is in 1973 as milliseconds. */
+    /** A smaller number is more likely an offset than a time, because this one is in 1973. */
     private static final long PLAUSIBLE_FROM_MS = 100_000_000_000L;
 
-    /** Returns a warning if the number was probably meant as an offset or as seconds. Zero means the same in each. */
+    /** Returns a warning if the number was probably meant as an offset. Zero has the same effect as either. */
     List<String> warnings(String field) {
       return timestampMs <= 0 || timestampMs >= PLAUSIBLE_FROM_MS ? List.of()
           : List.of("'" + field + "' is a time in milliseconds since 1970, so " + timestampMs + " means "

@@ -119,6 +119,26 @@ class QueueAccessApiTest {
   }
 
   @Test
+  void onlyAProducerOfTheTopicReadsOrRestoresWhatTurnsDeadLettersIntoJobs() throws Exception {
+    createQueues();
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    json(as("admin", "PUT /queues/new", QUEUE.replace("}", ",\"start\":\"restore\"}")));
+    assertThat(outcome(server.get("bob", "/queues/new/checkpoint"))).isEqualTo("403/40301");
+    String secret = json(server.get("admin", "/queues/new/checkpoint")).at("/dead_letters/signers/0").toString();
+    String withSecret = "{\"next_offsets\":[],\"dead_letters\":{\"signers\":[" + secret + "]}}";
+
+    grant(Stream.of("READ:GROUP:new", "READ:TOPIC:work", "WRITE:TOPIC:dead"));
+    assertThat(json(server.get("bob", "/queues/new/checkpoint")).toString()).doesNotContain("secret");
+    for (String body : List.of(withSecret, "{\"copies\":[{\"partition\":0,\"offset\":0}]}")) {
+      assertThat(outcome(as("bob", "POST /queues/new/checkpoint", body))).isEqualTo("403/40301");
+    }
+
+    grant(Stream.of("WRITE:TOPIC:work"));
+    assertThat(server.get("bob", "/queues/new/checkpoint").body()).contains(secret);
+    assertThat(outcome(as("bob", "POST /queues/new/checkpoint", withSecret))).isEqualTo("200");
+  }
+
+  @Test
   void aListContainsOnlyWhatTheUserMayDescribe() throws Exception {
     createQueues();
     json(as("admin", "PUT /queues/visible", QUEUE));

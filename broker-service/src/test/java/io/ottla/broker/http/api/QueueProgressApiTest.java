@@ -1,0 +1,116 @@
+package io.ottla.broker.http.api;
+
+import static io.ottla.broker.http.api.QueueFixtures.append;
+import static io.ottla.broker.http.api.QueueFixtures.json;
+import static io.ottla.broker.http.api.QueueFixtures.outcome;
+import static io.ottla.broker.http.api.QueueFixtures.prepare;
+import static io.ottla.broker.http.api.QueueFixtures.receipts;
+import static io.ottla.broker.http.api.QueueFixtures.send;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The requests that read or set a queue's progress: seeks and checkpoints. */
+class QueueProgressApiTest {
+  private static final String QUEUE = "/queues/jobs";
+  private static final String SETTINGS = "{'topic':'work','dead_letter_topic':'dead'";
+
+  private final FakeCluster cluster = ApiServer.freshCluster();
+
+  @BeforeEach
+  void createTopics() {
+    prepare(cluster);
+  }
+
+  private void raiseLevel() {
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+  }
+
+  private static JsonNode receive(int records) throws Exception {
+    return json(send("POST", QUEUE + "/receive?max_records=" + records, ""));
+  }
+
+  private static String warnings(HttpResponse<String> response) {
+    assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
+    return String.join("\n", response.headers().allValues("Warning"));
+  }
+
+  @Test
+  void aSeekLeavesAnUnlistedPartitionAtItsPositionAndSaysSo() throws Exception {
+    append(cluster, 3);
+    send("PUT", QUEUE, SETTINGS + "}");
+    assertThat(warnings(send("POST", QUEUE + "/seek", "{'positions':[2]}"))).isEmpty();
+
+    assertThat(warnings(send("POST", QUEUE + "/seek", "{'positions':[]}"))).contains("has 0 offsets");
+    assertThat(json(ApiServer.get(QUEUE + "/positions")).path("positions")).hasToString("[2]");
+  }
+
+  @Test
+  void aTimeThatLooksLikeAnOffsetIsReported() throws Exception {
+    assertThat(warnings(send("PUT", QUEUE, SETTINGS + ",'start':2}"))).contains("'start' is a time");
+    for (String to : List.of("2", "'2'", "5000000")) {
+      assertThat(warnings(send("POST", QUEUE + "/seek", "{'to':" + to + "}"))).contains("'to' is a time", "1970-01-");
+    }
+    for (String to : List.of("0", "1700000000000", "'earliest'")) {
+      assertThat(warnings(send("POST", QUEUE + "/seek", "{'to':" + to + "}"))).isEmpty();
+    }
+  }
+
+  @Test
+  void checkpointsAndSignaturesNeedMetadataLevel4() throws Exception {
+    assertThat(outcome(send("PUT", QUEUE, SETTINGS + ",'start':'restore'}"))).isEqualTo("409/40901");
+    json(send("PUT", QUEUE, SETTINGS + "}"));
+    assertThat(outcome(ApiServer.get(QUEUE + "/checkpoint"))).isEqualTo("409/40901");
+    assertThat(outcome(send("POST", QUEUE + "/checkpoint", "{}"))).isEqualTo("409/40901");
+    assertThat(cluster.image().queues().values()).allMatch(queue -> queue.deadLetterSecret() == null);
+  }
+
+  @Test
+  void aCheckpointRestoresTheUnsettledRecordsAndTheDeadLetters() throws Exception {
+    raiseLevel();
+    append(cluster, 4);
+    send("PUT", QUEUE, SETTINGS + "}");
+    json(send("POST", QUEUE + "/reject", "{" + receipts(receive(1)) + "}"));
+    await().until(() -> json(ApiServer.get(QUEUE + "/positions")).at("/positions/0").asLong() == 1);
+    receive(1);
+    json(send("POST", QUEUE + "/ack", "{" + receipts(receive(2)) + "}"));
+    ObjectNode checkpoint = (ObjectNode) json(ApiServer.get(QUEUE + "/checkpoint"));
+    assertThat(checkpoint.path("unsettled")).hasToString("[{\"partition\":0,\"offset\":1}]");
+
+    send("DELETE", QUEUE, "");
+    cluster.logStart = 1;
+    assertThat(json(send("PUT", QUEUE, SETTINGS + ",'start':'restore'}")).path("restoring").asBoolean()).isTrue();
+    assertThat(receive(9)).isEmpty();
+    checkpoint.withObject("/dead_letters").putArray("end_offsets").add(1);
+    checkpoint.withObject("/dead_letters/signers/0").putArray("end_offsets").add(1);
+    assertThat(send("POST", QUEUE + "/checkpoint", checkpoint.toString()).body()).isEqualTo("{\"accepted\":1}");
+
+    assertThat(json(ApiServer.get(QUEUE)).has("restoring")).isFalse();
+    assertThat(receive(9).findValuesAsText("offset")).containsExactly("1");
+    assertThat(send("POST", QUEUE + "/redrive", "").body()).isEqualTo("{\"redriven\":1,\"missing\":0}");
+    assertThat(receive(9).toString()).startsWith("[{\"topic\":\"work\",\"key\":null,\"value\":0,\"partition\":0,"
+        + "\"offset\":-1,\"timestamp\":" + FakeCluster.ARRIVAL + ",\"receipt\"");
+  }
+
+  @Test
+  void anInvalidCheckpointIsRejected() throws Exception {
+    raiseLevel();
+    append(cluster, 2);
+    send("PUT", QUEUE, SETTINGS + ",'start':'restore'}");
+    for (String body : List.of("{'unsettled':[null]}", "{'unsettled':[{'partition':1073741824,'offset':0}]}",
+        "{'unsettled':[{'partition':0,'offset':1},{'partition':0,'offset':0}]}", "{'next_offsets':[-1]}",
+        "{'dead_letters':{}}", "{'next_offsets':[],'dead_letters':{'signers':[{'secret':''}]}}")) {
+      assertThat(outcome(send("POST", QUEUE + "/checkpoint", body))).as(body).isEqualTo("422/422");
+    }
+    assertThat(outcome(ApiServer.get(QUEUE + "/checkpoint?page=1"))).isEqualTo("400/400");
+    assertThat(outcome(send("POST", QUEUE + "/seek", "{'to':'restore'}"))).isEqualTo("422/422");
+  }
+}
