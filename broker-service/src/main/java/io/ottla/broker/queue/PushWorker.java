@@ -1,7 +1,10 @@
 package io.ottla.broker.queue;
 
+import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.core.PushThrottle;
+import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.webhook.RetrySchedule;
@@ -17,13 +20,15 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The worker of a push subscription. It receives records as any worker does, posts each one on its own thread, and
  * settles it according to the response. The subscriptions of a broker share its limits for attempts equally, so a slow
- * receiver cannot take the capacity of the others. Thread-safe.
+ * receiver cannot take the capacity of the others. A {@link PushThrottle} slows the subscription while its receiver is
+ * overloaded. Thread-safe.
  */
 final class PushWorker {
   private static final Logger LOG = LoggerFactory.getLogger(PushWorker.class);
@@ -45,11 +50,51 @@ final class PushWorker {
   private final AtomicLong attemptBytes = new AtomicLong();
   /** The revision whose receiver has responded with 410. It makes no further attempts while it is being disabled. */
   private volatile long goneRevision;
+  // The following fields are guarded by this object's monitor. A thread that holds it never takes the store's lock.
+  private PushThrottle throttle;
+  private Webhook throttled;
+  private int sending;
 
-  PushWorker(QueueStore store, Receivers receivers, QueueServices services) {
+  private record Permit(PushThrottle throttle, PushThrottle.Attempt attempt) {}
+
+  PushWorker(QueueStore store, Receivers receivers, QueueServices services, @Nullable PushFailure lastFailure) {
     this.store = store;
     this.receivers = receivers;
     this.services = services;
+    this.throttle = new PushThrottle(lastFailure);
+    this.throttled = Objects.requireNonNull(store.definition().webhook());
+  }
+
+  /** Returns the current throttle. A new URL or a resume replaces it. */
+  private synchronized PushThrottle throttle() {
+    Webhook webhook = Objects.requireNonNull(store.definition().webhook());
+    if (webhook.hasRestartedSince(throttled)) {
+      throttle = new PushThrottle(null);
+    }
+    throttled = webhook;
+    return throttle;
+  }
+
+  private synchronized int limit() {
+    return throttle().limit(services.time().get());
+  }
+
+  /** Returns the end of the pause, or null if the subscription is not throttled. */
+  synchronized @Nullable Long throttledUntilMs(Now now) {
+    return throttle().throttledUntilMs(sending, now);
+  }
+
+  /** Returns null if the throttle allows no further attempt, or if the subscription has restarted since it was read. */
+  private synchronized @Nullable Permit acquire(Webhook webhook) {
+    PushThrottle current = throttle();
+    PushThrottle.Attempt attempt =
+        throttled.hasRestartedSince(webhook) ? null : current.begin(sending, services.time().get());
+    sending += attempt == null ? 0 : 1;
+    return attempt == null ? null : new Permit(current, attempt);
+  }
+
+  private synchronized void release() {
+    sending--;
   }
 
   /** Receives more records if the subscription is active and below its limits. */
@@ -59,7 +104,7 @@ final class PushWorker {
       disable(subscription);
     }
     int sharing = Math.max(1, services.subscriptions().get());
-    int free = Math.clamp(MAX_ATTEMPTS_PER_BROKER / sharing, 1, MAX_ATTEMPTS) - attempts.get();
+    int free = Math.min(limit(), Math.clamp(MAX_ATTEMPTS_PER_BROKER / sharing, 1, MAX_ATTEMPTS)) - attempts.get();
     long freeBytes = services.budget().limit() / BUDGET_FRACTION / sharing - attemptBytes.get();
     if (free <= 0 || freeBytes <= 0 || !isActive(subscription) || !receiving.compareAndSet(false, true)) {
       return;
@@ -92,11 +137,18 @@ final class PushWorker {
     try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
       held.holdAnyway(bytes);
       QueueDefinition subscription = store.definition();
-      if (isActive(subscription) && subscription.generation() == message.lease().generation()) {
-        settle(subscription, message, services.webhooks().send(subscription,
-            Objects.requireNonNull(subscription.webhook()), services.topicOf(subscription).name(), message));
-      } else {
+      Webhook webhook = Objects.requireNonNull(subscription.webhook());
+      Permit permit =
+          isActive(subscription) && subscription.generation() == message.lease().generation() ? acquire(webhook) : null;
+      if (permit == null) {
         store.change((state, now) -> state.settle(message.lease(), Settlement.RETURN, now));
+      } else {
+        try {
+          settle(subscription, message, permit,
+              services.webhooks().send(subscription, webhook, services.topicOf(subscription).name(), message));
+        } finally {
+          release();
+        }
       }
     } catch (OttlaException e) {
       // The lease expires, and this or the next coordinator repeats the attempt.
@@ -108,22 +160,35 @@ final class PushWorker {
     pump();
   }
 
-  private void settle(QueueDefinition subscription, Message message, WebhookSender.Result result) {
-    int status = Objects.requireNonNullElse(result.status(), 0);
-    if (status / 100 == 2) {
-      store.change((state, now) -> state.settle(message.lease(), Settlement.ACK, now));
-      return;
-    }
-    if (status == GONE) {
+  private void settle(QueueDefinition subscription, Message message, Permit permit, WebhookSender.Result result) {
+    if (Objects.equals(result.status(), GONE)) {
       goneRevision = subscription.revision();
     }
-    long delayMs = RetrySchedule.delayMs(subscription.settings(), message.deliveryCount(), result.retryAfterMs(),
-        services.random());
     store.change((state, now) -> {
-      state.setLastFailure(new PushFailure(now.epochMs(), result.status(), result.error()));
-      state.settle(message.lease(),
-          status == GONE ? Settlement.RETURN : new Settlement(Settlement.Action.RELEASE, delayMs, result.error()), now);
+      Settlement how = settlement(state, message, permit, result, now);
+      if (how.action() != Settlement.Action.ACK) {
+        state.setLastFailure(new PushFailure(now.epochMs(), result.status(), result.error()));
+      }
+      state.settle(message.lease(), how, now);
     });
+  }
+
+  private synchronized Settlement settlement(QueueState state, Message message, Permit permit,
+      WebhookSender.Result result, Now now) {
+    PushThrottle.Retry retry =
+        permit.throttle().end(permit.attempt(), result.status(), result.retryAfterMs(), state::unsettled, now);
+    int status = Objects.requireNonNullElse(result.status(), 0);
+    if (status / 100 == 2) {
+      return Settlement.ACK;
+    }
+    if (status == GONE || permit.throttle() != throttle()) { // a restart makes all retries due, including this one
+      return Settlement.RETURN;
+    }
+    if (!retry.counts()) {
+      return new Settlement(Settlement.Action.RETURN, retry.minDelayMs(), "");
+    }
+    return new Settlement(Settlement.Action.RELEASE, RetrySchedule.delayMs(state.definition().settings(),
+        message.deliveryCount(), retry.minDelayMs(), services.random()), result.error());
   }
 
   /** Stores the disabled state in the metadata. The next tick retries a request that fails. */

@@ -214,7 +214,7 @@ public final class QueueAdmin {
         : queue.signingWith(DeadLetterSecret.create(shared.random(), false));
   }
 
-  private static QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,
+  private QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,
       @Nullable Push push) {
     Webhook old = current.webhook();
     if ((old == null) != (push == null) || !current.topicId().equals(topic.id())) {
@@ -226,8 +226,13 @@ public final class QueueAdmin {
     }
     String secret = Objects.requireNonNullElse(push.secret(), old.secret());
     boolean kept = secret.equals(old.secret());
-    return current.with(settings, new Webhook(push.url(), push.timeoutMs(), old.state(), secret,
+    return withWebhook(current, settings, new Webhook(push.url(), push.timeoutMs(), old.state(), secret,
         kept ? old.oldSecret() : null, kept ? old.oldSecretUntilMs() : 0));
+  }
+
+  private QueueDefinition withWebhook(QueueDefinition current, QueueSettings settings, Webhook next) {
+    return current.with(settings, next.succeeding(Objects.requireNonNull(current.webhook()),
+        cluster.image().level() >= MetadataLevel.RELEASE_0_3));
   }
 
   /** Resolves a position to an offset in each partition. */
@@ -302,7 +307,7 @@ public final class QueueAdmin {
 
   private void changeWebhook(AlterQueueRequest.Action action, String name, UnaryOperator<Webhook> change) {
     change(action, QueueKind.SUBSCRIPTION, name,
-        queue -> queue.with(queue.settings(), change.apply(Objects.requireNonNull(queue.webhook()))));
+        queue -> withWebhook(queue, queue.settings(), change.apply(Objects.requireNonNull(queue.webhook()))));
   }
 
   private void change(AlterQueueRequest.Action action, QueueKind kind, String name,

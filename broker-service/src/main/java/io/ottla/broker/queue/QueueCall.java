@@ -96,11 +96,13 @@ public sealed interface QueueCall<A> {
    * @param unavailable the partitions whose leader did not respond, so that their new records are not counted
    * @param deadLetterError why dead records are not copied to the dead-letter topic, or null
    * @param restoring whether the queue delivers nothing, because its restore is not complete
+   * @param throttledUntilMs when a subscription may probe its overloaded receiver, or null if it is not throttled
    */
   record Status(QueueCounts counts, List<Long> positions, List<Integer> unavailable,
       @Nullable PushFailure lastFailure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String deadLetterError,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long throttledUntilMs) {}
 
   /** @param requestId a random number that identifies the retries of this request */
   record Redrive(Target queue, long requestId, int maxRecords) implements QueueCall<Redriven> {}

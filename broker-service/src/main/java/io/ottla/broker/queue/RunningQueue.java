@@ -45,7 +45,8 @@ final class RunningQueue {
     this.store = new QueueStore(state, partition, services, this::onDeliverable, this::onDying, onFailure);
     this.receivers = new Receivers(store, state, services);
     this.deadLetters = new DeadLetterWriter(store, services);
-    this.push = state.definition().webhook() == null ? null : new PushWorker(store, receivers, services);
+    this.push =
+        state.definition().webhook() == null ? null : new PushWorker(store, receivers, services, state.lastFailure());
     services.subscriptions().addAndGet(push == null ? 0 : 1);
   }
 
@@ -161,7 +162,8 @@ final class RunningQueue {
       }
       counts = counts.plus(state.copyCounts());
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
-          counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring());
+          counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring(),
+          push == null ? null : push.throttledUntilMs(now));
     }));
   }
 

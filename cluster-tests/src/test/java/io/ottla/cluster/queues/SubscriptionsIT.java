@@ -142,15 +142,18 @@ class SubscriptionsIT {
   }
 
   @Test
-  void retryAfterDelaysItsRecordAndNoOther() {
+  void retryAfterPausesTheSubscriptionUntilItsUrlChanges() {
     RECEIVER.on("/busy",
         (request, connection) -> respond(connection, request.text().equals("a") ? 429 : 200, "Retry-After: 600"));
     subscribe("busy", ",'retry_ms':[100],'max_in_flight':1");
     produce("busy", "a\nb");
-    awaitRequests("busy", 2);
+    awaitDescription("busy", description -> description.has("throttled_until"));
     Waiting.pause(1_000);
-    assertThat(attempts("busy")).containsExactly("a 1", "b 1");
-    assertThat(describe("busy").at("/counts/delayed").asInt()).isEqualTo(1);
+    assertThat(attempts("busy")).containsExactly("a 1");
+
+    put(200, "busy", "busy", url("idle"), ",'retry_ms':[100]");
+    assertThat(awaitSettled("busy").has("throttled_until")).isFalse();
+    assertThat(attempts("idle")).containsExactlyInAnyOrder("a 2", "b 1");
   }
 
   @Test

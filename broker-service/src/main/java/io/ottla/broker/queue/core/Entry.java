@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /** The state of one unsettled record. Only its {@link QueuePartition} changes it. */
 final class Entry {
   static final long NO_HOLDER = 0;
+  /** The holder of a subscription's record that waits after an attempt which did not count. No lease has it. */
+  static final long RETURNED = -1;
   /** The estimated heap size of an entry with its index nodes. */
   private static final int HEAP_BYTES = 200;
   private static final int LETTER_BYTES = 32;
@@ -37,6 +39,11 @@ final class Entry {
 
   Entry(long offset) {
     this.offset = offset;
+  }
+
+  /** Returns whether the record's delay follows an attempt, rather than coming from its producer. */
+  boolean isRetry() {
+    return deliveries > 0 || holder == RETURNED;
   }
 
   long heapBytes() {

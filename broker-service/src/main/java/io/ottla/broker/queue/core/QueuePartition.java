@@ -108,6 +108,10 @@ public final class QueuePartition {
     return !entries.isEmpty();
   }
 
+  int unsettled() {
+    return entries.size();
+  }
+
   /** Returns the available records in offset order. */
   NavigableSet<Entry> available() {
     return available;
@@ -318,7 +322,8 @@ public final class QueuePartition {
       case RELEASE -> fail(entry, Entry.NO_HOLDER, how.millis(), how.reason(), now);
       case RETURN -> {
         entry.deliveries--;
-        retry(entry, Entry.NO_HOLDER, Math.max(0, how.millis()), now);
+        boolean waits = how.millis() > 0 && queue.definition().webhook() != null;
+        retry(entry, waits ? Entry.RETURNED : Entry.NO_HOLDER, Math.max(0, how.millis()), now);
       }
     }
     return 0;
@@ -328,6 +333,15 @@ public final class QueuePartition {
   void abandon(long holder, Now now) {
     leased.stream().filter(entry -> entry.holder == holder).toList()
         .forEach(entry -> settle(entry.offset, holder, Settlement.RETURN, now));
+  }
+
+  /** Ends the delays that follow failed attempts. The delays that producers have set stay. */
+  void endRetryDelays() {
+    for (Entry entry : delayed.stream().filter(Entry::isRetry).toList()) {
+      unlink(entry);
+      link(entry, Entry.State.AVAILABLE);
+      queue.markDeliverable();
+    }
   }
 
   /** Ends the leases and the delays that are due. */

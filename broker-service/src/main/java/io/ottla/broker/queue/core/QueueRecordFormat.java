@@ -20,6 +20,7 @@ import java.util.UUID;
  *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
  *  4 failure    queue                   time, status or -1, error
  *  5 to 7       queue                   see {@link LetterLedger}
+ *  9 restarts   queue                   the restarts of a subscription that are applied; from metadata level 4
  *
  *  entry        offset - first offset, deliveries, holder, and one of:
  *               0 (available) | 1 (delayed), until | 2 (leased), until, length | 3 (dying), rejected, reason
@@ -34,6 +35,7 @@ public final class QueueRecordFormat {
   static final int PAGE = 2;
   static final int REDRIVE = 3;
   static final int FAILURE = 4;
+  static final int RESTARTS = 9;
   private static final int VERSION = 1;
   /** The bit in the state of an entry that has a dead letter. */
   private static final int HAS_LETTER = 4;

@@ -5,6 +5,7 @@ import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.Webhook;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,6 +41,8 @@ public final class QueueState {
   private QueueDefinition definition;
   private RedriveCursor redriveCursor = RedriveCursor.NONE;
   private @Nullable PushFailure lastFailure;
+  /** The restarts of the webhook that have made the waiting retries due. */
+  private long restarts;
   private long heapBytes;
   private int dying;
   private long newLosses;
@@ -72,11 +75,13 @@ public final class QueueState {
         case QueueRecordFormat.FAILURE -> lastFailure = QueueRecordFormat.failure(value);
         case LetterLedger.BATCH, LetterLedger.EXAMINED, LetterLedger.RESTORED ->
             letters.restore(type, value, record.value().length);
+        case QueueRecordFormat.RESTARTS -> restarts = value.number();
         default -> throw new RecordReader.MalformedStateException("unknown record type " + type);
       }
       value.end();
     }
     active.putAll(partitions);
+    applyRestarts(definition.webhook());
   }
 
   public QueueDefinition definition() {
@@ -88,12 +93,34 @@ public final class QueueState {
     if (next.revision() > definition.revision()) {
       boolean sought = next.generation() != definition.generation();
       memory.add(definition.owner(), -heapBytes);
+      Webhook previous = definition.webhook();
       definition = next;
       memory.add(definition.owner(), heapBytes);
       if (sought) {
         partitions.values().forEach(QueuePartition::reset);
       }
+      applyRestarts(previous);
       markDeliverable();
+    }
+  }
+
+  /**
+   * Makes the waiting retries due after a new URL or a resume. The stored count follows the changed pages, so the next
+   * coordinator repeats this step if it lacks any of them. Below metadata level 4 there is no count, and only a
+   * coordinator that has both revisions notices the change.
+   */
+  private void applyRestarts(@Nullable Webhook previous) {
+    Webhook webhook = definition.webhook();
+    if (webhook == null || previous == null) {
+      return;
+    }
+    Long total = webhook.restarts();
+    if (total == null ? webhook.hasRestartedSince(previous) : total > restarts) {
+      List.copyOf(active.values()).forEach(QueuePartition::endRetryDelays);
+      if (total != null) {
+        restarts = total;
+        trailing.add(new StateRecord(key(QueueRecordFormat.RESTARTS), QueueRecordFormat.value().number(total).bytes()));
+      }
     }
   }
 
@@ -159,6 +186,11 @@ public final class QueueState {
   public void expire(Now now) {
     active.values().removeIf(partition -> !partition.hasEntries());
     List.copyOf(active.values()).forEach(partition -> partition.expire(now));
+  }
+
+  /** Returns the number of records that the queue has read and not settled. */
+  public int unsettled() {
+    return active.values().stream().mapToInt(QueuePartition::unsettled).sum();
   }
 
   public boolean hasDying() {
@@ -307,6 +339,9 @@ public final class QueueState {
     partitions.values().forEach(partition -> partition.writeTombstones(records));
     records.add(new StateRecord(key(QueueRecordFormat.REDRIVE), null));
     records.add(new StateRecord(key(QueueRecordFormat.FAILURE), null));
+    if (restarts > 0) {
+      records.add(new StateRecord(key(QueueRecordFormat.RESTARTS), null));
+    }
     letters.storedTypes().forEach(type -> records.add(new StateRecord(key(type), null)));
     return records;
   }

@@ -7,6 +7,7 @@ import static io.ottla.broker.http.api.QueueFixtures.prepare;
 import static io.ottla.broker.http.api.QueueFixtures.receipts;
 import static io.ottla.broker.http.api.QueueFixtures.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +16,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +126,26 @@ class QueueRetriesApiTest {
     assertThat(receive()).isEmpty();
     cluster.queues.skip(600_000);
     assertThat(receive().at("/0/delivery_count").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void fromLevelFourEachNewUrlAndEachResumeIsStored() throws Exception {
+    String hook = "{'topic':'work','url':'http://127.0.0.1:8000/";
+    send("PUT", "/subscriptions/hook", hook + "a'}");
+    send("PUT", "/subscriptions/hook", hook + "b'}");
+    assertThat(restarts()).isNull();
+
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    send("PUT", "/subscriptions/hook", hook + "c'}");
+    for (String action : List.of("pause", "resume", "resume", "rotate-secret")) {
+      send("POST", "/subscriptions/hook/" + action, "");
+    }
+    send("PUT", "/subscriptions/hook", hook + "c','timeout_ms':2000}");
+    assertThat(restarts()).isEqualTo(2);
+  }
+
+  private @Nullable Long restarts() {
+    return requireNonNull(requireNonNull(cluster.image().queues().get("hook")).webhook()).restarts();
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.ottla.broker.golden.GoldenFile;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.Record;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -61,6 +62,9 @@ class QueueRecordGoldenTest {
     losing.countGapsFrom(NUMBER, 50);
     assertThat(restore(stored(golden, "lost ", losing.takeChanges()), MetadataLevel.RELEASE_0_3).counts(NUMBER, 40))
         .isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 7));
+    QueueState restarted = restarted(List.of());
+    assertThat(restarted(stored(golden, "restarted ", restarted.takeChanges())).takeChanges()).isEmpty();
+    stored(golden, "restarted tombstone ", restarted.tombstones());
     golden.verify();
   }
 
@@ -77,6 +81,7 @@ class QueueRecordGoldenTest {
         entries.addAll(QueueRecordFormat.entries(page, page.number()));
       }
     }
+    restarted(List.of()).takeChanges().forEach(record -> types.add((int) record.key()[0]));
     assertThat(entries.stream().map(entry -> entry.state)).contains(Entry.State.values());
     for (Field type : QueueRecordFormat.class.getDeclaredFields()) {
       if (!Modifier.isPrivate(type.getModifiers())) {
@@ -97,6 +102,15 @@ class QueueRecordGoldenTest {
     partition.advanceTo(80);
     state.setRedriveCursor(new RedriveCursor(TOPIC_ID, List.of(11L, 12L), 13, 14, 15, true));
     state.setLastFailure(new PushFailure(TIME_MS, 503, "unavailable"));
+    return state;
+  }
+
+  /** Restores a subscription that was restarted twice. */
+  private static QueueState restarted(List<StateRecord> records) {
+    Webhook webhook = new Webhook("https://example.com/", 1_000, Webhook.State.ACTIVE, "", null, 0, 2L);
+    QueueState state = new QueueState(QUEUE.with(QUEUE.settings(), webhook), new QueueMemory(1 << 20),
+        new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
+    state.restore(records, NOW);
     return state;
   }
 

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * The destination of a push subscription. The secrets are stored as they are, because brokers sign with them.
  *
  * @param oldSecret the secret before the last rotation, which also signs until {@code oldSecretUntilMs}
+ * @param restarts the number of new URLs and resumes, each of which makes the waiting retries due; null until the first
+ *     of them at metadata level 4
  */
 public record Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
-    long oldSecretUntilMs) {
+    long oldSecretUntilMs, @Nullable Long restarts) {
   private static final Pattern ORIGIN =
       Pattern.compile("(?i)(https?)://(\\[[^]]+]|[^/?#:@]+)(:\\d+)?(?![^/?#])");
 
@@ -24,8 +26,35 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
     DISABLED
   }
 
+  public Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
+      long oldSecretUntilMs) {
+    this(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, null);
+  }
+
   public Webhook in(State next) {
-    return new Webhook(url, timeoutMs, next, secret, oldSecret, oldSecretUntilMs);
+    return new Webhook(url, timeoutMs, next, secret, oldSecret, oldSecretUntilMs, restarts);
+  }
+
+  /**
+   * Returns this webhook as the next revision of another, with the restarts of both.
+   *
+   * @param counts whether the metadata level allows a restart to be stored
+   */
+  public Webhook succeeding(Webhook previous, boolean counts) {
+    Long total = previous.restarts;
+    if (counts && isNewOrResumed(previous)) {
+      total = Objects.requireNonNullElse(total, 0L) + 1;
+    }
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, total);
+  }
+
+  /** Returns whether the URL has changed, or the subscription was resumed, since an earlier revision. */
+  public boolean hasRestartedSince(Webhook earlier) {
+    return isNewOrResumed(earlier) || !Objects.equals(restarts, earlier.restarts);
+  }
+
+  private boolean isNewOrResumed(Webhook earlier) {
+    return !url.equals(earlier.url) || (state == State.ACTIVE && earlier.state != State.ACTIVE);
   }
 
   /** Returns the secrets that sign a request at this time, the current one first. */

@@ -108,6 +108,9 @@ public final class SubscriptionsController {
           description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
       @Nullable LastFailure lastFailure,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = "Only while the receiver is overloaded: the earliest time of the next "
+              + "attempt.") @Nullable Long throttledUntil,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.RESTORING) boolean restoring,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = "Only in the response that creates the subscription.") @Nullable String secret){
@@ -122,6 +125,7 @@ public final class SubscriptionsController {
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
+          status == null ? null : status.throttledUntilMs(),
           status != null && status.restoring(),
           withSecret ? webhook.secret() : null);
     }

@@ -1,0 +1,122 @@
+package io.ottla.broker.queue.core;
+
+import io.ottla.broker.coordinator.core.Now;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A circuit breaker with slow start for the attempts of one subscription. A response that signals overload pauses all
+ * attempts. After the pause, a single attempt probes the receiver, and each further response allows one more concurrent
+ * attempt. Not thread-safe.
+ *
+ * <p>An outage looks the same as a record that the receiver always fails. The failure that opens the breaker therefore
+ * counts for its record, but the later failures of the outage do not, and each probe uses another record.
+ */
+public final class PushThrottle {
+  static final long MIN_PAUSE_MS = 1_000;
+  static final long MAX_BACKOFF_MS = 30_000;
+  /** The limit for a pause that the receiver requests. It also limits how long one record can hold up the others. */
+  static final long MAX_PAUSE_MS = 300_000;
+  /** A failed record stays delayed for this time after a pause, so that the next probe prefers another record. */
+  static final long MARGIN_MS = 1_000;
+  private static final long MAX_ATTEMPT_MS = 30_000;
+  private static final long MAX_ROTATION_MS = 86_400_000;
+
+  private int window;
+  /** Increases with each pause. The attempts of an earlier round say nothing about the receiver's present state. */
+  private long round;
+  /** The pause after the next failure without {@code Retry-After}. */
+  private long backoffMs = MIN_PAUSE_MS;
+  private boolean open;
+  private long pauseMs;
+  private long pausedUntilMs = Long.MIN_VALUE;
+  /** The total time of this outage's completed pauses and probes. */
+  private long outageMs;
+
+  public record Attempt(long round, long startedMs) {}
+
+  /**
+   * How to retry the record of a failed attempt.
+   *
+   * @param counts whether the attempt is one of those that the record's schedule allows
+   */
+  public record Retry(boolean counts, long minDelayMs) {}
+
+  /** @param lastFailure as an earlier coordinator has stored it; after an overload, this one starts slowly */
+  public PushThrottle(@Nullable PushFailure lastFailure) {
+    window = lastFailure != null && isOverload(lastFailure.status(), true) ? 1 : Integer.MAX_VALUE;
+  }
+
+  private static boolean isOverload(@Nullable Integer status, boolean hasRetryAfter) {
+    return status != null && (status == 429 || status == 502 || status == 504 || (status == 503 && hasRetryAfter));
+  }
+
+  /** Returns how many attempts may be in progress. */
+  public int limit(Now now) {
+    return now.monotonicMs() < pausedUntilMs ? 0 : window;
+  }
+
+  /** Starts an attempt, or returns null if the limit allows no attempt in addition to those in progress. */
+  public @Nullable Attempt begin(int inProgress, Now now) {
+    return inProgress < limit(now) ? new Attempt(round, now.monotonicMs()) : null;
+  }
+
+  /** Returns the wall-clock end of the pause, or null unless a pause or a probe is in progress. */
+  public @Nullable Long throttledUntilMs(int inProgress, Now now) {
+    return open && (inProgress > 0 || limit(now) == 0) ? now.epochMs() + pausedUntilMs - now.monotonicMs() : null;
+  }
+
+  /**
+   * Applies the outcome of an attempt, and returns how to retry its record if the attempt has failed.
+   *
+   * @param status null if there was no response
+   * @param retryAfterMs the wait that the receiver has requested, or 0
+   * @param unsettled returns the number of records that the subscription tracks, including this one
+   */
+  public Retry end(Attempt attempt, @Nullable Integer status, long retryAfterMs, IntSupplier unsettled, Now now) {
+    boolean current = attempt.round() == round;
+    boolean unavailable = status == null || status == 503;
+    if (!isOverload(status, retryAfterMs > 0) && !(open && unavailable)) {
+      if (current) {
+        close();
+      }
+      return new Retry(true, retryAfterMs);
+    }
+    boolean counts = current && (!open || unsettled.getAsInt() == 1); // a single record is not a backlog
+    if (current) {
+      pause(attempt, retryAfterMs, now);
+    } else if (open) {
+      pausedUntilMs = Math.max(pausedUntilMs, now.monotonicMs() + Math.min(retryAfterMs, MAX_PAUSE_MS));
+    }
+    return new Retry(counts,
+        Math.max(retryAfterMs,
+            Math.max(0, pausedUntilMs - now.monotonicMs()) + MARGIN_MS + rotationMs(unsettled.getAsInt())));
+  }
+
+  private void close() {
+    open = false;
+    backoffMs = MIN_PAUSE_MS;
+    outageMs = 0;
+    window += window < Integer.MAX_VALUE ? 1 : 0;
+  }
+
+  private void pause(Attempt attempt, long retryAfterMs, Now now) {
+    outageMs += open ? pauseMs + now.monotonicMs() - attempt.startedMs() : 0;
+    pauseMs = retryAfterMs > 0 ? Math.clamp(retryAfterMs, MIN_PAUSE_MS, MAX_PAUSE_MS) : backoffMs;
+    backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
+    pausedUntilMs = now.monotonicMs() + pauseMs;
+    open = true;
+    window = 1;
+    round++;
+  }
+
+  /**
+   * Returns how long a failed record yields to the others. The lowest available offset is delivered first, so a fixed
+   * time would let a few records that always fail take all probes. The time grows with the outage, until it allows one
+   * probe for each other record.
+   */
+  private long rotationMs(int unsettled) {
+    return Math.min(Math.min(outageMs, MAX_ROTATION_MS),
+        Math.max(0, unsettled - 1) * (pauseMs + MAX_ATTEMPT_MS + MARGIN_MS));
+  }
+}
