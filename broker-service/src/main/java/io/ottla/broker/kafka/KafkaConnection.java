@@ -82,7 +82,8 @@ final class KafkaConnection {
     try {
       SSLSocket secured = listener.handshake(socket);
       client.setCertificate(
-          Credentials.Certificate.of(Tls.peerChain(secured.getSession()), Objects.requireNonNull(listener.tls())));
+          Credentials.Certificate.of(Tls.peerChain(secured.getSession()),
+              Objects.requireNonNull(listener.tls())::expiresMs));
       return secured;
     } catch (SSLException e) {
       // An I/O error as the cause means that the client has disconnected, as a TCP health check does.

@@ -1,8 +1,8 @@
 package io.ottla.broker.security;
 
-import io.ottla.common.http.Tls;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The credentials that a protocol adapter has parsed from a request or a handshake. */
@@ -30,8 +30,8 @@ public sealed interface Credentials {
    */
   record Certificate(X509Certificate certificate, long expiresMs) implements Credentials {
     /** Returns the credentials of a client that has sent this chain, or null if the chain is empty. */
-    public static @Nullable Certificate of(List<X509Certificate> chain, Tls tls) {
-      return chain.isEmpty() ? null : new Certificate(chain.getFirst(), tls.expiresMs(chain));
+    public static @Nullable Certificate of(List<X509Certificate> chain, ToLongFunction<List<X509Certificate>> expiry) {
+      return chain.isEmpty() ? null : new Certificate(chain.getFirst(), expiry.applyAsLong(chain));
     }
   }
 

@@ -95,7 +95,7 @@ public final class AuthenticationFilter implements RequestFilter {
     String header = request.getHeader("Authorization");
     if (header == null || mechanisms.isEmpty()) {
       return mechanisms.contains(Mechanism.MTLS) && tls != null
-          ? Credentials.Certificate.of(Tls.peerChain(request), tls)
+          ? Credentials.Certificate.of(Tls.peerChain(request), tls::expiresMs)
           : null;
     }
     if (Collections.list(request.getHeaders("Authorization")).size() > 1) {
