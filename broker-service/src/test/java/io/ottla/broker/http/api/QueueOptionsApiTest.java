@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 
 /** A worker may send its options in the query or in the body. */
@@ -97,6 +98,16 @@ class QueueOptionsApiTest {
     assertThat(released.statusCode()).isEqualTo(200);
     assertThat(warnings(released)).filteredOn(text -> text.contains("no effect")).hasSize(warnings);
     assertThat(json(ApiServer.get(QUEUE)).at("/counts/delayed").asInt()).isEqualTo(delayed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redrive?max_records=1", "rotate-secret?keep_old_ms=0"})
+  void aSubscriptionTakesItsOptionsFromTheQuery(String action) throws Exception {
+    json(send("PUT", "/subscriptions/hook",
+        "{'topic':'work','url':'http://127.0.0.1:8000/hook','dead_letter_topic':'dead'}"));
+    HttpResponse<String> response = send("POST", "/subscriptions/hook/" + action, "");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(warnings(response)).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.QueryOrBody;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
@@ -231,6 +232,7 @@ public final class SubscriptionsController {
   @Operation(operationId = "redriveSubscription", summary = "Post a subscription's dead records again",
       description = "Delivers the original of each dead letter again, or else its copy, once.")
   @ApiDoc(example = "{'max_records':1000}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
+  @QueryOrBody
   @PostMapping("/{subscription}/redrive")
   QueueBodies.RedriveResult redrive(AuthorizedQueues queues, @PathVariable String subscription,
       @RequestBody(required = false) QueueBodies.@Nullable RedriveRequest body) {
@@ -239,6 +241,7 @@ public final class SubscriptionsController {
 
   @Operation(operationId = "rotateSubscriptionSecret", summary = "Replace a subscription's secret")
   @ApiDoc(example = "{'keep_old_ms':86400000}", errors = ErrorResponse.NO_QUEUE)
+  @QueryOrBody
   @PostMapping("/{subscription}/rotate-secret")
   NewWebhookSecret rotateSecret(QueueAdmin queues, @PathVariable String subscription,
       @RequestBody(required = false) @Nullable RotateSecretRequest body) {
