@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A scatter-gather query for the lowest offset that any queue needs in each of some partitions. It sends one request to
@@ -55,9 +56,12 @@ final class PositionQuery {
     byCoordinator.values().forEach(topics -> send(router, image, topics));
   }
 
-  /** Returns the queues that may need records of a topic. */
+  /** Returns the queues that may need records of a topic, which is their topic or their dead-letter topic. */
   static List<QueueDefinition> queuesOf(MetadataImage image, UUID topicId) {
-    return image.queuesByTopic().of(topicId);
+    List<QueueDefinition> delivering = image.queuesByTopic().of(topicId);
+    List<QueueDefinition> redriving =
+        image.topic(topicId).map(topic -> image.queuesByTopic().withDeadLetterTopic(topic.name())).orElse(List.of());
+    return redriving.isEmpty() ? delivering : Stream.concat(delivering.stream(), redriving.stream()).toList();
   }
 
   private static Map<UUID, List<Integer>> byTopic(Collection<TopicIdPartition> partitions) {

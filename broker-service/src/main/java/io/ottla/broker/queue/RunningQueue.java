@@ -127,9 +127,14 @@ final class RunningQueue {
    * reveal the positions only after the future has completed.
    */
   CompletableFuture<Boolean> lowerToPositions(QueueCall.TopicQueues topic, List<QueueCall.Position> lowest) {
+    // Compaction would let a dead letter replace another job's, so it waits for a redrive. Retention is intended.
+    MetadataImage image = services.view().image();
+    boolean compacted = image.topic(topic.topicId()).filter(one -> image.settings(one).compacts()).isPresent();
     return store.whenCommitted(store.change((state, _) -> {
       for (int i = 0; i < lowest.size(); i++) {
-        long offset = state.start(topic.partitions().get(i));
+        int number = topic.partitions().get(i);
+        long offset = topic.topicId().equals(state.definition().topicId()) ? state.start(number)
+            : state.lowestLetter(topic.topicId(), number, compacted);
         if (offset < lowest.get(i).offset()) {
           lowest.set(i, new QueueCall.Position(state.definition().name(), offset));
         }

@@ -13,6 +13,7 @@ import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
@@ -221,6 +222,30 @@ class RedriveTest {
     queue.failOver();
     assertThat(queue.send(request).resultNow()).as("a retry").isEqualTo(result(1, 0, 2));
     assertThat(queue.redrive()).isEqualTo(result(0, 0, 0));
+  }
+
+  /** Returns the lowest offset that retention and compaction must keep in any partition of the dead-letter topic. */
+  private long heldLetter() {
+    UUID id = queue.broker.image().topic(SimTopics.DEAD).orElseThrow().id();
+    List<TopicIdPartition> partitions = List.of(new TopicIdPartition(id, 0), new TopicIdPartition(id, 1));
+    QueueHolds.Pending pending = queue.broker.holds((_, response) -> response).start(partitions);
+    queue.runAll();
+    return partitions.stream().filter(one -> queue.topics.offsets(SimTopics.DEAD, one.partition()).end() > 0)
+        .mapToLong(one -> pending.holds().apply(one).offset()).min().orElseThrow();
+  }
+
+  @Test
+  void retentionWaitsForUnsettledCopiesAndCompactionAlsoForARedrive() {
+    reject("a", "a", "a");
+    assertThat(heldLetter()).isGreaterThanOrEqualTo(3);
+    compactDeadLetters();
+    assertThat(heldLetter()).isZero();
+
+    queue.topics.trim(SimTopics.WORK, 1, 1);
+    assertThat(queue.redrive()).isEqualTo(result(3, 0, 0));
+    assertThat(heldLetter()).as("the copy").isZero();
+    queue.drain(ACK);
+    assertThat(heldLetter()).isEqualTo(3);
   }
 
   @Test
