@@ -10,6 +10,7 @@ import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options
 
 import com.github.tomakehurst.wiremock.junit5.WireMockExtension;
 import com.github.tomakehurst.wiremock.junit5.WireMockRuntimeInfo;
+import com.github.tomakehurst.wiremock.stubbing.Scenario;
 import io.ottla.cli.Cli.Outcome;
 import java.util.stream.Stream;
 
@@ -32,6 +33,14 @@ public final class StubbedServer extends WireMockExtension {
   /** To every GET of the path. */
   void answer(String path, String json) {
     stubFor(get(urlPathEqualTo(path)).willReturn(okJson(json)));
+  }
+
+  /** Rejects the first request for the path because of a quota, and responds to later ones with the JSON. */
+  public void throttleOnce(String path, int retryAfterSeconds, String json) {
+    stubFor(any(urlPathEqualTo(path)).inScenario(path).whenScenarioStateIs(Scenario.STARTED).willSetStateTo("repaid")
+        .willReturn(jsonResponse("{\"error_code\":42901,\"message\":\"quota\",\"outcome\":\"refused\"}", 429)
+            .withHeader("Retry-After", Integer.toString(retryAfterSeconds))));
+    stubFor(any(urlPathEqualTo(path)).inScenario(path).whenScenarioStateIs("repaid").willReturn(okJson(json)));
   }
 
   /** Runs a command that asks this server. */

@@ -8,9 +8,15 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
 
 /** A complete HTTP response and the server that sent it. */
 public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
+  private static final int THROTTLED = 42_901;
+  /** Limits other than quotas have the same error code and a short delay, and do not end at a known time. */
+  private static final Duration LONGEST_SHORT_DELAY = Duration.ofSeconds(10);
+
   /** Returns whether the status is 2xx. */
   public boolean ok() {
     return status / 100 == 2;
@@ -42,6 +48,16 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
    */
   public String outcome() {
     return errorBody().path("outcome").asText();
+  }
+
+  /**
+   * Returns the time until the user has repaid a large quota debt. A time limit for retries should start after this
+   * delay, because no earlier retry on this server can succeed.
+   */
+  public Optional<Duration> quotaDelay() {
+    return headers.firstValue("Retry-After").filter(text -> text.matches("[0-9]{1,9}") && errorCode() == THROTTLED)
+        .map(text -> Duration.ofSeconds(Long.parseLong(text)))
+        .filter(delay -> delay.compareTo(LONGEST_SHORT_DELAY) > 0);
   }
 
   public boolean hasErrorField(String member) {

@@ -199,7 +199,10 @@ final class GroupConsumer {
         case Result.Responded(Reply reply) when reply.status() < 500 && reply.status() != 429 -> {
           return Optional.of(reply);
         }
-        case Result.Responded(Reply reply) -> reason = reply.errorMessage();
+        case Result.Responded(Reply reply) -> {
+          reason = reply.errorMessage();
+          startNs = reply.quotaDelay().map(delay -> System.nanoTime() + delay.toNanos()).orElse(startNs);
+        }
         case Result.NotSent(String why) -> reason = why;
         case Result.NoResponse(String why) -> {
           reason = why;

@@ -110,12 +110,16 @@ final class BatchSender {
   private List<InputRecord> deliver(List<InputRecord> batch) throws InterruptedException {
     Request request = client.request(batch);
     long firstSentNs = System.nanoTime();
-    Attempt attempt = settle(request, batch, client.send(request, 0));
+    Delivery delivery = client.send(request, 0);
+    Attempt attempt = settle(request, batch, delivery);
     // With a key, the wait for an unresponsive broker does not use up the time for asking the other brokers.
     long deadline = (client.usesKeys() ? System.nanoTime() : firstSentNs) + policy.retryFor().toNanos();
     long pauseMs = FIRST_PAUSE_MS;
     for (int serverOffset = 1; !attempt.again().isEmpty() && attempt.retry() != Retry.REMAINDER; serverOffset++) {
       List<InputRecord> left = attempt.again();
+      if (delivery instanceof Delivery.Throttled(_, Duration delay)) {
+        deadline = System.nanoTime() + delay.plus(policy.retryFor()).toNanos();
+      }
       if (System.nanoTime() - deadline > 0) {
         attempt = giveUp(left, attempt.reason(), ExitCode.UNREACHABLE);
         break;
@@ -134,7 +138,7 @@ final class BatchSender {
         request = client.request(left);
         firstSentNs = System.nanoTime();
       }
-      Delivery delivery = client.send(request, serverOffset);
+      delivery = client.send(request, serverOffset);
       attempt = mustKeepKey(left) && cameTooLate(delivery, firstSentNs)
           ? settleLate(request, left, (Delivery.Responded) delivery)
           : settle(request, left, delivery);
@@ -192,6 +196,7 @@ final class BatchSender {
       case Delivery.Responded responded -> settleEach(request, left, responded.entries());
       case Delivery.SchemaViolation violation -> settleViolations(request, left, violation.reasons());
       case Delivery.NotWritten notWritten -> new Attempt(left, notWritten.reason(), Retry.SAME_REQUEST);
+      case Delivery.Throttled throttled -> new Attempt(left, throttled.reason(), Retry.SAME_REQUEST);
       case Delivery.Unknown unknown -> settleUnknown(left, left, unknown.reason());
       case Delivery.Refused refused -> giveUp(left, refused.reason(), refused.exitCode());
     };

@@ -18,6 +18,9 @@ sealed interface Delivery {
   /** No record was written, and a retry of the same request may succeed. */
   record NotWritten(String reason) implements Delivery {}
 
+  /** No record was written, because the user's quota allows no request until the delay has passed. */
+  record Throttled(String reason, Duration delay) implements Delivery {}
+
   /** The batch may or may not have been written. */
   record Unknown(String reason) implements Delivery {}
 

@@ -123,7 +123,8 @@ final class ProduceClient {
     if (reply.status() == TOO_LARGE && count > 1)
       return new Delivery.TooLarge();
     return switch (usesKeys ? fateWithKey(reply) : fate(reply.errorCode(), reply.status(), "")) {
-      case NOT_WRITTEN -> new Delivery.NotWritten(failure.text());
+      case NOT_WRITTEN -> reply.quotaDelay().<Delivery>map(wait -> new Delivery.Throttled(failure.text(), wait))
+          .orElseGet(() -> new Delivery.NotWritten(failure.text()));
       case UNKNOWN, WRITTEN -> new Delivery.Unknown(failure.text());
       case REJECTED -> new Delivery.Refused(failure.exitCode(), failure.text());
     };

@@ -208,6 +208,7 @@ final class LeaseClient {
     Duration timeout = firstTimeout;
     for (int attempt = 0;; attempt++) {
       String reason;
+      Duration quotaDelay = Duration.ZERO;
       switch (client.attempt(call, attempt, timeout)) {
         case Result.Responded(Reply reply) -> {
           if (!isRetriable(reply)) {
@@ -216,6 +217,7 @@ final class LeaseClient {
           }
           unknown |= !reply.outcome().equals("refused");
           reason = ClusterClient.failure(reply).text();
+          quotaDelay = reply.quotaDelay().orElse(Duration.ZERO);
         }
         case Result.NotSent notSent -> reason = notSent.reason();
         case Result.NoResponse noResponse -> {
@@ -225,8 +227,8 @@ final class LeaseClient {
             timeout = Collections.min(List.of(client.timeout(), timeout.multipliedBy(2)));
         }
       }
-      if (attempt == 0)
-        firstFailureNs = System.nanoTime();
+      if (attempt == 0 || quotaDelay.isPositive())
+        firstFailureNs = System.nanoTime() + quotaDelay.toNanos();
       if (System.nanoTime() - firstFailureNs >= retryLimit.toNanos())
         throw new RetriesExhausted(retryLimit, reason);
       if (retrying.compareAndSet(false, true))

@@ -149,6 +149,14 @@ class ProduceRetriesTest {
     assertIdenticalRequests(2);
   }
 
+  @ParameterizedTest
+  @CsvSource({"70, true", "1, false"})
+  void onlyALongQuotaDelayPostponesTheEndOfRetries(int retryAfterSeconds, boolean written) {
+    SERVER.throttleOnce("/topics/t", retryAfterSeconds, "{\"offsets\":[{\"partition\":0,\"offset\":0}]}");
+    SERVER.stubFor(get("/topics/t").willReturn(json(200, "{'partitions':[{'partition':0}]}")));
+    assertThat(produce("a\n", "--retry-for", "0").exitCode()).isEqualTo(written ? ExitCode.OK : ExitCode.UNREACHABLE);
+  }
+
   @Test
   void aPartialResultIsRetriedWithTheIdenticalRequestAndEachRecordIsCountedOnce() throws InterruptedException {
     responses(results(at(0), NO_LEADER, NO_LEADER), results(NO_LEADER, at(1), TIMED_OUT),
