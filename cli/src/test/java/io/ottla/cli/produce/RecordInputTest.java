@@ -12,6 +12,13 @@ class RecordInputTest {
     return Parsed.of(line + "\n", InputFormat.RECORD, "");
   }
 
+  @Test
+  void theKeyFieldMayHaveADotInItsName() {
+    assertThat(
+        Parsed.of("{\"service.name\":1}\n{\"service\":{\"name\":2}}", InputFormat.JSON, "service.name").records())
+        .extracting(record -> Parsed.text(record.key())).containsExactly("1", "2");
+  }
+
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       "2026-12-26T10:00:00Z" | 1798279200000
