@@ -115,10 +115,15 @@ public final class GuardedRequest {
 
   private void reserve(HeldMemory memory) {
     long bytes = 0;
+    int keyed = 0;
     for (int i = 0; i < records.size(); i++) {
-      bytes += PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
+      bytes += records.maxSizeInBatch(i);
+      keyed += records.hasKey(i) || records.partition(i) != ProducerRecords.NONE ? 1 : 0;
     }
-    memory.addUpToAll(ProduceRequest.COPIES * bytes);
+    // The other records share one partition. An atomic request is encoded as one batch, however large it is.
+    int partitions = Math.min(keyed + 1, router.image().topic(topicId).map(one -> one.partitions().size()).orElse(1));
+    memory.addUpToAll(guard.isAtomic() ? ProduceRequest.COPIES * (PartitionWrite.BATCH_OVERHEAD + bytes)
+        : rules.batchMemory(bytes, partitions));
   }
 
   /** Determines the partition count for the routing. Returns false if that is not possible at the moment. */

@@ -61,7 +61,7 @@ public final class ProduceRequest {
 
   public List<RecordResult> run(SchemaCheck schema, HeldMemory memory) {
     Collection<PartitionWrite> writes = partitionRecords(schema);
-    long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
+    long batches = rules.batchMemory(sizeInBytes, writes.size());
     memory.addUpToAll(batches); // capped, so that even the largest request can run when it is alone
     try {
       writes.forEach(this::sendNext);
@@ -118,7 +118,7 @@ public final class ProduceRequest {
     Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, records, command.acks(), rules,
         deadlineMs, results);
     for (int i = 0; i < records.size(); i++) {
-      sizeInBytes += PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
+      sizeInBytes += records.maxSizeInBatch(i);
       int partition = chooser.choose(records, i);
       RecordResult.Failed rejection = rules.rejection(records, i, partition, schema);
       if (rejection == null) {

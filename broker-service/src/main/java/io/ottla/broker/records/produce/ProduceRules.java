@@ -51,6 +51,12 @@ public record ProduceRules(long imageIndex, int maxBatchBytes, boolean compacted
     }
   }
 
+  /** Returns the memory for sending records to this many partitions, each of which has one batch in flight. */
+  long batchMemory(long recordBytes, int partitions) {
+    return ProduceRequest.COPIES * Math.min(recordBytes + (long) PartitionWrite.BATCH_OVERHEAD * partitions,
+        (long) maxBatchBytes * partitions);
+  }
+
   /** Returns the failure of an invalid record, or null if the record may be sent to this partition. */
   public RecordResult.@Nullable Failed rejection(ProducerRecords records, int index, int partition,
       SchemaCheck schema) {

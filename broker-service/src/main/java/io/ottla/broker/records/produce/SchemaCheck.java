@@ -46,6 +46,7 @@ public final class SchemaCheck {
     ProducerRecords records = ProducerRecords.of(command.records());
     SchemaValidator.Session session = validator.open(memory);
     Map<Integer, Failure> failures = new HashMap<>();
+    Map<Failure, Failure> distinct = new HashMap<>(); // the records of a large request often fail alike
     Rejection rejection = new Rejection();
     try {
       for (int i = 0; i < records.size() && !rejection.isFull(); i++) {
@@ -55,8 +56,9 @@ public final class SchemaCheck {
         }
         Failure failure = failure(session, topic, command, records, i);
         if (failure != null) {
-          memory.add(MESSAGE_OVERHEAD + 2L * failure.message().length());
-          failures.put(i, failure);
+          Failure known = distinct.putIfAbsent(failure, failure);
+          memory.add(MESSAGE_OVERHEAD + (known == null ? MESSAGE_OVERHEAD + 2L * failure.message().length() : 0));
+          failures.put(i, known == null ? failure : known);
         }
       }
     } catch (OttlaException e) {
