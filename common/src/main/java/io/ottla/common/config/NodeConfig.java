@@ -345,8 +345,9 @@ public record NodeConfig(
       @Name("http.max.body.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
       @Doc("The maximum size of a client's request body, and of a Produce request on a Kafka listener, in bytes.")
       int maxBodyBytes,
-      @Name("http.max.records") @DefaultValue("10000") @Positive(message = COUNT)
-      @Doc("The maximum number of records in a produce request.") int maxRecords,
+      @Name("http.max.records") @DefaultValue("" + HttpLimits.DEFAULT_MAX_RECORDS) @Positive(message = COUNT)
+      @Doc("The maximum number of records in a produce request. The default value does not apply to "
+          + "`POST /topics/{topic}/records`, which then takes as many records as fit into memory.") int maxRecords,
       @Name("http.max.poll.wait.ms") @DefaultValue("60000") @Positive(message = COUNT)
       @Doc("The maximum time in milliseconds that a read request may wait for records.") int maxPollWaitMs,
       @Name("http.produce.timeout.ms") @DefaultValue("30000") @Positive(message = COUNT)
@@ -357,7 +358,13 @@ public record NodeConfig(
           + "fewer. One authenticated user may have half of them.") int maxTails,
       @Name("http.tail.max.age.ms") @DefaultValue("3600000") @Positive(message = COUNT)
       @Doc("The time in milliseconds after which the broker ends a live tail, so that its client reconnects.")
-      int maxTailAgeMs) {}
+      int maxTailAgeMs) {
+    private static final int DEFAULT_MAX_RECORDS = 10_000;
+
+    public boolean hasDefaultMaxRecords() {
+      return maxRecords == DEFAULT_MAX_RECORDS;
+    }
+  }
 
   // @formatter:on
 

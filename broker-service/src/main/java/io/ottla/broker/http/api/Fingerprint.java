@@ -40,6 +40,7 @@ final class Fingerprint {
       parts.add(QueryParameters.text(request, "split"));
       parts.add(QueryParameters.text(request, "key_field"));
       parts.addRecordHeaders(request);
+      parts.addPresent(request, "skip_invalid", "dead_letter_topic", "store_headers");
     }
     parts.add(null);
     return ByteBuffer.wrap(parts.hash.digest(body)).getLong();
@@ -49,6 +50,19 @@ final class Fingerprint {
     String type = Objects.requireNonNullElse(request.getContentType(), "");
     int parameters = type.indexOf(';');
     return (parameters < 0 ? type : type.substring(0, parameters)).strip().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Adds parameters only if they are present, which leaves the hash of other requests unchanged. The values of the
+   * headers in {@code store_headers} are left out, because webhook providers sign each retry again.
+   */
+  private void addPresent(HttpServletRequest request, String... parameters) {
+    for (String name : parameters) {
+      if (QueryParameters.text(request, name) != null) {
+        add(name);
+        add(String.join(",", request.getParameterValues(name)));
+      }
+    }
   }
 
   private void addRecordHeaders(HttpServletRequest request) {

@@ -99,6 +99,16 @@ public final class GuardHeaders {
     return key != null || session != null || condition != null;
   }
 
+  /** Returns whether the request has a session or a condition, so that it writes all of its records or none. */
+  public boolean isAtomic() {
+    return session != null || condition != null;
+  }
+
+  /** Returns the idempotency key after {@link #withBody}, or null if the request has none. */
+  public ProduceGuard.@Nullable IdempotencyKey idempotencyKey() {
+    return guard != null && guard.identity() instanceof ProduceGuard.IdempotencyKey identity ? identity : null;
+  }
+
   /** Returns these headers with the request's fingerprint. Must be called before a parser can modify the body. */
   public GuardHeaders withBody(HttpServletRequest request, ProduceRoute route, byte[] body) {
     if (!isPresent()) {

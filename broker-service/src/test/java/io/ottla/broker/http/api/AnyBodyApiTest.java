@@ -240,6 +240,26 @@ class AnyBodyApiTest {
     assertThat(values()).endsWith("{\"customer\": {\"id\": \"é\"}}");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {JSON, "application/x-www-form-urlencoded"})
+  void aWebhookKeepsItsSignedBodyAndTheHeadersThatTheUrlNames(String type) throws Exception {
+    String signed = "{ \"a\" : 1.0 }\r\n";
+    post("?split=none&store_headers=X-GitHub-Event,content-type,absent&store_headers=stripe-signature,x-github-event",
+        type, signed, "x-github-event", "push", "Stripe-Signature", "t=1,v1=a%20b", "X-Other", "1");
+
+    assertThat(values()).containsExactly(signed);
+    assertThat(headers()).containsExactly("content-type=" + type, "x-github-event=push",
+        "stripe-signature=t=1,v1=a%20b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Authorization", "a,+proxy-authorization", "Cookie", "Ottla-Session", "X-Api-Key",
+      "X-Gitlab-Token", "ottla-deliver-at", "ce_type", "*", "", "a,,b"})
+  void credentialsAndMalformedNamesCannotBeStored(String names) throws Exception {
+    assertThat(rejected(post("?store_headers=" + names, JSON, "1"), 400, 400).path("message").asText())
+        .contains("store_headers");
+  }
+
   @Test
   void keyFieldMatchesANameThatContainsADot() throws Exception {
     post("?key_field=service.name&text_keys=true", NDJSON, "{\"service.name\":\"a\"}");

@@ -209,6 +209,20 @@ class RequestAccessApiTest {
     assertThat(server.cluster.produced).hasSize(1);
   }
 
+  @Test
+  void deadLettersNeedTheCallersAclAndCountTowardItsQuota() throws Exception {
+    String user = userWithQuota("producer_byte_rate");
+    String path = "/topics/a-1/records?dead_letter_topic=a-2";
+    server.cluster.change(List.of(ClosedServer.allow(user, AclOperation.READ, ResourceType.TOPIC, "a-2")));
+    assertThat(server.send(user, "POST", path, "application/x-ndjson", "1").statusCode()).isEqualTo(403);
+    assertThat(server.cluster.log).isEmpty();
+
+    server.cluster.change(List.of(ClosedServer.allow(user, AclOperation.WRITE, ResourceType.TOPIC, "a-2")));
+    // The body is within the quota, and the headers of its dead letters are not.
+    assertThat(server.send(user, "POST", path, "application/x-ndjson", "x\n".repeat(200)).statusCode()).isEqualTo(200);
+    assertThat(server.send(user, "POST", path, "application/x-ndjson", "1").statusCode()).isEqualTo(429);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"/topics/a-1/records;a?offset=earliest", "/topics/a-1/partitions/0/record%73?offset=0",
       CONSUMER + "/records;a"})

@@ -22,6 +22,8 @@ public final class RecordSchemas {
   private static final String MESSAGE = "What failed, and what to do.";
   private static final String REQUEST_ID = "With status 500: the ID of the request in the broker's log.";
 
+  private static final String SKIPPING = "Only with `skip_invalid` or `dead_letter_topic`: ";
+
   private RecordSchemas() {
   }
 
@@ -80,10 +82,18 @@ public final class RecordSchemas {
 
   @ApiDoc(example = "{'offsets':[{'partition':0,'offset':42,'error_code':null,'error':null}],"
       + "'key_schema_id':null,'value_schema_id':null}")
+  @Required({"offsets", "key_schema_id", "value_schema_id"})
   public record ProduceResponse(
-      @Schema(description = "One entry per record, in the order of the request.") List<ProduceResult> offsets,
+      @Schema(description = "One entry per record, in the order of the request. Empty if `written` is "
+          + "present.") List<ProduceResult> offsets,
       @Schema(description = "Always null.") @Nullable Integer keySchemaId,
-      @Schema(description = "Always null.") @Nullable Integer valueSchemaId) {}
+      @Schema(description = "Always null.") @Nullable Integer valueSchemaId,
+      @Schema(description = SKIPPING + "the number of records that were written.") Integer written,
+      @Schema(description = SKIPPING + "the number of invalid lines.") Integer invalid,
+      @Schema(description = SKIPPING + "the first ten invalid lines.") List<InvalidLine> errors) {}
+
+  @Required({"line", "error_code", "message"})
+  record InvalidLine(int line, int errorCode, String message) {}
 
   @Required({"partition", "offset", "error_code", "error"})
   record ProduceResult(@Nullable Integer partition,

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.records.produce;
 
+import com.fasterxml.jackson.core.JsonParser;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.QueryParameters;
@@ -7,11 +8,14 @@ import io.ottla.broker.http.api.records.produce.BodyFormat.Split;
 import io.ottla.broker.records.produce.ProducerRecords;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.ObjectSize;
+import io.ottla.formats.text.Utf8;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class BodyParser {
   /** The key and header bytes that each record may repeat without counting toward {@code http.max.body.bytes}. */
   private static final int FREE_REPEATED_BYTES = 256;
-  private static final long RECORD_BYTES = ObjectSize.of(0, List.of());
+  /** The heap size of a record's entries in the growing arrays of its request, and of its entry in the response. */
+  private static final long RECORD_BYTES = 192;
+  private static final long KEY_ARRAY_BYTES = 24;
+  /** Parsing a line of up to this length takes less memory than a request is charged anyway. */
+  private static final int SHORT_LINE_BYTES = 1024;
+  private static final byte[] UTF8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private final HttpServletRequest request;
   private final HttpLimits limits;
@@ -35,6 +44,11 @@ final class BodyParser {
   private final ProducerRecords records = new ProducerRecords(1);
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
+  private int maxLines;
+  private int lines;
+
+  /** The records of the valid lines, of which there may be none, and the positions of all lines. */
+  record ValidLines(ProducerRecords records, SourceLines source) {}
 
   /** @param partition the partition in the path, or null */
   BodyParser(HttpServletRequest request, @Nullable Integer partition, boolean textKeys, HttpLimits limits,
@@ -60,6 +74,7 @@ final class BodyParser {
    * @param body the decompressed body, which this method may modify
    */
   ProducerRecords parse(byte[] body, BodyReader bodies) throws IOException {
+    maxLines = maxLines();
     if (fields.isTombstone()) {
       addTombstone(body);
     } else {
@@ -68,6 +83,115 @@ final class BodyParser {
     }
     memory.reserve(0);
     return records;
+  }
+
+  /** Like {@link #parse}, but collects invalid lines instead of failing, and leaves the body unchanged. */
+  ValidLines parseValid(byte[] body, BodyReader bodies) throws IOException {
+    maxLines = maxLines();
+    SourceLines source;
+    if (fields.isTombstone()) {
+      addTombstone(body);
+      source = new SourceLines(body, memory);
+      source.addRecord(0, 0, 1);
+    } else {
+      boolean inspected = structuredEvents || keyField != null;
+      boolean utf8 = inspected || format.splitsUtf8(body);
+      source = addValid(body, utf8 ? utf8IfPossible(body, bodies) : body, utf8, inspected);
+    }
+    memory.reserve(0);
+    return new ValidLines(records, source);
+  }
+
+  RecordFields fields() {
+    return fields;
+  }
+
+  /** By default, only the memory limits the records, because some log shippers cannot limit their batches. */
+  private int maxLines() {
+    long fitting = (memory.largest() / 4 * 3 - memory.bytes()) / RECORD_BYTES;
+    return limits.hasDefaultMaxRecords() ? Math.clamp(fitting, limits.maxRecords(), Integer.MAX_VALUE)
+        : limits.maxRecords();
+  }
+
+  private void countLine() {
+    if (lines++ == maxLines) {
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A request may contain at most " + maxLines + " records. Split the "
+          + "request, or " + (limits.hasDefaultMaxRecords() ? "give the broker a larger heap."
+              : "raise the setting http.max.records."));
+    }
+    memory.add(RECORD_BYTES);
+  }
+
+  /** Converts the body like {@link #utf8}. A body that cannot be converted is taken as UTF-8 with invalid lines. */
+  private byte[] utf8IfPossible(byte[] body, BodyReader bodies) throws IOException {
+    try {
+      return utf8(body, bodies);
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.INVALID_REQUEST) {
+        throw e;
+      }
+    }
+    if (!Arrays.equals(body, 0, Math.min(body.length, UTF8_MARK.length), UTF8_MARK, 0, UTF8_MARK.length)) {
+      return body;
+    }
+    memory.add(body.length);
+    return Arrays.copyOfRange(body, UTF8_MARK.length, body.length);
+  }
+
+  /** @param utf8 whether a line must be valid UTF-8 */
+  @SuppressWarnings("ReferenceEquality") // a body that needs no conversion is not copied
+  private SourceLines addValid(byte[] body, byte[] text, boolean utf8, boolean inspected) {
+    boolean whole = format.split() == Split.NONE;
+    boolean json = !whole && format.split() != Split.LINES;
+    boolean compacts = json && format.split() != Split.JSON_LINES;
+    List<Header> headers = fields.headers(whole || text == body ? format.storedType() : format.convertedType());
+    memory.add(ObjectSize.of(0, headers) + (compacts ? text.length : 0));
+    byte[] values = compacts ? text.clone() : text;
+    SourceLines source = new SourceLines(whole ? body : text, memory);
+    BodySplitter.splitUnchecked(text, format.split(), (from, to, line) -> {
+      countLine();
+      int sourceTo = whole ? body.length : to;
+      try {
+        key.set(validate(new JsonSlice(text, from, to, line), utf8, json, inspected));
+      } catch (OttlaException e) {
+        if (e.code().retriable()) {
+          throw e;
+        }
+        source.addInvalid(from, sourceTo, line, e.code(), e.getMessage());
+        return;
+      }
+      int start = json ? BodySplitter.skipBlanks(text, from, to) : from;
+      int end = compacts ? CompactJson.compactInPlace(values, start)
+          : json ? BodySplitter.trimBlanks(text, start, to) : to;
+      records.add(partition, fields.timestamp(), key, whole ? value.set(body) : value.set(values, start, end), headers);
+      source.addRecord(from, sourceTo, line);
+    });
+    chargeRepeated(headers);
+    return source;
+  }
+
+  /** Validates one line and returns its record's key. */
+  private byte @Nullable [] validate(JsonSlice line, boolean utf8, boolean json, boolean inspected) {
+    int invalidAt = utf8 ? Utf8.invalidAt(line.body(), line.from(), line.to()) : -1;
+    if (invalidAt >= 0) {
+      throw ErrorCode.INVALID_REQUEST
+          .exception("The line is not valid UTF-8 at byte " + (invalidAt - line.from() + 1) + ".");
+    }
+    if (!json && !inspected) {
+      return sharedKey();
+    }
+    long parsing = line.to() - line.from() <= SHORT_LINE_BYTES ? 0
+        : requireMemoryFor(CostliestRecord.in(line.body(), line.from(), line.to(), 1));
+    memory.add(parsing);
+    try {
+      if (inspected) {
+        return inspect(line);
+      }
+      line.readValue(JsonParser::skipChildren);
+      return sharedKey();
+    } finally {
+      memory.add(-parsing);
+    }
   }
 
   private byte[] utf8(byte[] body, BodyReader bodies) throws IOException {
@@ -96,12 +220,8 @@ final class BodyParser {
     long parsing = inspected || (!whole && format.split() != Split.LINES) ? parsingBytes(text) : 0;
     memory.add(parsing + ObjectSize.of(0, headers));
     BodySplitter.split(text, format.split(), (from, to, line) -> {
-      if (records.size() == limits.maxRecords()) {
-        throw ErrorCode.REQUEST_TOO_LARGE.exception("A request may contain at most " + limits.maxRecords()
-            + " records. Split the request, or raise the setting http.max.records.");
-      }
+      countLine();
       key.set(inspected ? inspect(new JsonSlice(text, from, to, line)) : sharedKey());
-      memory.add(RECORD_BYTES);
       records.add(partition, fields.timestamp(), key, whole ? value.set(body) : value.set(text, from, to), headers);
     });
     memory.add(-parsing);
@@ -116,7 +236,10 @@ final class BodyParser {
     int first = BodySplitter.skipBlanks(text, 0, text.length);
     boolean elements = (format.split() == Split.JSON_VALUES || format.split() == Split.JSON_ARRAY)
         && first < text.length && text[first] == '[';
-    long bytes = CostliestRecord.in(text, elements ? 2 : 1);
+    return requireMemoryFor(CostliestRecord.in(text, elements ? 2 : 1));
+  }
+
+  private long requireMemoryFor(long bytes) {
     if (memory.bytes() + bytes > memory.largest()) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory "
           + "budget.");
@@ -126,12 +249,12 @@ final class BodyParser {
 
   /** Validates a JSON value and returns its record's key. */
   private byte @Nullable [] inspect(JsonSlice json) {
-    byte[] found = structuredEvents ? CloudEvents.structuredKey(json, records.size()) : null;
+    byte[] found = structuredEvents ? CloudEvents.structuredKey(json, lines - 1) : null;
     if (fields.key() != null) {
       return fields.key();
     }
-    found = keyField == null ? found : keyField.of(json, records.size());
-    memory.add(found == null ? 0 : found.length);
+    found = keyField == null ? found : keyField.of(json, lines - 1);
+    memory.add(found == null ? 0 : KEY_ARRAY_BYTES + found.length);
     return found;
   }
 
@@ -144,14 +267,10 @@ final class BodyParser {
    * a small request with many lines could write thousands of times its size.
    */
   private void chargeRepeated(List<Header> headers) {
-    byte[] shared = sharedKey();
-    long each = shared == null ? 0 : shared.length;
-    for (Header header : headers) {
-      each += header.key().length() + (header.value() == null ? 0 : header.value().length);
-    }
-    if ((each - FREE_REPEATED_BYTES) * records.size() > limits.maxBodyBytes()) {
+    long each = RecordFields.bytes(sharedKey(), headers);
+    if ((each - FREE_REPEATED_BYTES) * lines > limits.maxBodyBytes()) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("The key and headers add " + each + " bytes to each of "
-          + records.size() + " records, which exceeds http.max.body.bytes (" + limits.maxBodyBytes()
+          + lines + " records, which exceeds http.max.body.bytes (" + limits.maxBodyBytes()
           + "). Split the request, or send shorter headers.");
     }
     BodyReader.countExtraBytes(request, each * records.size());

@@ -8,6 +8,8 @@ import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -29,18 +31,20 @@ import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Produces records from a request body without an envelope: JSON, NDJSON, text, binary data or CloudEvents. Unlike
- * {@link ProduceController}, it returns 200 only if all records were written, because log shippers check only the
- * status.
+ * {@link ProduceController}, it returns 200 only if all records were written or skipped on request, because log
+ * shippers check only the status.
  */
 @RestController
 @Tag(name = "Records")
 public final class BodyProduceController {
   private final BrokerView cluster;
+  private final StartedInterceptor started;
   private final HttpLimits limits;
   private final BodyReader bodies;
 
-  BodyProduceController(BrokerView cluster, NodeConfig config) {
+  BodyProduceController(BrokerView cluster, StartedInterceptor started, NodeConfig config) {
     this.cluster = cluster;
+    this.started = started;
     limits = config.http();
     bodies = new BodyReader(limits.maxBodyBytes());
   }
@@ -49,11 +53,11 @@ public final class BodyProduceController {
       The body needs no envelope. JSON becomes one record for each value or array element, NDJSON one for each line, \
       and a batch of CloudEvents one for each event. Any other body becomes one record, byte for byte. Each header \
       `Record-Header-<name>` adds a header to every record. A request with `ce-specversion` is a CloudEvent in binary \
-      mode. The status is 200 only if all records were written.""")
+      mode. The status is 200 only if all records were written, apart from invalid lines that the request skips.""")
   @BodyProduceOperation
   @PostMapping("/topics/{topic}/records")
   public void produce(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
-      HttpServletResponse response) throws IOException {
+      HttpServletResponse response) throws IOException, InterruptedException {
     admit(records, request);
     produce(records, topic, null, request, response);
   }
@@ -63,7 +67,7 @@ public final class BodyProduceController {
   @BodyProduceOperation
   @PostMapping("/topics/{topic}/partitions/{partition}/records")
   public void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
-      HttpServletRequest request, HttpServletResponse response) throws IOException {
+      HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
     admit(records, request);
     produce(records, topic, ProduceParameters.partition(cluster, topic, partition), request, response);
   }
@@ -74,16 +78,43 @@ public final class BodyProduceController {
   }
 
   private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
-      HttpServletResponse response) throws IOException {
+      HttpServletResponse response) throws IOException, InterruptedException {
     ProduceParameters query = ProduceParameters.of(request, limits);
     BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits, new RecordDelays(cluster, topic));
     GuardHeaders headers = GuardHeaders.of(request, partition);
+    boolean skips = SkippingProduce.isRequested(request, headers);
+    DeadLetterLines deadLetters = deadLetters(records, topic, parser.fields(), query, request);
     byte[] body = bodies.readInflated(request);
     GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);
+    if (skips) {
+      BodyParser.ValidLines valid = parser.parseValid(body, bodies);
+      new SkippingProduce(records, deadLetters, request, response).run(
+          new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()), valid.source(), guard,
+          query.async());
+      return;
+    }
     List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST);
     RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
     respond(topic, results, query.async(), request, response);
+  }
+
+  /**
+   * Returns the writer for the request's dead-letter topic, or null. Every request checks that topic, so that a mistake
+   * shows when a shipper is set up, not with its first invalid line.
+   */
+  private @Nullable DeadLetterLines deadLetters(RecordGateway records, String topic, RecordFields fields,
+      ProduceParameters query, HttpServletRequest request) throws InterruptedException {
+    String target = QueryParameters.text(request, SkippingProduce.DEAD_LETTER_TOPIC);
+    if (target == null) {
+      return null;
+    }
+    started.admit(request, target, null);
+    for (String name : List.of(topic, target)) {
+      // A command without records checks the ACLs, and creates a topic that may be created on first use.
+      records.produce(new ProduceCommand(name, List.of(), query.acks(), query.timeoutMs()), ApiFilter.memory(request));
+    }
+    return new DeadLetterLines(cluster.image(), topic, target, fields);
   }
 
   private static void respond(String topic, RecordResults results, boolean async, HttpServletRequest request,

@@ -8,6 +8,7 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.Parameters;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.headers.Header;
+import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -50,7 +51,16 @@ import java.lang.annotation.RetentionPolicy;
     @Parameter(name = RecordFields.DELAY, in = ParameterIn.HEADER, schema = @Schema(implementation = Long.class),
         description = "The milliseconds after which queues and subscriptions deliver the records."),
     @Parameter(name = RecordFields.DELIVER_AT, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
-        description = "Instead of `Record-Delay`: the delivery time. " + RecordSchemas.TIME)})
+        description = "Instead of `Record-Delay`: the delivery time. " + RecordSchemas.TIME),
+    @Parameter(name = SkippingProduce.SKIP, in = ParameterIn.QUERY, schema = @Schema(implementation = Boolean.class),
+        description = "If true, the broker writes the valid lines, and counts and drops the others."),
+    @Parameter(name = SkippingProduce.DEAD_LETTER_TOPIC, in = ParameterIn.QUERY,
+        schema = @Schema(implementation = String.class),
+        description = "Like `skip_invalid`, but the invalid lines go to this topic, unchanged and with the reason."),
+    @Parameter(name = StoredHeaders.PARAMETER, in = ParameterIn.QUERY,
+        array = @ArraySchema(schema = @Schema(implementation = String.class)),
+        description = "The request headers to store in every record, such as `webhook-id,webhook-signature`. "
+            + "Credentials cannot be stored.")})
 @RequestBody(description = "Any media type except `application/vnd.kafka.*`.", content = {
     @Content(mediaType = MediaTypes.JSON, schema = @Schema(description = "Any JSON. An array has one record for each "
         + "element."), examples = {
@@ -68,7 +78,7 @@ import java.lang.annotation.RetentionPolicy;
         examples = @ExampleObject("[{'specversion':'1.0','id':'2','source':'/shop','type':'order.placed',"
             + "'data':{'amount':3}}]")),
     @Content(mediaType = BodyFormat.OCTET_STREAM, schema = @Schema(type = "string", format = "binary"))})
-@ApiResponse(responseCode = "200", description = "All records were written. `offsets` has one entry per record.",
+@ApiResponse(responseCode = "200", description = "All records were written, or skipped as invalid.",
     headers = @Header(name = "Location", schema = @Schema(implementation = String.class),
         description = "If the request has one record and its offset is known: the path that returns the record."),
     content = @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = ProduceResponse.class)))

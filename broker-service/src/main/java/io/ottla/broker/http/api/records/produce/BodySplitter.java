@@ -38,6 +38,15 @@ final class BodySplitter {
     }
   }
 
+  /** Passes each part of the body that should be a record to the sink. Neither validates nor modifies the body. */
+  static void splitUnchecked(byte[] body, BodyFormat.Split split, Sink sink) {
+    switch (split) {
+      case NONE, LINES -> split(body, split, sink);
+      case JSON_LINES -> nonBlankLines(body, sink);
+      case JSON_VALUES, JSON_ARRAY -> LenientJsonSplitter.split(body, sink);
+    }
+  }
+
   private static void lines(byte[] body, char terminator, Sink sink) {
     int line = 1;
     for (int from = 0; from < body.length; line++) {
@@ -51,7 +60,7 @@ final class BodySplitter {
   }
 
   /** Returns the index of the next occurrence of a character, or the length of the body if there is none. */
-  private static int indexOf(byte[] body, char wanted, int from) {
+  static int indexOf(byte[] body, char wanted, int from) {
     int at = from;
     while (at < body.length && body[at] != wanted) {
       at++;
@@ -60,16 +69,17 @@ final class BodySplitter {
   }
 
   private static void jsonLines(byte[] body, Sink sink) {
+    nonBlankLines(body, (start, end, line) -> {
+      requireValue(new JsonSlice(body, start, end, line));
+      sink.accept(skipBlanks(body, start, end), trimBlanks(body, start, end), line);
+    });
+  }
+
+  private static void nonBlankLines(byte[] body, Sink sink) {
     // In a body without any line feed, carriage returns end the lines, as in classic Mac OS.
     lines(body, indexOf(body, '\n', 0) < body.length ? '\n' : '\r', (start, end, line) -> {
-      int from = skipBlanks(body, start, end);
-      int to = end;
-      while (to > from && isBlank(body[to - 1])) {
-        to--;
-      }
-      if (to > from) {
-        requireValue(new JsonSlice(body, start, end, line));
-        sink.accept(from, to, line);
+      if (skipBlanks(body, start, end) < end) {
+        sink.accept(start, end, line);
       }
     });
   }
@@ -92,7 +102,16 @@ final class BodySplitter {
     return at;
   }
 
-  private static boolean isBlank(byte b) {
+  /** Returns the end of the range without its trailing JSON white space. */
+  static int trimBlanks(byte[] body, int from, int to) {
+    int end = to;
+    while (end > from && isBlank(body[end - 1])) {
+      end--;
+    }
+    return end;
+  }
+
+  static boolean isBlank(byte b) {
     return b == ' ' || b == '\t' || b == '\r' || b == '\n';
   }
 

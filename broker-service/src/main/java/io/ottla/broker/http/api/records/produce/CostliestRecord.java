@@ -21,10 +21,15 @@ final class CostliestRecord {
 
   /** Like {@link #in(byte[])}, for records at this nesting depth. A value at the top has depth 1. */
   static long in(byte[] body, int recordDepth) {
+    return in(body, 0, body.length, recordDepth);
+  }
+
+  /** Like {@link #in(byte[], int)}, for a range of the body. */
+  static long in(byte[] body, int from, int to, int recordDepth) {
     long costliest = 0;
     long cost = 0;
     int depth = 0;
-    for (int i = 0; i < body.length; i++) {
+    for (int i = from; i < to; i++) {
       cost += PER_BYTE;
       switch (body[i]) {
         case '{', '[' -> {
@@ -37,7 +42,7 @@ final class CostliestRecord {
         }
         case ',' -> cost += PER_ELEMENT;
         case '"' -> {
-          int end = CompactJson.endOfString(body, i);
+          int end = Math.min(to, CompactJson.endOfString(body, i));
           cost += 2 * PER_QUOTE + (long) PER_BYTE * (end - i);
           i = end;
         }

@@ -55,6 +55,7 @@ final class RecordFields {
     if (delay != null) {
       headers.add(delay);
     }
+    headers.addAll(StoredHeaders.of(request));
     tombstone = parseTombstone(single(request, TOMBSTONE));
   }
 
@@ -152,6 +153,15 @@ final class RecordFields {
 
   boolean isTombstone() {
     return tombstone;
+  }
+
+  /** Returns the bytes of a key and of headers that count toward a quota. */
+  static long bytes(byte @Nullable [] key, List<Header> headers) {
+    long bytes = key == null ? 0 : key.length;
+    for (Header header : headers) {
+      bytes += header.key().length() + (header.value() == null ? 0 : header.value().length);
+    }
+    return bytes;
   }
 
   /** Returns the record headers, starting with this media type unless the request specifies that header itself. */

@@ -1,0 +1,150 @@
+package io.ottla.broker.http.api.records.produce;
+
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.BodyReader;
+import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.GuardHeaders;
+import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.Warnings;
+import io.ottla.broker.http.api.records.produce.SourceLines.Invalid;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
+import io.ottla.common.http.HttpError;
+import io.ottla.common.memory.HeldMemory;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a request with {@code skip_invalid} or {@code dead_letter_topic}. Log shippers drop a whole batch after most
+ * 4xx statuses and retry it after 503. An invalid line therefore never fails the request, and a temporary failure
+ * always does, with a status that is retried.
+ */
+final class SkippingProduce {
+  static final String SKIP = "skip_invalid";
+  static final String DEAD_LETTER_TOPIC = "dead_letter_topic";
+  /** The failures of single records that a retry would repeat, including the limits of schema validation. */
+  private static final Set<ErrorCode> INVALID = Set.of(ErrorCode.SCHEMA_VIOLATION, ErrorCode.RECORD_TOO_LARGE,
+      ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_TIMESTAMP, ErrorCode.REQUEST_TOO_LARGE);
+  private static final int MAX_REPORTED = 10;
+
+  private final RecordGateway records;
+  private final @Nullable DeadLetterLines deadLetters;
+  private final HttpServletRequest request;
+  private final HttpServletResponse response;
+  private final HeldMemory memory;
+
+  SkippingProduce(RecordGateway records, @Nullable DeadLetterLines deadLetters, HttpServletRequest request,
+      HttpServletResponse response) {
+    this.records = records;
+    this.deadLetters = deadLetters;
+    this.request = request;
+    this.response = response;
+    this.memory = ApiFilter.memory(request);
+  }
+
+  /** Returns whether the request asks to skip invalid lines. Rejects options that contradict that. */
+  static boolean isRequested(HttpServletRequest request, GuardHeaders guard) {
+    boolean hasTopic = QueryParameters.text(request, DEAD_LETTER_TOPIC) != null;
+    boolean skip = QueryParameters.flag(request, SKIP, hasTopic);
+    if (hasTopic && !skip) {
+      throw ErrorCode.INVALID_REQUEST
+          .exception("Query parameter '" + DEAD_LETTER_TOPIC + "' cannot be combined with " + SKIP + "=false.");
+    }
+    if (skip && guard.isAtomic()) {
+      throw ErrorCode.INVALID_REQUEST.exception("A producer session or a conditional write writes all records or none, "
+          + "so it cannot be combined with '" + SKIP + "' or '" + DEAD_LETTER_TOPIC + "'.");
+    }
+    return skip;
+  }
+
+  /** Writes the valid lines, then the dead letters, and responds with their counts. */
+  void run(ProduceCommand command, SourceLines lines, GuardHeaders guard, boolean async) throws IOException {
+    int written = writeValid(command, lines, guard);
+    List<Invalid> invalid = lines.invalid();
+    if (deadLetters != null) {
+      try {
+        deadLetters.write(lines, records, command, guard.idempotencyKey(), memory,
+            bytes -> BodyReader.countExtraBytes(request, bytes));
+      } catch (OttlaException e) {
+        throw partlyWritten("The invalid lines could not be written to the dead-letter topic. " + e.getMessage());
+      }
+    }
+    invalid.forEach(line -> ApiFilter.countError(request, HttpError.of(line.code()).errorCode()));
+    if (!invalid.isEmpty()) {
+      Warnings.add(response, "Invalid lines " + (deadLetters == null ? "dropped" : "in the dead-letter topic") + ": "
+          + invalid.size() + ". The first is line " + invalid.getFirst().line() + ".");
+    }
+    if (async) {
+      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+    } else {
+      respond(written, invalid);
+    }
+  }
+
+  /** Returns the number of written records, and adds the records that the topic rejects to the invalid lines. */
+  private int writeValid(ProduceCommand command, SourceLines lines, GuardHeaders guard) {
+    long before = memory.bytes();
+    RecordResults results = RecordResults.of(produce(command, guard));
+    memory.hold(before); // the batches may have taken all the memory that the dead letters need
+    int written = 0;
+    boolean mayHaveWritten = false;
+    RecordResult.Failed failure = null;
+    for (int i = 0; i < results.size(); i++) {
+      RecordResult.Failed failed = results.failure(i);
+      if (failed == null) {
+        written++;
+      } else if (INVALID.contains(failed.code())) {
+        lines.reject(i, failed.code(), failed.message());
+      } else {
+        mayHaveWritten |= failed.code().outcome() != Outcome.REFUSED;
+        failure = failure == null || (failed.code().retriable() && !failure.code().retriable()) ? failed : failure;
+      }
+    }
+    if (failure != null) {
+      throw written > 0 || mayHaveWritten ? partlyWritten(failure.message())
+          : failure.code().exception(failure.message());
+    }
+    return written;
+  }
+
+  private List<RecordResult> produce(ProduceCommand command, GuardHeaders guard) {
+    try {
+      // A command without records still checks the topic and its ACLs.
+      return command.records().isEmpty() ? records.produce(command, memory)
+          : guard.produce(records, command, memory, response);
+    } catch (OttlaException e) {
+      // The status of this temporary failure is 409, which shippers do not retry.
+      throw e.code() == ErrorCode.IDEMPOTENCY_KEY_IN_USE ? partlyWritten(e.getMessage()) : e;
+    }
+  }
+
+  private static OttlaException partlyWritten(String cause) {
+    return ErrorCode.INDETERMINATE.exception(cause + " Some lines may have been written. Retry the request.");
+  }
+
+  private void respond(int written, List<Invalid> invalid) throws IOException {
+    ClientListener listener = ClientListener.of(request);
+    JsonBytes out = new JsonBytes(256).raw(JsonBytes.ascii("{\"written\":" + written + ",\"invalid\":" + invalid.size()
+        + ",\"errors\":["));
+    for (int i = 0; i < Math.min(invalid.size(), MAX_REPORTED); i++) {
+      Invalid line = invalid.get(i);
+      out.raw(JsonBytes.ascii((i == 0 ? "" : ",") + "{\"line\":" + line.line() + ",\"error_code\":"
+          + listener.errorCode(HttpError.of(line.code())) + ",\"message\":")).string(line.reason()).raw('}');
+    }
+    out.raw(JsonBytes.ascii("],\"offsets\":[],\"key_schema_id\":null,\"value_schema_id\":null}"));
+    response.setContentType(MediaTypes.JSON);
+    response.setContentLength(out.length());
+    out.writeTo(response.getOutputStream());
+  }
+}
