@@ -68,8 +68,12 @@ public final class Backup {
     JsonNode defaults = maintenance.brokerConfigs(Optional.empty());
     cluster.set("configs", changed(defaults, "DYNAMIC_DEFAULT_BROKER_CONFIG"));
     ObjectNode readOnly = cluster.putObject(READ_ONLY_CONFIGS);
-    defaults.valueStream().filter(config -> config.path("name").asText().equals(RestoredSettings.MIN_INSYNC_REPLICAS))
-        .forEach(config -> readOnly.set(RestoredSettings.MIN_INSYNC_REPLICAS, config.path("value")));
+    for (JsonNode config : defaults) {
+      String name = config.path("name").asText();
+      if (name.equals(RestoredSettings.MIN_INSYNC_REPLICAS) || name.equals(RestoredSettings.QUEUE_GRACE)) {
+        readOnly.set(name, config.path("value"));
+      }
+    }
     int exitCode = addCredentials(cluster);
     cluster.set("groups", StoredGroups.read(client));
     QueueBackup queues = QueueBackup.read(console, client);

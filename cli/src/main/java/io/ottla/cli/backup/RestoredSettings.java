@@ -17,6 +17,8 @@ import java.util.function.Consumer;
  */
 final class RestoredSettings {
   static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+  /** A backup has the source's value of this default, unless the source cluster does not have the setting. */
+  static final String QUEUE_GRACE = "log.retention.queue.grace.ms";
   private static final String RETENTION_MS = "retention.ms";
   private static final String RETENTION_BYTES = "retention.bytes";
   private static final String CLEANUP_POLICY = "cleanup.policy";
@@ -76,9 +78,10 @@ final class RestoredSettings {
       }
       String target = defaults.getFirst().path("value").asText();
       JsonNode builtIn = defaults.getLast();
+      String clusterName = builtIn.path("name").asText();
       String source = name.equals(MIN_INSYNC_REPLICAS)
           ? stricterMinInsync(sourceDefaults.getOrDefault(name, target), target)
-          : sourceDefaults.getOrDefault(builtIn.path("name").asText(), builtIn.path("value").asText());
+          : sourceDefaults.getOrDefault(clusterName, clusterName.equals(QUEUE_GRACE) ? target : builtIn.path("value").asText());
       inherited.put(name, source);
       if (!source.equals(target)) {
         own.put(name, source);

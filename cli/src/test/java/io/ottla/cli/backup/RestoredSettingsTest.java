@@ -54,6 +54,15 @@ class RestoredSettingsTest {
   }
 
   @Test
+  void theGracePeriodForQueuesIsTheTargetsIfTheSourceHadNoSuchSetting() {
+    targetDefault("retention.queue.grace.ms", RestoredSettings.QUEUE_GRACE, "0", "604800000");
+
+    assertThat(settings(Map.of(), 1).keepInheritedValues(Map.of(), described)).isEmpty();
+    assertThat(settings(Map.of(), 1).keepInheritedValues(Map.of(RestoredSettings.QUEUE_GRACE, "604800000"), described))
+        .isEqualTo(Map.of("retention.queue.grace.ms", "604800000"));
+  }
+
+  @Test
   void minInsyncReplicasIsLoweredWithTheReplicationFactor() {
     assertThat(settings(Map.of("min.insync.replicas", "2"), 1).atCreation()).containsEntry("min.insync.replicas", "1");
     assertThat(notes).singleElement().asString().contains("lowered from 2");
