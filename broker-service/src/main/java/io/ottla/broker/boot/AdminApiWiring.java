@@ -38,6 +38,7 @@ import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueFacade;
+import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
@@ -108,6 +109,8 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(AuthorizedQueues.class, queues);
     arguments.put(QueueAdmin.class, request -> new QueueAdmin(queues.apply(request), admin.apply(request),
         records.apply(request), queueAdministration));
+    arguments.put(TopicChangeWarnings.class, request -> new TopicChangeWarnings(queues.apply(request),
+        admin.apply(request), records.apply(request), view::recordTimeMs));
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
         ClientListener.namesConfluent(request)));
     arguments.put(RecordGateway.class, records);

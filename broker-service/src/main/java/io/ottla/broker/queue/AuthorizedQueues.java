@@ -14,6 +14,7 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -24,6 +25,7 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,12 +134,23 @@ public final class AuthorizedQueues {
     queues.cancel(found.queue(), messages.stream().map(message -> message.lease().holder()).distinct().toList());
   }
 
-  public List<Long> settle(Found found, List<Lease> leases, Settlement how) {
+  /** @param results for each lease, the result of {@link io.ottla.broker.queue.core.QueueState#settle} */
+  public record Settled(List<Long> results, List<String> warnings) {}
+
+  public Settled settle(Found found, List<Lease> leases, Settlement how) {
     if (how.action() == Settlement.Action.RETURN && how.millis() > 0) {
       // The coordinator of an earlier version would ignore the delay.
       cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A delay for a delivery that does not count");
     }
-    return queues.settle(found.queue(), leases, how);
+    QueueCall.Settled settled = queues.settle(found.queue(), leases, how);
+    // A coordinator that has taken over since the delivery does not know the age of the records.
+    long ageMs = Math.max(settled.ageWhenDueMs(), how.action().releases() ? how.millis() : 0);
+    return new Settled(settled.results(), DelayWarnings.ofRelease(cluster.image(), found.topic(), ageMs));
+  }
+
+  /** Returns the lowest offsets that queues need. It checks no ACL, so the caller must not reveal the queues' names. */
+  Map<TopicIdPartition, QueueCall.Position> positions(List<TopicIdPartition> partitions) {
+    return queues.positions(partitions);
   }
 
   /** @param check aborts the request by throwing */

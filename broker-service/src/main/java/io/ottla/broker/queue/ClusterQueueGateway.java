@@ -11,6 +11,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -19,6 +20,7 @@ import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -105,18 +107,24 @@ final class ClusterQueueGateway {
     }
   }
 
-  /** Returns for each lease the result of {@link io.ottla.broker.queue.core.QueueState#settle}. */
-  List<Long> settle(QueueDefinition queue, List<Lease> leases, Settlement how) {
+  QueueCall.Settled settle(QueueDefinition queue, List<Lease> leases, Settlement how) {
     boolean[] repeated = {false};
-    List<Long> results =
+    QueueCall.Settled settled =
         router.<QueueCall.Settled>call(queue.name(), RetryPolicy.DEFAULT, () -> {},
             (coordinator, image, timeoutMs, afterUnknown) -> {
               repeated[0] = afterUnknown;
               return coordinator.call(new QueueCall.Settle(target(queue, image), leases, how), timeoutMs,
                   HeldMemory.unlimited());
-            }).results();
+            });
     // An earlier attempt may have released the records. Either way, the receipts no longer hold them.
-    return repeated[0] && how.releases() ? Collections.nCopies(results.size(), 0L) : results;
+    return repeated[0] && how.releases() ? new QueueCall.Settled(Collections.nCopies(leases.size(), 0L), settled.ageWhenDueMs()) : settled;
+  }
+
+  /** Returns the lowest offset that a queue needs in each of these partitions that has queues. */
+  Map<TopicIdPartition, QueueCall.Position> positions(List<TopicIdPartition> partitions) {
+    PositionQuery query = new PositionQuery(router, view.image(), partitions);
+    query.await();
+    return query.positions();
   }
 
   /** @param check aborts the request by throwing */

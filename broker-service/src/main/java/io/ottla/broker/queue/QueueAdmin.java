@@ -81,6 +81,12 @@ public final class QueueAdmin {
       return hidesDeadLetterTopic ? HIDDEN : found.queue().settings().deadLetterTopic();
     }
 
+    /** Returns why dead letters are pending. The coordinator's reason can name the dead-letter topic. */
+    public @Nullable String deadLetterError() {
+      String error = status == null ? null : status.deadLetterError();
+      return error != null && hidesDeadLetterTopic ? "The queue cannot write to its dead-letter topic." : error;
+    }
+
     public @Nullable String owner() {
       QueueOwner owner = found.queue().owner();
       return owner == null ? null : owner.principal();
@@ -156,7 +162,7 @@ public final class QueueAdmin {
     return new Put(created[0],
         withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS),
         Stream.concat(created[0] && start instanceof QueueStart.AtTime time ? time.warnings("start").stream()
-            : Stream.<String>empty(), QueueWarnings.of(stored).stream()).toList());
+            : Stream.<String>empty(), QueueWarnings.of(stored, cluster.image()).stream()).toList());
   }
 
   private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable Push push) {

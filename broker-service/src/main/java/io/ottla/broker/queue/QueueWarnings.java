@@ -1,5 +1,6 @@
 package io.ottla.broker.queue;
 
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ final class QueueWarnings {
   private QueueWarnings() {
   }
 
-  static List<String> of(QueueDefinition queue) {
+  static List<String> of(QueueDefinition queue, MetadataImage image) {
     List<String> warnings = new ArrayList<>();
     QueueSettings settings = queue.settings();
     if (settings.deadLetterTopic() == null) {
@@ -22,6 +23,7 @@ final class QueueWarnings {
       warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + settings.maxDeliveries()
           + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
     }
+    LossRisk.of(image, queue).forEach(risk -> warnings.add(risk.message("this " + queue.kind().label())));
     return warnings;
   }
 }

@@ -100,7 +100,7 @@ final class RunningQueue {
     CompletableFuture<QueueCall.Settled> settled = store.whenCommitted(store.run((state, now) -> {
       List<Long> results = call.leases().stream().map(lease -> state.settle(lease, call.how(), now)).toList();
       dying[0] = state.hasDying();
-      return new QueueCall.Settled(results, call.how().action() != Settlement.Action.RELEASE ? 0
+      return new QueueCall.Settled(results, !call.how().action().releases() ? 0
           : call.leases().stream().mapToLong(state::ageWhenDueMs).max().orElse(0));
     }));
     boolean mayKill =

@@ -17,7 +17,12 @@ public record Settlement(Action action, long millis, String reason) {
     EXTEND,
     REJECT,
     /** Releases a record that was never processed, so the delivery does not count. The default delay is 0. */
-    RETURN
+    RETURN;
+
+    /** Returns whether the record can be delivered again after a delay. */
+    public boolean releases() {
+      return this == RELEASE || this == RETURN;
+    }
   }
 
   /** Returns whether the record goes back to the queue, which invalidates its receipt. */

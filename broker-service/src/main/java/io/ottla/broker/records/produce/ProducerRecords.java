@@ -124,7 +124,7 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
   }
 
   /** Returns the record's timestamp in milliseconds since the epoch, or {@link #NONE}. */
-  long timestamp(int index) {
+  public long timestamp(int index) {
     return field(index, TIMESTAMP);
   }
 
@@ -139,7 +139,7 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     return length < 0 ? null : ByteBuffer.wrap(arrays[2 * index + 1], at(index, VALUE), length);
   }
 
-  List<Header> headers(int index) {
+  public List<Header> headers(int index) {
     return headers.get(index);
   }
 

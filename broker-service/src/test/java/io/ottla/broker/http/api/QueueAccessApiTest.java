@@ -139,6 +139,15 @@ class QueueAccessApiTest {
   }
 
   @Test
+  void aWarningNamesOnlyTheQueuesThatTheCallerMayDescribe() throws Exception {
+    createQueues();
+    grant(Stream.of("DELETE:TOPIC:work", "DESCRIBE:GROUP:hook"));
+
+    assertThat(as("bob", "DELETE /v3/clusters/c1/topics/work", "").headers().allValues("Warning")).singleElement()
+        .asString().contains("subscription hook and 1 more").doesNotContain("jobs");
+  }
+
+  @Test
   void aListContainsOnlyWhatTheUserMayDescribe() throws Exception {
     createQueues();
     json(as("admin", "PUT /queues/visible", QUEUE));

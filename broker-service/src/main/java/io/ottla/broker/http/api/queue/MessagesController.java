@@ -7,6 +7,7 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.QueryOrBody;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -160,7 +162,7 @@ public final class MessagesController {
   @ApiResponse(responseCode = "200", description = SETTLED, useReturnTypeSchema = true)
   @ApiDoc(example = "{'receipts':['RECEIPT']}", errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @PostMapping("/ack")
-  ReceiptResults ack(AuthorizedQueues queues, @PathVariable String queue, @RequestBody AckRequest body,
+  ResponseEntity<ReceiptResults> ack(AuthorizedQueues queues, @PathVariable String queue, @RequestBody AckRequest body,
       ClientListener listener) {
     return settle(queues, queue, body.receipts(), Settlement.ACK, listener);
   }
@@ -172,7 +174,7 @@ public final class MessagesController {
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @QueryOrBody
   @PostMapping("/release")
-  ReceiptResults release(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ReleaseRequest body,
+  ResponseEntity<ReceiptResults> release(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ReleaseRequest body,
       ClientListener listener) {
     long delayMs = QueueFields.number("delay_ms", body.delayMs(), Settlement.DEFAULT, 0, QueueSettings.MAX_DELAY_MS);
     Settlement.Action action =
@@ -188,7 +190,7 @@ public final class MessagesController {
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @QueryOrBody
   @PostMapping("/extend")
-  ReceiptResults extend(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ExtendRequest body,
+  ResponseEntity<ReceiptResults> extend(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ExtendRequest body,
       ClientListener listener) {
     return settle(queues, queue, body.receipts(),
         new Settlement(Settlement.Action.EXTEND, QueueFields.leaseMs(body.leaseMs(), Settlement.DEFAULT), ""),
@@ -202,14 +204,14 @@ public final class MessagesController {
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @QueryOrBody
   @PostMapping("/reject")
-  ReceiptResults reject(AuthorizedQueues queues, @PathVariable String queue, @RequestBody RejectRequest body,
+  ResponseEntity<ReceiptResults> reject(AuthorizedQueues queues, @PathVariable String queue, @RequestBody RejectRequest body,
       ClientListener listener) {
     String reason = reason(body.reason(), "");
     return settle(queues, queue, body.receipts(), new Settlement(Settlement.Action.REJECT, Settlement.DEFAULT, reason),
         listener);
   }
 
-  private static ReceiptResults settle(AuthorizedQueues queues, String name, @Nullable List<String> given,
+  private static ResponseEntity<ReceiptResults> settle(AuthorizedQueues queues, String name, @Nullable List<String> given,
       Settlement how,
       ClientListener listener) {
     AuthorizedQueues.Found found = queues.readable(QueueKind.QUEUE, name);
@@ -217,7 +219,9 @@ public final class MessagesController {
     List<Optional<Lease>> parsed =
         receipts.stream().map(receipt -> Optional.ofNullable(Receipt.parse(found.queue(), receipt))).toList();
     List<Lease> leases = parsed.stream().flatMap(Optional::stream).toList();
-    Iterator<Long> outcomes = (leases.isEmpty() ? List.<Long>of() : queues.settle(found, leases, how)).iterator();
+    AuthorizedQueues.Settled settled =
+        leases.isEmpty() ? new AuthorizedQueues.Settled(List.of(), List.of()) : queues.settle(found, leases, how);
+    Iterator<Long> outcomes = settled.results().iterator();
     List<ReceiptResult> results = new ArrayList<>();
     for (int i = 0; i < receipts.size(); i++) {
       long outcome = parsed.get(i).isPresent() ? outcomes.next() : QueuePartition.LOST;
@@ -230,7 +234,7 @@ public final class MessagesController {
       ErrorCode first = error(parsed.getFirst());
       throw new OttlaException(first, message(first), Map.of("results", results));
     }
-    return new ReceiptResults(results);
+    return ResponseEntity.ok().headers(Warnings.headers(settled.warnings())).body(new ReceiptResults(results));
   }
 
   private static String reason(@Nullable String given, String absent) {

@@ -21,15 +21,19 @@ final class QueueBodies {
   }
 
   @Schema(name = "QueueCounts", description = "Null in a list or after a change if the coordinator has not responded.")
+  @Required({"available", "leased", "delayed", "dead"})
   record Counts(
       @Schema(description = "Includes the offsets that the queue has not looked at yet.") long available, long leased,
-      long delayed, @Schema(description = "The running total of dead records.") long dead) {
+      long delayed, @Schema(description = "The running total of dead records.") long dead,
+      @Schema(description = "The running total of the records that were removed from the topic before they were "
+          + "settled.") long lost,
+      @Schema(description = "The dead records that are not yet in the dead-letter topic.") long pendingDeadLetters) {
     static @Nullable Counts of(QueueCall.@Nullable Status status) {
       if (status == null) {
         return null;
       }
       QueueCounts counts = status.counts();
-      return new Counts(counts.available(), counts.leased(), counts.delayed(), counts.dead());
+      return new Counts(counts.available(), counts.leased(), counts.delayed(), counts.dead(), counts.lost(), counts.dying());
     }
   }
 

@@ -81,6 +81,8 @@ public final class QueuesController {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = QueueFields.DEAD_LETTER_ERROR) @Nullable String deadLetterError,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "The partitions without a leader, whose new records are not "
               + "counted.") List<Integer> unavailablePartitions,
@@ -94,7 +96,8 @@ public final class QueuesController {
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
           settings.maxInFlight(),
           described.owner(), described.needsOwner(), described.blockedReason(),
-          QueueBodies.Counts.of(status), status == null ? List.of() : status.unavailable(),
+          QueueBodies.Counts.of(status), described.deadLetterError(),
+          status == null ? List.of() : status.unavailable(),
           status != null && status.restoring());
     }
   }

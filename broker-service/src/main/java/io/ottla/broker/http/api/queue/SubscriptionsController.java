@@ -108,6 +108,8 @@ public final class SubscriptionsController {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = QueueFields.DEAD_LETTER_ERROR) @Nullable String deadLetterError,
       @Nullable LastFailure lastFailure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = "Only while the receiver is overloaded: the earliest time of the next "
@@ -124,7 +126,7 @@ public final class SubscriptionsController {
           described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
           queue.settings().maxInFlight(), webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
-          QueueBodies.Counts.of(status),
+          QueueBodies.Counts.of(status), described.deadLetterError(),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
           status == null ? null : status.throttledUntilMs(),
           status != null && status.restoring(),

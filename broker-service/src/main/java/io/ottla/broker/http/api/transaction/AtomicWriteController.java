@@ -4,10 +4,12 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.transaction.AtomicWriteSchemas.AtomicWriteRequest;
 import io.ottla.broker.http.api.transaction.AtomicWriteSchemas.AtomicWriteResponse;
+import io.ottla.broker.queue.DelayWarnings;
 import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.RequestContext;
@@ -99,6 +101,8 @@ public final class AtomicWriteController {
       }
       throw e;
     }
+    DelayWarnings.ofProduce(cluster.image(), command.topics(), command.records(), cluster.recordTimeMs())
+        .forEach(warning -> Warnings.add(response, warning));
     if (result.replayed()) {
       response.setHeader(GuardHeaders.REPLAYED, "true");
     }

@@ -4,11 +4,13 @@ import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.admin.configs.ConfigSynonym.ConfigSource;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.swagger.v3.oas.annotations.Hidden;
 import io.swagger.v3.oas.annotations.Operation;
@@ -18,7 +20,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.validation.Valid;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -27,7 +29,6 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
-import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Describes and changes the cluster-wide settings, and describes the settings of individual brokers. */
@@ -56,19 +57,19 @@ public final class BrokerConfigsController {
   @ApiResponse(responseCode = "204", description = "The setting was changed.")
   @ApiDoc(example = "{'value':'86400000'}")
   @PutMapping("/broker-configs/{name}")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void set(ConfigAdmin configs, @Parameter(example = "log.retention.ms") @PathVariable String name,
+  ResponseEntity<Void> set(ConfigAdmin configs, TopicChangeWarnings queues,
+      @Parameter(example = "log.retention.ms") @PathVariable String name,
       @Valid @RequestBody ConfigRequests.SetConfig body) {
-    configs.alterCluster(List.of(new Change(name, body.value())), false);
+    return change(configs, queues, List.of(new Change(name, body.value())), false);
   }
 
   @Operation(operationId = "resetClusterConfig", summary = "Reset a cluster-wide setting to its default",
       description = "The default is the value that the controllers were started with, or else the built-in value.")
   @ApiResponse(responseCode = "204", description = "The setting was reset.")
   @DeleteMapping("/broker-configs/{name}")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void reset(ConfigAdmin configs, @Parameter(example = "log.retention.ms") @PathVariable String name) {
-    configs.alterCluster(List.of(new Change(name, null)), false);
+  ResponseEntity<Void> reset(ConfigAdmin configs, TopicChangeWarnings queues,
+      @Parameter(example = "log.retention.ms") @PathVariable String name) {
+    return change(configs, queues, List.of(new Change(name, null)), false);
   }
 
   @Operation(operationId = "alterClusterConfigs", summary = "Change several cluster-wide settings",
@@ -76,9 +77,15 @@ public final class BrokerConfigsController {
   @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.")
   @ApiDoc(example = "{'data':[{'name':'num.partitions','value':3},{'name':'log.retention.ms','operation':'DELETE'}]}")
   @PostMapping("/broker-configs:alter")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void alter(ConfigAdmin configs, @Valid @RequestBody ConfigRequests.AlterConfigs body) {
-    configs.alterCluster(body.toChanges(), Boolean.TRUE.equals(body.validateOnly()));
+  ResponseEntity<Void> alter(ConfigAdmin configs, TopicChangeWarnings queues,
+      @Valid @RequestBody ConfigRequests.AlterConfigs body) {
+    return change(configs, queues, body.toChanges(), Boolean.TRUE.equals(body.validateOnly()));
+  }
+
+  private static ResponseEntity<Void> change(ConfigAdmin configs, TopicChangeWarnings queues, List<Change> changes,
+      boolean validateOnly) {
+    configs.alterCluster(changes, validateOnly);
+    return ResponseEntity.noContent().headers(Warnings.headers(queues.ofSettings(null, changes))).build();
   }
 
   @Operation(operationId = "listBrokerConfigs", summary = "List the effective settings of a broker")

@@ -14,6 +14,8 @@ import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.queue.TopicChangeWarnings;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -21,6 +23,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.validation.Valid;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -59,16 +62,17 @@ public final class TopicConfigsController {
   @ApiResponse(responseCode = "204", description = "The setting was changed.")
   @ApiDoc(headers = ResponseHeader.WARNING, example = "{'value':'86400000'}")
   @PutMapping("/{topic}/configs/{name}")
-  ResponseEntity<Void> set(ConfigAdmin configs, @PathVariable String topic, @PathVariable String name,
+  ResponseEntity<Void> set(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic, @PathVariable String name,
       @Valid @RequestBody ConfigRequests.SetConfig body) {
-    return changed(configs.alterTopic(topic, name, body.value()));
+    return changed(configs.alterTopic(topic, name, body.value()),
+        queues.ofSettings(topic, List.of(new Change(name, body.value()))));
   }
 
   @Operation(operationId = "resetTopicConfig", summary = "Reset a setting of a topic to its default")
   @ApiResponse(responseCode = "204", description = "The setting was reset.")
   @DeleteMapping("/{topic}/configs/{name}")
-  ResponseEntity<Void> reset(ConfigAdmin configs, @PathVariable String topic, @PathVariable String name) {
-    return changed(configs.alterTopic(topic, name, null));
+  ResponseEntity<Void> reset(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic, @PathVariable String name) {
+    return changed(configs.alterTopic(topic, name, null), queues.ofSettings(topic, List.of(new Change(name, null))));
   }
 
   @Operation(operationId = "alterTopicConfigs", summary = "Change several settings of a topic",
@@ -80,12 +84,14 @@ public final class TopicConfigsController {
       @ExampleObject(name = "checked", summary = "Validate only",
           value = "{'data':[{'name':'min.insync.replicas','value':1}],'validate_only':true}")})
   @PostMapping("/{topic}/configs:alter")
-  ResponseEntity<Void> alter(ConfigAdmin configs, @PathVariable String topic,
+  ResponseEntity<Void> alter(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic,
       @Valid @RequestBody ConfigRequests.AlterConfigs body) {
-    return changed(configs.alterTopic(topic, body.toChanges(), Boolean.TRUE.equals(body.validateOnly())));
+    return changed(configs.alterTopic(topic, body.toChanges(), Boolean.TRUE.equals(body.validateOnly())),
+        queues.ofSettings(topic, body.toChanges()));
   }
 
-  private static ResponseEntity<Void> changed(List<String> warnings) {
+  private static ResponseEntity<Void> changed(List<String> ofSettings, List<String> ofQueues) {
+    List<String> warnings = Stream.concat(ofSettings.stream(), ofQueues.stream()).toList();
     return ResponseEntity.noContent().headers(Warnings.headers(warnings)).build();
   }
 

@@ -6,11 +6,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.common.error.ErrorCode;
@@ -21,8 +23,10 @@ import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.validation.Valid;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -101,12 +105,16 @@ public final class PartitionsController {
       @ExampleObject(name = "some", summary = "Before an offset", value = "{'before_offset':1}"),
       @ExampleObject(name = "all", summary = "All records", value = "{'before_offset':-1}")})
   @PostMapping("/{partition}/records:delete")
-  DeletedRecordsResource deleteRecords(TopicAdmin topics, RecordGateway records, @PathVariable String topic,
+  DeletedRecordsResource deleteRecords(TopicAdmin topics, RecordGateway records, TopicChangeWarnings queues,
+      HttpServletResponse response, @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.DeleteRecords body) {
     int number = PathParameters.partition(partition);
     topics.describe(topic, number);
+    LongFunction<List<String>> warnings = queues.beforeDeletingRecords(topics.describe(topic), number);
     try {
-      return new DeletedRecordsResource(records.deleteRecords(topic, number, body.beforeOffset()));
+      long start = records.deleteRecords(topic, number, body.beforeOffset());
+      warnings.apply(start).forEach(warning -> Warnings.add(response, warning));
+      return new DeletedRecordsResource(start);
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
         throw ErrorCode.INVALID_OFFSET.exception("Offset " + body.beforeOffset()

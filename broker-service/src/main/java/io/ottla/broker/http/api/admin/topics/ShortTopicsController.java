@@ -5,6 +5,7 @@ import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
@@ -23,7 +24,6 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
-import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Creates and deletes a topic at the path under which its records are produced and read. */
@@ -64,8 +64,8 @@ public final class ShortTopicsController {
   @Operation(operationId = "deleteTopicShort", summary = "Delete a topic through the short path")
   @ApiResponse(responseCode = "204", description = "The topic was deleted with all its records.")
   @DeleteMapping
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void delete(TopicAdmin topics, @Parameter(example = "scratch") @PathVariable String topic) {
-    resources.delete(topics, topic);
+  ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues,
+      @Parameter(example = "scratch") @PathVariable String topic) {
+    return resources.delete(topics, queues, topic);
   }
 }

@@ -9,6 +9,7 @@ import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
@@ -24,7 +25,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.net.URI;
 import java.util.List;
-import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -33,7 +33,6 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
-import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Lists, creates, describes, grows and deletes topics. */
@@ -105,9 +104,9 @@ public final class TopicsController {
   @Operation(operationId = "deleteTopic", tags = "Topics", summary = "Delete a topic with all its records")
   @ApiResponse(responseCode = "204", description = "The topic was deleted.")
   @DeleteMapping("/{topic}")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void delete(TopicAdmin topics, @PathVariable String topic) {
+  ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues, @PathVariable String topic) {
     topics.delete(topic);
+    return ResponseEntity.noContent().headers(Warnings.headers(queues.ofDeletion(topic))).build();
   }
 
   @ApiDoc(example = """

@@ -7,6 +7,8 @@ import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
+import io.ottla.broker.http.api.Warnings;
+import io.ottla.broker.queue.DelayWarnings;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -94,6 +96,8 @@ public final class ProduceController {
       results =
           RecordResults.of(Collections.nCopies(parsed.size(), new RecordResult.Failed(null, e.code(), e.getMessage())));
     }
+    DelayWarnings.ofProduce(cluster.image(), topic, parsed, cluster.recordTimeMs())
+        .forEach(warning -> Warnings.add(response, warning));
     ProduceJson.countErrors(results, request);
     ProduceJson json = ProduceJson.of(results, listener);
     if ((query.async() && json.failure() == null) || GuardHeaders.isSuperseded(results)) {
