@@ -124,9 +124,24 @@ class QueueCommandsTest {
   }
 
   @Test
+  void describeShowsLostRecordsAndWhyDeadLettersArePending() {
+    SERVER.answer("/queues/q",
+        QUEUE.replace("\"dead\":4}", "\"dead\":4,\"lost\":6,\"pending_dead_letters\":2},\"dead_letter_error\":\"Gone.\""));
+    assertThat(run("queues describe q").out()).contains("6 lost", "2 dead, but not yet in the dead-letter topic: Gone.");
+  }
+
+  @Test
+  void thePromptOfATopicsDeletionNamesTheQueuesThatUseTheTopic() {
+    assertThat(SERVER.run(new Cli(home).onTerminal().input("no\n"), "topics", "delete", "t").err())
+        .contains("also deletes queue q, queue r.");
+    assertThat(SERVER.run(new Cli(home).onTerminal().input("no\n"), "topics", "delete", "d").err())
+        .contains("can stop queue q.").doesNotContain("also deletes");
+  }
+
+  @Test
   void incompleteCountsAreMarked() {
     assertThat(run("queues list").lines()).map(line -> line.replaceAll(" +", " "))
-        .containsExactly("QUEUE TOPIC AVAILABLE LEASED DELAYED DEAD", "q t >=1 2 3 4", "r t - - - -");
+        .containsExactly("QUEUE TOPIC AVAILABLE LEASED DELAYED DEAD LOST", "q t >=1 2 3 4 -", "r t - - - - -");
     assertThat(run("queues describe q").out()).contains("without a leader: 5").containsPattern("lease +1m30s");
   }
 

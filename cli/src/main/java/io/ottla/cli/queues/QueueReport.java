@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** Formats the descriptions of queues and subscriptions as text. */
 final class QueueReport {
   private static final List<String> COUNTS = List.of("available", "leased", "delayed", "dead");
+  private static final List<String> COLUMNS = List.of("available", "leased", "delayed", "dead", "lost");
   private static final String UNKNOWN = "-";
 
   private QueueReport() {
@@ -23,12 +24,12 @@ final class QueueReport {
 
   /** Returns a table with a row for each description: its name, the given fields, and its counts. */
   static Table list(QueueClient.Kind kind, JsonNode descriptions, List<String> fields) {
-    Table table = new Table(Stream.of(List.of(kind.label()), fields, COUNTS).flatMap(List::stream)
+    Table table = new Table(Stream.of(List.of(kind.label()), fields, COLUMNS).flatMap(List::stream)
         .map(heading -> heading.toUpperCase(Locale.ROOT)).toArray(String[]::new));
     for (JsonNode one : descriptions) {
       List<String> row = new ArrayList<>(List.of(one.path("name").asText()));
       fields.forEach(field -> row.add(one.path(field).asText()));
-      COUNTS.forEach(name -> row.add(count(one, name)));
+      COLUMNS.forEach(name -> row.add(count(one, name)));
       table.row(row.toArray());
     }
     return table;
@@ -64,6 +65,7 @@ final class QueueReport {
     console.print(description.path("name").asText() + ": "
         + (description.has("state") ? description.path("state").asText() + ", " : "")
         + COUNTS.stream().map(name -> count(description, name) + " " + name).collect(Collectors.joining(", ")));
+    printLosses(console, description);
     JsonNode unavailable = description.path("unavailable_partitions");
     if (!unavailable.isEmpty()) {
       console.print("partitions without a leader: "
@@ -88,6 +90,19 @@ final class QueueReport {
     }
     console.print("");
     settings(description).printTo(console);
+  }
+
+  private static void printLosses(Console console, JsonNode description) {
+    long lost = description.path("counts").path("lost").asLong();
+    if (lost > 0) {
+      console.print(lost + " lost: removed from the topic before they were settled");
+    }
+    long pending = description.path("counts").path("pending_dead_letters").asLong();
+    if (pending > 0) {
+      JsonNode error = description.path("dead_letter_error");
+      console.print(pending + " dead, but not yet in the dead-letter topic"
+          + (error.isTextual() ? ": " + error.asText().replaceAll("\\p{Cc}", "?") : ""));
+    }
   }
 
   private static Table settings(JsonNode description) {

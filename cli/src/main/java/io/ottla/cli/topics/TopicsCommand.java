@@ -303,7 +303,8 @@ public final class TopicsCommand extends CommandGroup {
     public Integer call() {
       if (!yes) {
         Confirmation.require(console(), topic, "not deleting " + topic,
-            "This permanently deletes " + topic + " and its records.");
+            "This permanently deletes " + topic + " and its records."
+                + (console().terminals().in() ? DependentQueues.describe(client(), topic) : ""));
       }
       new Topics(client()).delete(topic);
       console().print("deleted " + topic);

@@ -121,11 +121,13 @@ export class DetailPage extends Page {
       ${queue.blocked_reason ? callout('bad', visible(queue.blocked_reason)) : nothing}
       ${queue.needs_owner ? callout('warn', noOwner) : nothing}
       ${unavailable ? callout('warn', `The counts omit new records in partitions without a leader: ${unavailable.join(', ')}.`) : nothing}
+      ${queue.dead_letter_error ? callout('warn', `Dead letters are pending (${count(counts?.pending_dead_letters)}). ${queue.dead_letter_error}`) : nothing}
       ${stats([
         { label: 'Available', value: (unavailable ? '≥ ' : '') + count(counts?.available), note: 'Ready for delivery' },
         { label: kind.leased, value: count(counts?.leased), note: 'Not yet acknowledged' },
         { label: 'Delayed', value: count(counts?.delayed), note: 'Not yet due' },
         { label: 'Dead', value: count(counts?.dead), note: 'Running total', tone: counts?.dead ? 'warn' : undefined },
+        { label: 'Lost', value: count(counts?.lost), note: 'Removed unsettled', tone: counts?.lost ? 'warn' : undefined },
       ])}
       <div class="columns">
         ${card(

@@ -5,12 +5,21 @@ import { badge } from '../../ui/parts.js';
 /**
  * A queue or a subscription, as the REST API describes it. The other properties are its settings.
  *
+ * @typedef {object} Counts
+ * @property {number} available
+ * @property {number} leased
+ * @property {number} delayed
+ * @property {number} dead
+ * @property {number} lost
+ * @property {number} pending_dead_letters
+ *
  * @typedef {object} Fields
  * @property {string} name
  * @property {string} topic
  * @property {string | number} start
  * @property {string | null} dead_letter_topic
- * @property {{available: number, leased: number, delayed: number, dead: number} | null} counts
+ * @property {Counts | null} counts
+ * @property {string} [dead_letter_error]
  * @property {number[]} [unavailable_partitions]
  * @property {string} [owner]
  * @property {boolean} [needs_owner]

@@ -42,6 +42,7 @@ export class ListPage extends Page {
       [kind.leased, 'leased'],
       ['Delayed', 'delayed'],
       ['Dead', 'dead'],
+      ['Lost', 'lost'],
     ];
     const bound = (/** @type {Queue} */ queue) => (queue.unavailable_partitions ? '≥ ' : '');
     this.#columns = [

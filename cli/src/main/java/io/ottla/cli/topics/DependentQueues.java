@@ -1,0 +1,49 @@
+package io.ottla.cli.topics;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueClient;
+import io.ottla.cli.client.Reply;
+import io.ottla.cli.terminal.CommandFailure;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes how the deletion of a topic affects the queues and subscriptions that the user may describe. */
+final class DependentQueues {
+  private static final int MAX_NAMES = 20;
+
+  private DependentQueues() {
+  }
+
+  /** Returns the sentences for a prompt, each after a space, or an empty string if no queue uses the topic. */
+  static String describe(ClusterClient client, String topic) {
+    List<String> deleted = new ArrayList<>();
+    List<String> stopped = new ArrayList<>();
+    try {
+      for (QueueClient.Kind kind : QueueClient.Kind.values()) {
+        Reply reply = client.read("/" + kind.plural(), ClusterClient.JSON);
+        if (reply.status() == 404) {
+          return ""; // the broker's version has no queues
+        }
+        for (JsonNode queue : ClusterClient.checked(reply).json().path(kind.plural())) {
+          String name = kind.label() + " " + queue.path("name").asText();
+          if (topic.equals(queue.path("topic").textValue())) {
+            deleted.add(name);
+          } else if (topic.equals(queue.path("dead_letter_topic").textValue())) {
+            stopped.add(name);
+          }
+        }
+      }
+    } catch (CommandFailure e) {
+      return " Its queues and subscriptions, which could not be listed, are also deleted.";
+    }
+    return (deleted.isEmpty() ? "" : " It also deletes " + names(deleted) + ".")
+        + (stopped.isEmpty() ? ""
+            : " Without this dead-letter topic, dead records stay pending and can stop " + names(stopped) + ".");
+  }
+
+  private static String names(List<String> all) {
+    return all.size() <= MAX_NAMES ? String.join(", ", all)
+        : String.join(", ", all.subList(0, MAX_NAMES)) + " and " + (all.size() - MAX_NAMES) + " more";
+  }
+}
