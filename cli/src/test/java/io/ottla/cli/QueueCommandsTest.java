@@ -126,8 +126,10 @@ class QueueCommandsTest {
   @Test
   void describeShowsLostRecordsAndWhyDeadLettersArePending() {
     SERVER.answer("/queues/q",
-        QUEUE.replace("\"dead\":4}", "\"dead\":4,\"lost\":6,\"pending_dead_letters\":2},\"dead_letter_error\":\"Gone.\""));
-    assertThat(run("queues describe q").out()).contains("6 lost", "2 dead, but not yet in the dead-letter topic: Gone.");
+        QUEUE.replace("\"dead\":4}",
+            "\"dead\":4,\"lost\":6,\"pending_dead_letters\":2},\"dead_letter_error\":\"Gone.\""));
+    assertThat(run("queues describe q").out()).contains("6 lost",
+        "2 dead, but not yet in the dead-letter topic: Gone.");
   }
 
   @Test

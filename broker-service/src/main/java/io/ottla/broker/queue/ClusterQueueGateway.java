@@ -117,7 +117,8 @@ final class ClusterQueueGateway {
                   HeldMemory.unlimited());
             });
     // An earlier attempt may have released the records. Either way, the receipts no longer hold them.
-    return repeated[0] && how.releases() ? new QueueCall.Settled(Collections.nCopies(leases.size(), 0L), settled.ageWhenDueMs()) : settled;
+    return repeated[0] && how.releases()
+        ? new QueueCall.Settled(Collections.nCopies(leases.size(), 0L), settled.ageWhenDueMs()) : settled;
   }
 
   /** Returns the lowest offset that a queue needs in each of these partitions that has queues. */

@@ -14,7 +14,7 @@ enum LossRisk {
   SCHEDULE("The retry schedule of %s outlasts the topic's retention.ms plus retention.queue.grace.ms, so a failing "
       + "record can be deleted before its last delivery. Raise one of these settings."),
   COMPACTED_TOPIC("Compaction does not wait long enough for %s, so an unsettled record can be replaced by a later "
-      + "record with the same key. Raise the topic's retention.queue.grace.ms, and keep max.compaction.lag.ms above it."),
+      + "record with the same key. Raise retention.queue.grace.ms, and keep max.compaction.lag.ms above it."),
   COMPACTED_DEAD_LETTERS("The dead-letter topic of %s is compacted, so a dead letter can be replaced by a later one "
       + "with the same key. Set that topic's cleanup.policy to delete.");
 

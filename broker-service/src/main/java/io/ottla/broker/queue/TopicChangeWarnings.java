@@ -109,8 +109,9 @@ public final class TopicChangeWarnings {
     }
     List<String> warnings = new ArrayList<>();
     added.forEach((risk, endangered) -> warnings.add(risk.message(names(endangered))));
-    List<QueueDefinition> limited = affected.stream().filter(queue -> sizeLimit(after, queue) < sizeLimit(before, queue))
-        .toList();
+    List<QueueDefinition> limited =
+        affected.stream().filter(queue -> sizeLimit(after, queue) < sizeLimit(before, queue))
+            .toList();
     if (!limited.isEmpty()) {
       warnings.add("retention.bytes does not wait for " + names(limited) + ", so a larger backlog loses records.");
     }

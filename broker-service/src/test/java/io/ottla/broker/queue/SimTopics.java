@@ -4,6 +4,7 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.BatchPage;
+import io.ottla.broker.records.fetch.HiddenOffsets;
 import io.ottla.broker.records.fetch.OffsetLookup;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.PartitionRecords;
@@ -23,8 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -41,6 +44,7 @@ public final class SimTopics implements RecordGateway {
 
   private static final class Partition {
     final NavigableMap<Long, Record> records = new TreeMap<>();
+    final NavigableSet<Long> hidden = new TreeSet<>();
     long start;
     long end;
 
@@ -97,6 +101,12 @@ public final class SimTopics implements RecordGateway {
     partition(WORK, partition).records.remove(offset);
   }
 
+  /** Turns a record of the queue's topic into a transaction marker. */
+  public void hide(int partition, long offset) {
+    remove(partition, offset);
+    partition(WORK, partition).hidden.add(offset);
+  }
+
   private RecordResult store(ProduceCommand command) {
     ProducerRecord letter = command.records().getFirst();
     long timestamp = Objects.requireNonNull(letter.timestamp());
@@ -123,6 +133,7 @@ public final class SimTopics implements RecordGateway {
   public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
     List<PartitionRecords> records = new ArrayList<>();
     List<ReadPosition> next = new ArrayList<>();
+    HiddenOffsets hidden = new HiddenOffsets();
     int left = command.maxRecords();
     for (ReadPosition position : command.positions()) {
       Partition partition = partition(command.topic(), position.partition());
@@ -134,10 +145,11 @@ public final class SimTopics implements RecordGateway {
       }
       List<Record> found = partition.read(from, left);
       left -= found.size();
+      partition.hidden.tailSet(from).forEach(offset -> hidden.add(position.partition(), offset, offset + 1));
       records.add(new PartitionRecords(position.partition(), found));
       next.add(new ReadPosition(position.partition(), new OffsetSpec.At(partition.after(from, found))));
     }
-    return new TopicReadResult(Objects.requireNonNull(command.topicId()), records, next, List.of(), null);
+    return new TopicReadResult(Objects.requireNonNull(command.topicId()), records, next, List.of(), null, hidden);
   }
 
   @Override

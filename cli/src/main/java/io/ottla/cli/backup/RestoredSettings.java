@@ -81,7 +81,8 @@ final class RestoredSettings {
       String clusterName = builtIn.path("name").asText();
       String source = name.equals(MIN_INSYNC_REPLICAS)
           ? stricterMinInsync(sourceDefaults.getOrDefault(name, target), target)
-          : sourceDefaults.getOrDefault(clusterName, clusterName.equals(QUEUE_GRACE) ? target : builtIn.path("value").asText());
+          : sourceDefaults.getOrDefault(clusterName,
+              clusterName.equals(QUEUE_GRACE) ? target : builtIn.path("value").asText());
       inherited.put(name, source);
       if (!source.equals(target)) {
         own.put(name, source);

@@ -146,7 +146,8 @@ class QueueMessagesApiTest {
     append(cluster, 2);
     json(settle("reject", receive(""), ",'reason':'Größe <0>'"));
     json(settle("release", receive(""), ""));
-    await().until(() -> counts().equals("{available:0,leased:0,delayed:0,dead:2,lost:0,pending_dead_letters:0}") && cluster.deadLetters.size() == 2);
+    await().until(() -> counts().equals("{available:0,leased:0,delayed:0,dead:2,lost:0,pending_dead_letters:0}")
+        && cluster.deadLetters.size() == 2);
 
     assertThat(headers(cluster.deadLetters.getFirst())).containsAllEntriesOf(Map.of("__dlq.errors.topic", "work",
         "__dlq.errors.partition", "0", "__dlq.errors.offset", "0", "__dlq.errors.group", "jobs",

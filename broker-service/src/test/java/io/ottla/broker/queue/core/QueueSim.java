@@ -3,6 +3,7 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.SimQueueBroker;
+import io.ottla.broker.queue.SimRetention;
 import io.ottla.broker.queue.SimStateLog;
 import io.ottla.broker.queue.SimTopics;
 import io.ottla.broker.records.produce.ProduceCommand;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A seeded simulation of one queue: workers, the production coordinator on its runtime, its replicated log and the
  * dead-letter topic. The faults are failovers that lose any uncommitted suffix of the log, appends and commits with an
  * unknown outcome, clock skew, tasks that run late and in any order, lost responses, workers that stall or crash,
- * and an owner whose permissions are revoked.
+ * and an owner whose permissions are revoked. Retention and compaction run on the queue's topic meanwhile.
  */
 final class QueueSim {
   private static final int STEPS = 1_500;
@@ -48,6 +49,8 @@ final class QueueSim {
     COPY_BEFORE_COMMIT,
     COPY_WITHOUT_KEY,
     OWNER_CHECKED_ONCE,
+    UNKNOWN_POSITION_RELEASES,
+    POSITION_BEFORE_COMMIT,
     SETTLED_BEFORE_COPY
   }
 
@@ -61,6 +64,8 @@ final class QueueSim {
     boolean rejectSent;
     boolean acknowledged;
     boolean rejected;
+    /** Whether the record was removed from the topic after its grace period, so that it may be lost. */
+    boolean expired;
     /** The guard of the produce request that has written the dead letter. */
     @Nullable
     ProduceGuard deadLetter;
@@ -73,6 +78,7 @@ final class QueueSim {
   private final SimQueueBroker broker;
   private final SimStateLog log;
   private final SimOwner owner;
+  private final SimRetention retention;
   private final QueueCall.Target queue;
   private final Map<Position, History> histories = new LinkedHashMap<>();
   private final List<Message> held = new ArrayList<>();
@@ -84,6 +90,9 @@ final class QueueSim {
   private long skewMs;
   private long holders;
   private int failovers;
+  private int removedEarly;
+  /** The expired offsets without a record. A queue that has not read them cannot tell them from lost records. */
+  private int expiredMarkers;
 
   QueueSim(long seed, Bug bug) {
     this.random = new Random(seed);
@@ -116,10 +125,12 @@ final class QueueSim {
     this.queue = broker.create("q", new QueueSettings(LEASE_MS, MAX_DELIVERIES, List.of(random.nextLong(2) * 300),
         SimTopics.DEAD, 1 + random.nextInt(60)));
     this.owner = new SimOwner(broker, queue.name(), seed);
+    this.retention = new SimRetention(broker, seed, bug == Bug.UNKNOWN_POSITION_RELEASES);
     this.log = broker.log;
     log.order = batch -> bug == Bug.HEADER_BEFORE_PAGES ? batch.reversed() : batch;
     log.skipsWait = () -> (bug == Bug.RESPONSE_BEFORE_COMMIT && !isCopying())
-        || (bug == Bug.COPY_BEFORE_COMMIT && isCopying());
+        || (bug == Bug.COPY_BEFORE_COMMIT && isCopying())
+        || (bug == Bug.POSITION_BEFORE_COMMIT && isInCall("lowerToPositions"));
     broker.topics.producer = this::produceDeadLetter;
   }
 
@@ -129,10 +140,18 @@ final class QueueSim {
         .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".DeadLetterWriter")));
   }
 
+  private static boolean isInCall(String method) {
+    return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
+  }
+
   /** Runs the faults, then drains the queue without faults, and returns a summary of what has happened. */
   Summary run() {
+    broker.round();
+    broker.runTasks();
+    broker.counts(); // as the response to PUT does
     for (int step = 0; step < STEPS; step++) {
       owner.step();
+      retention.step().forEach(this::removed);
       int choice = random.nextInt(100);
       if (choice < 8) {
         produce();
@@ -158,16 +177,44 @@ final class QueueSim {
     }
     drain();
     histories.forEach((position, history) -> {
-      check(history.ackSent || history.deadLetter != null, position, "is lost");
-      check(!history.rejected || history.deadLetter != null, position, "was rejected but has no dead letter");
+      check(history.ackSent || history.deadLetter != null || history.expired, position, "is lost");
+      check(!history.rejected || history.deadLetter != null || history.expired, position,
+          "was rejected but has no dead letter");
     });
     requireNoViolation();
     return new Summary(histories.values().stream().filter(history -> history.acknowledged).count(),
         histories.values().stream().filter(history -> history.deadLetter != null).count(), owner.revocations(),
-        failovers);
+        failovers, removedEarly, countedAsLost());
   }
 
-  record Summary(long acknowledged, long deadLetters, int revocations, int failovers) {}
+  private void removed(SimRetention.Removal removal) {
+    Position position = new Position(removal.partition(), removal.offset());
+    History history = histories.get(position);
+    if (history == null) {
+      expiredMarkers += removal.expired() ? 1 : 0;
+      return;
+    }
+    history.expired = removal.expired();
+    removedEarly += removal.expired() ? 0 : 1;
+    check(history.expired || history.ackSent || history.deadLetter != null, position,
+        "is removed within its grace period");
+  }
+
+  /** Checks the queue's count. If a response was lost, only the queue knows whether the record was settled. */
+  private long countedAsLost() {
+    long counted = broker.counts().getFirst().lost();
+    long least = histories.values().stream()
+        .filter(history -> history.deadLetter == null && (history.rejected || !history.ackSent)).count();
+    long most =
+        expiredMarkers
+            + histories.values().stream().filter(history -> history.expired && !history.acknowledged).count();
+    if (counted < least || counted > most) {
+      throw new AssertionError(counted + " records are counted as lost, but " + least + " to " + most + " are lost");
+    }
+    return counted;
+  }
+
+  record Summary(long acknowledged, long deadLetters, int revocations, int failovers, int removedEarly, long lost) {}
 
   private void check(boolean holds, Position position, String description) {
     if (!holds && violation == null) {
@@ -205,10 +252,12 @@ final class QueueSim {
       History history = new History();
       history.deliverAtMs = random.nextInt(5) == 0 ? broker.timeMs + random.nextInt(3_000) : 0;
       long offset = broker.topics.append(partition, DeliverAt.header(history.deliverAtMs));
-      if (random.nextInt(15) == 0) {
-        broker.topics.remove(partition, offset); // an offset without a record
-      } else {
+      boolean visible = random.nextInt(15) > 0;
+      retention.appended(partition, offset, visible);
+      if (visible) {
         histories.put(new Position(partition, offset), history);
+      } else {
+        broker.topics.hide(partition, offset);
       }
     }
   }

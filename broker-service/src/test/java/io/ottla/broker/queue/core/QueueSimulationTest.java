@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.ottla.seeds.DetectingSeeds;
 import io.ottla.seeds.SeedRange;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,6 +57,14 @@ class QueueSimulationTest {
     assertThat(List.of(summary.acknowledged(), summary.deadLetters(), (long) summary.revocations(),
         (long) summary.failovers()))
         .allMatch(count -> count > 10);
+  }
+
+  @Test
+  void retentionAndCompactionRemoveBothSettledAndExpiredRecords() {
+    for (long policy : List.of(0L, 1L)) {
+      assertThat(LongStream.range(0, 10).mapToObj(i -> new QueueSim(policy + 3 * i, QueueSim.Bug.NONE).run())
+          .anyMatch(summary -> summary.removedEarly() > 0 && summary.lost() > 0)).as("policy %d", policy).isTrue();
+    }
   }
 
   @Test

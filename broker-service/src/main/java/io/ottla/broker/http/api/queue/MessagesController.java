@@ -174,7 +174,8 @@ public final class MessagesController {
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @QueryOrBody
   @PostMapping("/release")
-  ResponseEntity<ReceiptResults> release(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ReleaseRequest body,
+  ResponseEntity<ReceiptResults> release(AuthorizedQueues queues, @PathVariable String queue,
+      @RequestBody ReleaseRequest body,
       ClientListener listener) {
     long delayMs = QueueFields.number("delay_ms", body.delayMs(), Settlement.DEFAULT, 0, QueueSettings.MAX_DELAY_MS);
     Settlement.Action action =
@@ -190,7 +191,8 @@ public final class MessagesController {
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @QueryOrBody
   @PostMapping("/extend")
-  ResponseEntity<ReceiptResults> extend(AuthorizedQueues queues, @PathVariable String queue, @RequestBody ExtendRequest body,
+  ResponseEntity<ReceiptResults> extend(AuthorizedQueues queues, @PathVariable String queue,
+      @RequestBody ExtendRequest body,
       ClientListener listener) {
     return settle(queues, queue, body.receipts(),
         new Settlement(Settlement.Action.EXTEND, QueueFields.leaseMs(body.leaseMs(), Settlement.DEFAULT), ""),
@@ -204,14 +206,16 @@ public final class MessagesController {
       errors = {ErrorResponse.NO_QUEUE, ErrorResponse.LEASE_LOST})
   @QueryOrBody
   @PostMapping("/reject")
-  ResponseEntity<ReceiptResults> reject(AuthorizedQueues queues, @PathVariable String queue, @RequestBody RejectRequest body,
+  ResponseEntity<ReceiptResults> reject(AuthorizedQueues queues, @PathVariable String queue,
+      @RequestBody RejectRequest body,
       ClientListener listener) {
     String reason = reason(body.reason(), "");
     return settle(queues, queue, body.receipts(), new Settlement(Settlement.Action.REJECT, Settlement.DEFAULT, reason),
         listener);
   }
 
-  private static ResponseEntity<ReceiptResults> settle(AuthorizedQueues queues, String name, @Nullable List<String> given,
+  private static ResponseEntity<ReceiptResults> settle(AuthorizedQueues queues, String name,
+      @Nullable List<String> given,
       Settlement how,
       ClientListener listener) {
     AuthorizedQueues.Found found = queues.readable(QueueKind.QUEUE, name);

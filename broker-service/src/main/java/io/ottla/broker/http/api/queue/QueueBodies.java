@@ -33,7 +33,8 @@ final class QueueBodies {
         return null;
       }
       QueueCounts counts = status.counts();
-      return new Counts(counts.available(), counts.leased(), counts.delayed(), counts.dead(), counts.lost(), counts.dying());
+      return new Counts(counts.available(), counts.leased(), counts.delayed(), counts.dead(), counts.lost(),
+          counts.dying());
     }
   }
 

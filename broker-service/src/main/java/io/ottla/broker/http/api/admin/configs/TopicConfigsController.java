@@ -62,7 +62,8 @@ public final class TopicConfigsController {
   @ApiResponse(responseCode = "204", description = "The setting was changed.")
   @ApiDoc(headers = ResponseHeader.WARNING, example = "{'value':'86400000'}")
   @PutMapping("/{topic}/configs/{name}")
-  ResponseEntity<Void> set(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic, @PathVariable String name,
+  ResponseEntity<Void> set(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic,
+      @PathVariable String name,
       @Valid @RequestBody ConfigRequests.SetConfig body) {
     return changed(configs.alterTopic(topic, name, body.value()),
         queues.ofSettings(topic, List.of(new Change(name, body.value()))));
@@ -71,7 +72,8 @@ public final class TopicConfigsController {
   @Operation(operationId = "resetTopicConfig", summary = "Reset a setting of a topic to its default")
   @ApiResponse(responseCode = "204", description = "The setting was reset.")
   @DeleteMapping("/{topic}/configs/{name}")
-  ResponseEntity<Void> reset(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic, @PathVariable String name) {
+  ResponseEntity<Void> reset(ConfigAdmin configs, TopicChangeWarnings queues, @PathVariable String topic,
+      @PathVariable String name) {
     return changed(configs.alterTopic(topic, name, null), queues.ofSettings(topic, List.of(new Change(name, null))));
   }
 
