@@ -6,15 +6,14 @@ import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Header;
 import io.ottla.formats.Timestamps;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** The record header that delays a record for queues and subscriptions: a time in a format of {@link Timestamps}. */
 public final class DeliverAt {
   public static final String HEADER = "ottla-deliver-at";
   /** The reason in the dead letter of a record whose time is after {@link #latest}. */
   static final String TOO_LATE = "The time in " + HEADER + " is more than 7 days ahead.";
-  /** Microseconds, nanoseconds and larger numbers, which {@link Timestamps} rejects. */
-  private static final Pattern HUGE_NUMBER = Pattern.compile("[1-9]\\d{15,}+(\\.\\d*+)?");
+  /** A number with this many digits has microseconds or a smaller unit, and {@link Timestamps} rejects it. */
+  private static final int MICROSECOND_DIGITS = 16;
 
   private DeliverAt() {
   }
@@ -41,7 +40,7 @@ public final class DeliverAt {
       try {
         return Timestamps.parse(text);
       } catch (IllegalArgumentException notATime) {
-        return HUGE_NUMBER.matcher(text).matches() ? Long.MAX_VALUE : 0;
+        return text.chars().takeWhile(Character::isDigit).count() >= MICROSECOND_DIGITS ? Long.MAX_VALUE : 0;
       }
     }
   }
