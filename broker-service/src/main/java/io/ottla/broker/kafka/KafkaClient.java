@@ -7,6 +7,7 @@ import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.Credentials;
 import io.ottla.common.config.KafkaSecurity;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.Caller;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,8 @@ final class KafkaClient {
   private final ConnectionState connectionState;
   private final SaslSession sasl;
   private final Map<Class<?>, Object> state = new ConcurrentHashMap<>(2);
-  private volatile Credentials.@Nullable Certificate certificate;
+  private Credentials.@Nullable Certificate certificate;
+  private volatile boolean countedByCertificate;
   private ClientSoftware.Library library = ClientSoftware.Library.UNKNOWN;
   private @Nullable Runnable uncountLibrary;
 
@@ -74,11 +76,26 @@ final class KafkaClient {
 
   void setCertificate(Credentials.@Nullable Certificate certificate) {
     this.certificate = certificate;
+    if (certificate != null && listener.security().certificates()) {
+      services.authenticator().userOf(certificate).ifPresent(this::countFor);
+    }
   }
 
-  /** Returns whether the client's first request can authenticate with its certificate. Thread-safe. */
-  boolean hasAcceptedCertificate() {
-    return certificate != null && listener.security().certificates();
+  private void countFor(String user) {
+    try {
+      services.admission().claim(Caller.user(user, host), handle);
+      countedByCertificate = true;
+    } catch (ThrottledException e) {
+      // The client may still authenticate as another user with SASL.
+    }
+  }
+
+  /**
+   * Returns whether the connection counts towards the limit of its certificate's user, so that it may stay idle before
+   * its first request. Thread-safe.
+   */
+  boolean isCountedByCertificate() {
+    return countedByCertificate;
   }
 
   void setLibrary(ClientSoftware.Library library) {

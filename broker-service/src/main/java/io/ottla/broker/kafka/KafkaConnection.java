@@ -160,7 +160,7 @@ final class KafkaConnection {
     Authentication authentication = client.sasl().authentication();
     if (listener.tls() != null && responses == null && nowMs - acceptedMs > HANDSHAKE_TIMEOUT_MS) {
       close(CloseReason.TLS_HANDSHAKE.because("the TLS handshake took more than " + HANDSHAKE_TIMEOUT_MS + " ms"));
-    } else if (authentication == null && !listener.security().anonymous() && !client.hasAcceptedCertificate()
+    } else if (authentication == null && !listener.security().anonymous() && !client.isCountedByCertificate()
         && nowMs - acceptedMs > AUTHENTICATION_TIMEOUT_MS) {
       close(CloseReason.NOT_AUTHENTICATED
           .because("the client did not authenticate within " + AUTHENTICATION_TIMEOUT_MS + " ms"));

@@ -24,6 +24,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -224,6 +225,11 @@ public final class Authenticator implements AutoCloseable {
     } catch (CloneNotSupportedException e) {
       throw new IllegalStateException("the HmacSHA256 implementation does not support cloning", e);
     }
+  }
+
+  /** Returns the user that a certificate names, without authenticating that user. */
+  public Optional<String> userOf(Certificate credentials) {
+    return certificateNames.user(credentials.certificate().getSubjectX500Principal().getName());
   }
 
   private VerifiedIdentity certificate(String subject, long expiresMs) {

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.boot.TestCertificate;
 import io.ottla.common.http.Tls;
+import io.ottla.common.security.Caller;
 import java.io.IOException;
 import java.security.PrivateKey;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +83,27 @@ class KafkaTlsTest {
       server.advance(KafkaConnection.AUTHENTICATION_TIMEOUT_MS + 1);
 
       assertThat(principal(client.metadata())).isEqualTo("User:CN=carol");
+    }
+  }
+
+  @Test
+  void idleConnectionsWithACertificateCountTowardsItsUser() throws Exception {
+    TestCertificate broker = TestCertificate.of("broker");
+    TestCertificate carol = TestCertificate.of("carol");
+    DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("web", bundle(broker, carol));
+    try (TestServer server = new TestServer(Map.of("ssl.bundle.client", "web", "authentication.mechanisms", "mtls"),
+        new Tls("ssl.bundle.client", "web", bundles, ClientAuth.WANT), new TestHandlers().apis())) {
+      IntStream.range(0, 49).forEach(other -> server.server.services().admission()
+          .claim(Caller.user("CN=carol", "127.0.0.2"), () -> other >= 0));
+      try (TestClient last = connect(server, carol.trusting(broker), "TLSv1.3");
+          TestClient excess = connect(server, carol.trusting(broker), "TLSv1.3")) {
+        last.call(TestClient.apiVersions("test"), 3);
+        excess.call(TestClient.apiVersions("test"), 3);
+        server.advance(KafkaConnection.AUTHENTICATION_TIMEOUT_MS + 1);
+
+        assertThat(server.closed(CloseReason.NOT_AUTHENTICATED)).isOne();
+        assertThat(principal(last.metadata())).isEqualTo("User:CN=carol");
+      }
     }
   }
 
