@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +67,10 @@ class QueueLossApiTest {
     long timestamp = System.currentTimeMillis() - ageMs;
     String fields = "'value':1,'delay_ms':600000,'timestamp':" + timestamp;
     return List.of(warnings(send("POST", "/topics/" + topic, "{'records':[{" + fields + "}]}")),
-        warnings(send("POST", "/transactions", "{'records':[{'topic':'" + topic + "'," + fields + "}]}")));
+        warnings(send("POST", "/transactions", "{'records':[{'topic':'" + topic + "'," + fields + "}]}")),
+        warnings(ApiServer.send(HttpRequest.newBuilder(ApiServer.uri("/topics/" + topic + "/records"))
+            .header("Record-Timestamp", Long.toString(timestamp)).header("Record-Delay", "600000")
+            .POST(HttpRequest.BodyPublishers.ofString("1")).build())));
   }
 
   @Test

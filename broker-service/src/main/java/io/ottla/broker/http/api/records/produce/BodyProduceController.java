@@ -10,6 +10,8 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.http.api.Warnings;
+import io.ottla.broker.queue.DelayWarnings;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -88,6 +90,7 @@ public final class BodyProduceController {
     GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);
     if (skips) {
       BodyParser.ValidLines valid = parser.parseValid(body, bodies);
+      warnOfDelays(topic, valid.records(), response);
       new SkippingProduce(records, deadLetters, request, response).run(
           new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()), valid.source(), guard,
           query.async());
@@ -96,7 +99,13 @@ public final class BodyProduceController {
     List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST);
     RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
+    warnOfDelays(topic, parsed, response);
     respond(topic, results, query.async(), request, response);
+  }
+
+  private void warnOfDelays(String topic, List<ProducerRecord> records, HttpServletResponse response) {
+    DelayWarnings.ofProduce(cluster.image(), topic, records, cluster.recordTimeMs())
+        .forEach(warning -> Warnings.add(response, warning));
   }
 
   /**
