@@ -2,7 +2,6 @@ package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -138,8 +137,6 @@ public final class ApiFilter implements Filter {
     }
     authenticationFilter.get().enter(served, response, () -> {
       request.setAttribute(DISPATCHED, true);
-      AnyHostProtocol.authenticated(request);
-      memory(request).chargeTo(AuthenticationFilter.context(request).caller().limitedPrincipal());
       if (!direct.get().handle(served, response)) {
         chain.doFilter(served, response);
       }

@@ -11,6 +11,7 @@ import io.ottla.common.config.Mechanism;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.Tls;
+import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -75,6 +76,8 @@ public final class AuthenticationFilter implements RequestFilter {
       return;
     }
     request.setAttribute(CONTEXT, context);
+    AnyHostProtocol.authenticated(request);
+    ApiFilter.memory(request).chargeTo(context.caller().limitedPrincipal());
     try (RequestUsage usage = context.usage()) {
       chain.proceed();
       if (usage.chargesResponse()) {
