@@ -3,11 +3,17 @@ package io.ottla.broker.http.api;
 import static io.ottla.broker.schema.TestSchemas.ORDER;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.ReadCommand;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
@@ -175,6 +181,23 @@ class InvalidLinesApiTest {
 
     assertThat(response.statusCode()).isEqualTo(503);
     assertThat(response.body()).contains("dead-letter topic", "\"outcome\":\"unknown\"");
+  }
+
+  @Test
+  void aLineThatValidationHadNoTimeForIsNeverDropped() throws Exception {
+    RecordGateway leader = broker.gateway();
+    RecordGateway exhausted = mock(RecordGateway.class);
+    when(exhausted.produce(any(), any())).thenAnswer(call -> call.<ProduceCommand>getArgument(0).records().size() == 2
+        ? List.of(new RecordResult.Written(0, 0, 0), new RecordResult.Failed(0, ErrorCode.REQUEST_TOO_LARGE, "Limit."))
+        : leader.produce(call.getArgument(0), call.getArgument(1)));
+    cluster.producer = exhausted;
+
+    HttpResponse<String> response = post("?skip_invalid=true", NDJSON, "1\n2");
+
+    assertThat(response.statusCode()).isEqualTo(413);
+    assertThat(response.body()).contains("\"outcome\":\"unknown\"");
+    assertThat(counts(post(TO_DEAD, NDJSON, "1\n2"))).isEqualTo("1 written, 1 invalid");
+    assertThat(deadValues()).containsExactly("2");
   }
 
   @Test

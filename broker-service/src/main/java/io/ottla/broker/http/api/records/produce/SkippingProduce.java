@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.records.produce;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
@@ -43,6 +44,8 @@ final class SkippingProduce {
   private final HttpServletRequest request;
   private final HttpServletResponse response;
   private final HeldMemory memory;
+  /** The failure of a record that exceeded the request's limit for schema validation, and may therefore be valid. */
+  private RecordResult.@Nullable Failed unchecked;
 
   SkippingProduce(RecordGateway records, @Nullable DeadLetterLines deadLetters, HttpServletRequest request,
       HttpServletResponse response) {
@@ -72,6 +75,10 @@ final class SkippingProduce {
   void run(ProduceCommand command, SourceLines lines, GuardHeaders guard, boolean async) throws IOException {
     int written = writeValid(command, lines, guard);
     List<Invalid> invalid = lines.invalid();
+    if (deadLetters == null && unchecked != null) {
+      respondTooLarge(unchecked, written);
+      return;
+    }
     if (deadLetters != null) {
       try {
         deadLetters.write(lines, records, command, guard.idempotencyKey(), memory,
@@ -106,6 +113,7 @@ final class SkippingProduce {
         written++;
       } else if (INVALID.contains(failed.code())) {
         lines.reject(i, failed.code(), failed.message());
+        unchecked = failed.code() == ErrorCode.REQUEST_TOO_LARGE ? failed : unchecked;
       } else {
         mayHaveWritten |= failed.code().outcome() != Outcome.REFUSED;
         failure = failure == null || (failed.code().retriable() && !failure.code().retriable()) ? failed : failure;
@@ -133,6 +141,15 @@ final class SkippingProduce {
     return ErrorCode.INDETERMINATE.exception(cause + " Some lines may have been written. Retry the request.");
   }
 
+  /** Fails the request instead of dropping lines that may be valid. A retry of the same request would fail again. */
+  private void respondTooLarge(RecordResult.Failed failure, int written) throws IOException {
+    HttpError error = HttpError.of(failure.code());
+    ApiFilter.countError(request, error.errorCode());
+    response.setStatus(error.status());
+    send(ErrorResponseWriter.begin(ClientListener.of(request).errorCode(error), failure.message(),
+        written > 0 ? Outcome.UNKNOWN : Outcome.REFUSED).raw('}'));
+  }
+
   private void respond(int written, List<Invalid> invalid) throws IOException {
     ClientListener listener = ClientListener.of(request);
     JsonBytes out = new JsonBytes(256).raw(JsonBytes.ascii("{\"written\":" + written + ",\"invalid\":" + invalid.size()
@@ -142,7 +159,10 @@ final class SkippingProduce {
       out.raw(JsonBytes.ascii((i == 0 ? "" : ",") + "{\"line\":" + line.line() + ",\"error_code\":"
           + listener.errorCode(HttpError.of(line.code())) + ",\"message\":")).string(line.reason()).raw('}');
     }
-    out.raw(JsonBytes.ascii("],\"offsets\":[],\"key_schema_id\":null,\"value_schema_id\":null}"));
+    send(out.raw(JsonBytes.ascii("],\"offsets\":[],\"key_schema_id\":null,\"value_schema_id\":null}")));
+  }
+
+  private void send(JsonBytes out) throws IOException {
     response.setContentType(MediaTypes.JSON);
     response.setContentLength(out.length());
     out.writeTo(response.getOutputStream());
