@@ -1,13 +1,15 @@
 package io.ottla.common.http;
 
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.stream.Collectors;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -15,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  * Computes when a verified certificate chain expires. TLS checks the dates only in a full handshake, and neither on an
  * open connection nor when a session is resumed.
  *
- * @param anchors the subjects of the certificates in the trust store
+ * @param anchors the certificates in the trust store, by subject
  */
-record ChainExpiry(Set<X500Principal> anchors) {
+record ChainExpiry(Map<X500Principal, List<X509Certificate>> anchors) {
   static ChainExpiry trusting(@Nullable KeyStore trustStore) throws KeyStoreException {
-    Set<X500Principal> anchors = new HashSet<>();
+    List<X509Certificate> anchors = new ArrayList<>();
     if (trustStore != null) {
       for (String alias : Collections.list(trustStore.aliases())) {
         if (trustStore.getCertificate(alias) instanceof X509Certificate anchor) {
-          anchors.add(anchor.getSubjectX500Principal());
+          anchors.add(anchor);
         }
       }
     }
-    return new ChainExpiry(Set.copyOf(anchors));
+    return new ChainExpiry(anchors.stream().collect(Collectors.groupingBy(X509Certificate::getSubjectX500Principal)));
   }
 
   /**
@@ -41,13 +43,37 @@ record ChainExpiry(Set<X500Principal> anchors) {
     long expiresMs = Long.MAX_VALUE;
     for (int at = 0; at < path.size(); at++) {
       expiresMs = Math.min(expiresMs, path.get(at).getNotAfter().toInstant().toEpochMilli());
-      X500Principal issuer = path.get(at).getIssuerX500Principal();
-      for (X509Certificate sent : anchors.contains(issuer) ? List.<X509Certificate>of() : chain) {
-        if (sent.getSubjectX500Principal().equals(issuer) && !path.contains(sent)) {
-          path.add(sent);
-        }
-      }
+      issuers(path.get(at), chain).stream().filter(sent -> !path.contains(sent)).forEach(path::add);
     }
     return expiresMs;
+  }
+
+  /**
+   * Returns the sent certificates that may have issued this one. A renewed or cross-signed CA has several. The latest
+   * replaces the others only if its signatures prove a path to an anchor, because a peer can append any certificate.
+   */
+  private List<X509Certificate> issuers(X509Certificate issued, List<X509Certificate> chain) {
+    X500Principal name = issued.getIssuerX500Principal();
+    if (anchors.containsKey(name)) {
+      return List.of();
+    }
+    List<X509Certificate> named = chain.stream().filter(sent -> sent.getSubjectX500Principal().equals(name)).toList();
+    return named.size() < 2 ? named
+        : named.stream().filter(sent -> isSignedByAnchor(sent) && isSigned(issued, sent))
+            .max(Comparator.comparing(X509Certificate::getNotAfter)).map(List::of).orElse(named);
+  }
+
+  private boolean isSignedByAnchor(X509Certificate certificate) {
+    return anchors.getOrDefault(certificate.getIssuerX500Principal(), List.of()).stream()
+        .anyMatch(anchor -> isSigned(certificate, anchor));
+  }
+
+  private static boolean isSigned(X509Certificate certificate, X509Certificate by) {
+    try {
+      certificate.verify(by.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
   }
 }

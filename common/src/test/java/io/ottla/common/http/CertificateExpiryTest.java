@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -62,19 +61,28 @@ class CertificateExpiryTest {
         .getFirst();
   }
 
-  /** Each certificate is written as {@code subject:issuer:year of expiry}. The trust store has {@code root}. */
+  /**
+   * Each certificate is written as {@code subject:issuer:year of expiry}, followed by {@code :forged} if it has and is
+   * signed with another key. The trust store has {@code root}.
+   */
   @ParameterizedTest
   @CsvSource({"leaf:root:2031, 2031", "root:root:2031, 2031", "leaf:ca:2031 ca:root:2035, 2031",
       "leaf:ca:2035 ca:root:2031, 2031", "leaf:a:2035 b:root:2031 other:root:2040 a:b:2035, 2031",
-      "leaf:ca:2035 ca:root:2040 ca:root:2031, 2031", "leaf:root:2035 root:old:2021 other:root:2021, 2035",
+      "leaf:ca:2035 ca:root:2040:forged ca:root:2031, 2031", "leaf:ca:2035 ca:root:2021 ca:root:2040, 2035",
+      "leaf:ca:2035 ca:old:2021 ca:root:2033, 2033", "leaf:ca:2035 ca:root:2031 ca:other:2040, 2031",
+      "leaf:root:2035 root:old:2021 other:root:2021, 2035",
       "leaf:a:2035 a:b:2033 b:a:2034, 2033"})
   void aChainExpiresWithTheFirstCertificateOnItsPathToTheTrustStore(String sent, int year) throws Exception {
     List<X509Certificate> chain = new ArrayList<>();
     for (String one : sent.split(" ", -1)) {
       String[] parts = one.split(":", -1);
-      chain.add(certificate(parts[0], parts[1], Integer.parseInt(parts[2])));
+      KeyPair used = parts.length > 3 ? KeyPairGenerator.getInstance("EC").generateKeyPair() : key;
+      chain.addAll(PemContent.of(DatedCertificates.certificate(used, parts[0], parts[1], 2020,
+          Integer.parseInt(parts[2]))).getCertificates());
     }
-    assertThat(Instant.ofEpochMilli(new ChainExpiry(Set.of(new X500Principal("CN=root"))).of(chain)))
+    ChainExpiry expiry =
+        new ChainExpiry(Map.of(new X500Principal("CN=root"), List.of(certificate("root", "root", 2049))));
+    assertThat(Instant.ofEpochMilli(expiry.of(chain)))
         .isEqualTo(Instant.parse(year + "-01-01T00:00:00Z"));
   }
 
