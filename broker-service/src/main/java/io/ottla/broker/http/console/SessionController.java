@@ -11,12 +11,14 @@ import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.SignOutLimit;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
+import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -49,6 +51,7 @@ public final class SessionController {
   private final SessionCookies cookies;
   private final BrokerView view;
   private final NodeConfig config;
+  private final SignOutLimit signOuts = new SignOutLimit(MonotonicClock.system());
 
   /** @param login the authentication mechanisms */
   @Schema(name = "Caller")
@@ -114,13 +117,14 @@ public final class SessionController {
     return ResponseEntity.noContent().build();
   }
 
-  private static void endCopies(AuthorizedAdmin cluster, EndSessionsRequest end, HttpServletResponse response) {
+  private void endCopies(AuthorizedAdmin cluster, EndSessionsRequest end, HttpServletResponse response) {
     if (cluster.image().level() < MetadataLevel.RELEASE_0_3) {
       Warnings.add(response, "Copies of the session cookie stay valid, because ending them requires metadata level "
           + MetadataLevel.RELEASE_0_3 + ". To raise the level, run: ottla features upgrade");
       return;
     }
     try {
+      signOuts.admit(end.user());
       cluster.administer(end);
     } catch (OttlaException e) {
       throw e.code().exception("The session cookie is removed, but copies of it may stay valid. To end them, sign in "

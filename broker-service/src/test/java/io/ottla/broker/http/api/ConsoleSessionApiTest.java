@@ -125,6 +125,14 @@ class ConsoleSessionApiTest {
     assertThat(signOut(cookies).statusCode()).isEqualTo(204);
     assertThat(server.send(with(cookies, "/topics").build()).statusCode()).isEqualTo(401);
     assertThat(server.send(with(signIn("bob"), "/topics").build()).statusCode()).isEqualTo(200);
+
+    // At most two windows of the limit overlap with this loop.
+    HttpResponse<String> inLoop = signOut(signIn("alice"));
+    for (int round = 0; round < 20 && inLoop.statusCode() == 204; round++) {
+      inLoop = signOut(signIn("alice"));
+    }
+    assertThat(inLoop.statusCode()).isEqualTo(429);
+    assertThat(inLoop.body()).contains("copies of it may stay valid", "at most 10 sign-outs");
   }
 
   @Test
