@@ -61,6 +61,15 @@ test('a user signs in with the right password only, and signs out', async (t) =>
   const stored = await page.evaluate(() => JSON.stringify([document.cookie, localStorage, sessionStorage]));
   assert.doesNotMatch(stored, /ottla_session|password/);
 
+  // After these failures the page needs no sign-in dialog, as in a cluster that allows anonymous users.
+  await page.route(/\/ottla\/v1\/login$/, (route) => route.abort(), { times: 1 });
+  await button(page, 'Sign out').click();
+  await page.getByText('you may still be signed in').waitFor();
+  const withoutQuorum = { status: 503, json: { message: 'No controller responds.' } };
+  await page.route(/\/ottla\/v1\/login$/, (route) => route.fulfill(withoutQuorum), { times: 1 });
+  await button(page, 'Sign out').click();
+  await page.getByText('Signing out failed. No controller responds.').waitFor();
+
   await button(page, 'Sign out').click();
   await page.getByRole('heading', { name: 'Sign in to Ottla' }).waitFor();
   assert.equal((await page.request.get(`${brokerUrl()}/topics`)).status(), 401);

@@ -10,7 +10,7 @@ import { icon } from './icons.js';
 import { notices } from './notices.js';
 import { badge, empty, failure, time } from './parts.js';
 import { handleShortcut, shortcutsDialog, showShortcuts } from './shortcuts.js';
-import { signIn } from './sign-in.js';
+import { signIn, takeSignOutError } from './sign-in.js';
 
 const RETRY_MS = 2000;
 
@@ -53,6 +53,8 @@ class App extends PlainElement {
   /** @type {string | undefined} */
   #shownPath;
   #menuOpen = false;
+  /** @type {Error | undefined} */
+  #signOutError;
 
   connectedCallback() {
     super.connectedCallback();
@@ -74,6 +76,7 @@ class App extends PlainElement {
       setTimeout(() => this.#start(), RETRY_MS);
       return;
     }
+    this.#signOutError = takeSignOutError(); // An anonymous user, or one who is still signed in, gets no dialog.
     addEventListener('routechange', () => this.#route());
     addEventListener('signin', () => this.#signedIn());
     document.addEventListener('visibilitychange', followCluster);
@@ -83,6 +86,8 @@ class App extends PlainElement {
 
   /** Another user must not see what the page has loaded for the previous one. */
   async #signedIn() {
+    this.#signOutError = undefined;
+    this.requestUpdate();
     const before = session.me.principal;
     await session.load();
     if (session.me.principal !== before) {
@@ -91,9 +96,16 @@ class App extends PlainElement {
   }
 
   async #signOut() {
-    const response = await exchange({ method: 'DELETE', path: '/ottla/v1/login' });
+    let response;
+    try {
+      response = await exchange({ method: 'DELETE', path: '/ottla/v1/login' });
+    } catch {
+      this.#signOutError = new Error('The broker did not respond, so you may still be signed in. Sign out again.');
+      this.requestUpdate();
+      return;
+    }
     if (!response.ok && response.status !== 401) {
-      // The page must not keep showing its data, so the sign-in dialog shows the error after the reload.
+      // The page must not keep showing its data, so the error is shown after the reload.
       history.replaceState({ signOutError: (await errorOf(response)).message }, '');
     }
     location.reload();
@@ -192,6 +204,7 @@ class App extends PlainElement {
   }
 
   render() {
+    const signOutError = this.#signOutError ? failure(this.#signOutError) : nothing;
     return html`<header>
         <button class="skip" @click=${this.#focusMain}>Skip to the content</button>
         <button class="plain menu" aria-label="Menu" aria-controls="sections" aria-expanded=${this.#menuOpen} @click=${this.#toggleMenu}>
@@ -207,7 +220,7 @@ class App extends PlainElement {
         ${this.#account()}
       </header>
       ${this.#navigation()}
-      <main tabindex="-1" class="stack">${notices}${this.#content}</main>
+      <main tabindex="-1" class="stack">${notices}${signOutError}${this.#content}</main>
       ${shortcutsDialog()}`;
   }
 }

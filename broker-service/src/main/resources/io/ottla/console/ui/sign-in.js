@@ -9,6 +9,16 @@ function base64(text) {
   return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
 }
 
+/** Returns the error of a sign-out before the page was reloaded, once. */
+export function takeSignOutError() {
+  const message = history.state?.signOutError;
+  if (!message) {
+    return undefined;
+  }
+  history.replaceState(null, '');
+  return new Error(`Signing out failed. ${message}`);
+}
+
 /** Exchanges credentials for a session cookie. The page below the dialog keeps its state. */
 class SignIn extends PlainElement {
   #useToken = false;
@@ -21,10 +31,7 @@ class SignIn extends PlainElement {
   constructor(done) {
     super();
     this.#done = done;
-    if (history.state?.signOutError) {
-      this.#error = new Error(history.state.signOutError);
-      history.replaceState(null, '');
-    }
+    this.#error = takeSignOutError();
   }
 
   firstUpdated() {
