@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.method.HandlerMethod;
@@ -24,6 +25,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
  * the GET requests that Spring has routed to a {@link ChangesState} handler, however their path is spelled.
  */
 public final class CrossSiteFilter extends HttpFilter implements HandlerInterceptor {
+  /** The routes whose errors have the type {@code application/json}, unlike the other routes below /topics. */
+  private static final Pattern PLAIN_JSON = Pattern.compile("/topics/.+/(records|schema)/?");
+
   private final IntFunction<List<String>> origins;
   private final IntFunction<ClientListener> listeners;
 
@@ -42,7 +46,9 @@ public final class CrossSiteFilter extends HttpFilter implements HandlerIntercep
     if (!ApiFilter.isRead(request) && !request.getMethod().equals("OPTIONS")) {
       request.setAttribute(ClientListener.ATTRIBUTE, listeners.apply(request.getLocalPort()));
       if (isForeign(request)) {
-        request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
+        if (PLAIN_JSON.matcher(request.getRequestURI()).matches()) {
+          request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, MediaTypes.JSON);
+        }
         ErrorResponseWriter.write(request, response, rejection(request));
         return;
       }
@@ -75,14 +81,21 @@ public final class CrossSiteFilter extends HttpFilter implements HandlerIntercep
    * Returns whether a browser's GET request does not show that it comes from the broker's own origin. Over plain HTTP,
    * the request for an image has neither header that {@link #isForeign} reads. A page can omit its {@code Referer} but
    * not forge it, and cannot add the console's header without revealing its origin.
+   *
+   * <p>Programs that borrow a browser's {@code User-Agent} differ from it: they send no {@code Accept-Language}, or
+   * like Node.js a {@code Sec-Fetch-Mode} without a {@code Sec-Fetch-Site}.
    */
   private static boolean hidesItsPage(HttpServletRequest request) {
     if (request.getHeader("Origin") != null || request.getHeader("Sec-Fetch-Site") != null) {
       return false;
     }
-    return "no-cors".equals(request.getHeader("Sec-Fetch-Mode")) || (AllowedHostsFilter.isBrowser(request)
+    String mode = request.getHeader("Sec-Fetch-Mode");
+    if (mode != null) {
+      return mode.equals("no-cors");
+    }
+    return AllowedHostsFilter.isBrowser(request) && request.getHeader("Accept-Language") != null
         && request.getHeader(SessionCookies.CSRF_HEADER) == null
-        && !OwnOrigin.matches(request, originOf(request.getHeader("Referer"))));
+        && !OwnOrigin.matches(request, originOf(request.getHeader("Referer")));
   }
 
   private static String originOf(@Nullable String url) {
@@ -95,6 +108,7 @@ public final class CrossSiteFilter extends HttpFilter implements HandlerIntercep
         ? "This request changes state, so a browser must send it from the broker's own pages, or with CORS from an "
             + "origin in the setting http.cors.allowed.origins."
         : "Web pages of the origin '" + origin + "' may not send this request. Add the origin to the setting "
-            + "http.cors.allowed.origins.");
+            + "http.cors.allowed.origins. If it is the address of a proxy for this broker, the proxy must pass the "
+            + "browser's Host header with its port, or send X-Forwarded-Host.");
   }
 }

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Only the listener {@code STRIMZI} has an allowed origin, {@code https://shop.example}. */
 class CrossSiteTest {
-  private static final String BROWSER = "User-Agent=Mozilla/5.0 Gecko/20100101 Firefox/140.0";
+  private static final String FIREFOX = "User-Agent=Mozilla/5.0 Gecko/20100101 Firefox/140.0";
+  private static final String BROWSER = FIREFOX + "; Accept-Language=en";
 
   @BeforeEach
   void fresh() {
@@ -32,7 +33,8 @@ class CrossSiteTest {
     String own = ApiServer.url(dialect);
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(own + path)).method(method,
         HttpRequest.BodyPublishers.noBody());
-    for (String header : headers.replace("BROWSER", BROWSER).replace("OWN", own).split("; ", -1)) {
+    for (String header : headers.replace("FIREFOX", FIREFOX).replace("BROWSER", BROWSER).replace("OWN", own).split("; ",
+        -1)) {
       request.headers(header.split("=", 2));
     }
     return ApiServer.send(request.build());
@@ -60,6 +62,9 @@ class CrossSiteTest {
   @CsvSource(delimiter = '|', textBlock = """
       CONFLUENT | Accept=*/*                                                                      | false
       CONFLUENT | Sec-Fetch-Mode=cors                                                             | false
+      CONFLUENT | User-Agent=Mozilla/5.0 (Windows NT 10.0) PowerShell/7.5.0; Accept-Language=en   | false
+      CONFLUENT | FIREFOX                                                                         | false
+      CONFLUENT | FIREFOX; Accept-Language=*; Sec-Fetch-Mode=cors                                 | false
       CONFLUENT | BROWSER; Origin=OWN                                                             | false
       CONFLUENT | BROWSER; Sec-Fetch-Site=none                                                    | false
       CONFLUENT | BROWSER; Referer=OWN/swagger-ui/index.html                                      | false
@@ -85,7 +90,8 @@ class CrossSiteTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"BROWSER, 403", "BROWSER; Referer=http://other.example/, 403", "BROWSER; X-Ottla-Csrf=none, 404"})
+  @CsvSource({"BROWSER, 403", "FIREFOX; Accept-Language=, 403", "BROWSER; Referer=http://other.example/, 403",
+      "BROWSER; X-Ottla-Csrf=none, 404"})
   void aBrowsersPollOverPlainHttpMustShowItsPage(String headers, int status) throws Exception {
     assertThat(send(Dialect.CONFLUENT, "GET", "/consumers/g/instances/c/records", headers).statusCode())
         .isEqualTo(status);
