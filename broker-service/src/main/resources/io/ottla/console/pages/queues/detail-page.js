@@ -127,7 +127,12 @@ export class DetailPage extends Page {
         { label: kind.leased, value: count(counts?.leased), note: 'Not yet acknowledged' },
         { label: 'Delayed', value: count(counts?.delayed), note: 'Not yet due' },
         { label: 'Dead', value: count(counts?.dead), note: 'Running total', tone: counts?.dead ? 'warn' : undefined },
-        { label: 'Lost', value: count(counts?.lost), note: 'Removed unsettled', tone: counts?.lost ? 'warn' : undefined },
+        {
+          label: 'Lost',
+          value: count(counts?.lost),
+          note: 'Removed unsettled',
+          tone: counts?.lost ? 'warn' : undefined,
+        },
       ])}
       <div class="columns">
         ${card(
