@@ -2,16 +2,18 @@ package io.ottla.broker.queue.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Header;
 import io.ottla.formats.Timestamps;
+import java.time.Duration;
 import java.util.List;
 
 /** The record header that delays a record for queues and subscriptions: a time in a format of {@link Timestamps}. */
 public final class DeliverAt {
   public static final String HEADER = "ottla-deliver-at";
   /** The reason in the dead letter of a record whose time is after {@link #latest}. */
-  static final String TOO_LATE = "The time in " + HEADER + " is more than 7 days ahead.";
+  static final String TOO_LATE = "The time in " + HEADER + " is more than 10 years ahead.";
+  /** Producers that set the header may exceed the REST API's limit on purpose. A time beyond this one is a mistake. */
+  static final long HORIZON_MS = Duration.ofDays(3_653).toMillis();
   /** A number with this many digits has microseconds or a smaller unit, and {@link Timestamps} rejects it. */
   private static final int MICROSECOND_DIGITS = 16;
 
@@ -45,8 +47,8 @@ public final class DeliverAt {
     }
   }
 
-  /** Returns the latest time that a record may wait for. The clock of the broker that accepted it may be ahead. */
+  /** Returns the latest time that a record may wait for. */
   static long latest(long nowMs) {
-    return nowMs + QueueSettings.MAX_DELAY_MS + QueueRules.CLOCK_TOLERANCE_MS;
+    return nowMs + HORIZON_MS;
   }
 }

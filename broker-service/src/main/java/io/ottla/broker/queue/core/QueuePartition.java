@@ -365,7 +365,7 @@ public final class QueuePartition {
   private void endExcessiveDelays(Now now) {
     long latestMs = DeliverAt.latest(now.epochMs());
     if (!delayed.isEmpty() && delayed.last().untilMs > latestMs) {
-      // Jitter can lengthen the wait of a retry beyond the limit.
+      // A record that has been delivered waits for a retry, not for its producer's time.
       for (Entry entry : delayed.descendingSet().stream().takeWhile(one -> one.untilMs > latestMs)
           .filter(one -> one.deliveries == 0).limit(MAX_DEATHS_AT_ONCE).toList()) {
         unlink(entry);

@@ -24,6 +24,7 @@ class DeliverAtTest {
       2026-12-31T23:59:59Z          | 1798761599000
       2027-01-01 00:59:59+01:00     | 1798761599000
       Thu, 31 Dec 2026 23:59:59 GMT | 1798761599000
+      1798761599                    | 1798761599
       1798761599.5                  | 1798761599500
       1798761599000000.0            | 9223372036854775807
       17987615990000000000000       | 9223372036854775807
@@ -36,9 +37,20 @@ class DeliverAtTest {
   }
 
   @Test
-  void recordsThatWouldWaitAboveSevenDaysAreCountedAsDeadAndBlockNoOthers() {
+  void aTimeBeyondTheLimitOfTheRestApiIsHonored() {
+    queue.produce(0, DeliverAt.header(queue.timeMs + 100 * MAX_DELAY_MS));
+    assertThat(queue.receive(1)).isEmpty();
+    queue.failOver();
+    queue.timeMs += 100 * MAX_DELAY_MS - 1;
+    assertThat(queue.receive(1)).isEmpty();
+    queue.timeMs += 1;
+    assertThat(queue.receive(1)).hasSize(1);
+  }
+
+  @Test
+  void recordsWithATimeInMicrosecondsAreCountedAsDeadAndBlockNoOthers() {
     queue = new QueueFixture(1, new QueueSettings(LEASE_MS, 3, List.of(0L), null, 1));
-    queue.produce(0, DeliverAt.header(queue.timeMs + MAX_DELAY_MS));
+    queue.produce(0, DeliverAt.header(queue.timeMs + DeliverAt.HORIZON_MS));
     queue.produceMany(0, QueuePartition.MAX_WAITING, MICROSECONDS);
     long ordinary = queue.produce(0);
     assertThat(queue.receive(1)).extracting(message -> message.lease().offset()).containsExactly(ordinary);
@@ -49,7 +61,7 @@ class DeliverAtTest {
   @Test
   void theirPendingDeadLettersTakeNoLeaseAndARedriveDeliversThemAtOnce() {
     queue = new QueueFixture(1, new QueueSettings(LEASE_MS, 3, List.of(0L), "dead", 1));
-    queue.produceMany(0, 3, DeliverAt.header(queue.timeMs + MAX_DELAY_MS + 3_600_000));
+    queue.produceMany(0, 3, DeliverAt.header(queue.timeMs + DeliverAt.HORIZON_MS + 3_600_000));
     queue.produceMany(0, 2);
     assertThat(queue.receive(9)).singleElement().satisfies(message -> queue.settle(message, Settlement.Action.ACK));
     queue.failOver();
@@ -57,7 +69,7 @@ class DeliverAtTest {
 
     List<DeadRecord> dead = queue.state.dying(9);
     assertThat(dead).hasSize(3)
-        .allMatch(one -> one.cause().equals("invalid_delivery_time") && one.reason().contains("7 days"));
+        .allMatch(one -> one.cause().equals("invalid_delivery_time") && one.reason().contains("10 years"));
     dead.forEach(one -> queue.state.settleDead(one.lease(), true));
     assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 0, 0, 3, 0));
     queue.state.partition(0).reopen(0);
@@ -68,7 +80,7 @@ class DeliverAtTest {
   @Test
   void aStoredDelayAboveTheLimitEndsButALongRetryDoesNot() {
     // An earlier version stored any time. A clock that is ahead produces the same state.
-    queue.skewMs = 10 * MAX_DELAY_MS;
+    queue.skewMs = 2 * DeliverAt.HORIZON_MS;
     queue.produce(0, DeliverAt.header(queue.now().epochMs() + 1_000));
     queue.produce(0);
     queue.state.settle(queue.receive(1).getFirst().lease(), new Settlement(Settlement.Action.RELEASE, 1_000, ""),
