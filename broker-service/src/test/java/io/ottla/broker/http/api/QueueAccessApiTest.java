@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The ACLs of queues and subscriptions. */
@@ -210,6 +211,22 @@ class QueueAccessApiTest {
     server.cluster.change(List.of(new MetadataRecord.RemoveAcl(acl("WRITE:TOPIC:dead"))));
     assertThat(describe("/queues").at("/queues/0/blocked_reason").asText()).contains("User:bob lacks WRITE");
     assertThat(json(as("admin", "PUT /queues/jobs", QUEUE)).has("blocked_reason")).isFalse();
+  }
+
+  /** The released clients remove only the read-only fields that the released descriptions have. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      /queues/jobs        | name counts                    | dead_letter_error restoring
+      /subscriptions/hook | name counts state last_failure | dead_letter_error restoring throttled_until
+      """)
+  void aPutAcceptsEveryNewFieldOfADescription(String path, String removed, String added) throws Exception {
+    createQueues();
+    ObjectNode body = (ObjectNode) describe(path);
+    List.of(added.split(" ")).forEach(name -> body.put(name, "any"));
+    body.remove(List.of(removed.split(" ")));
+
+    assertThat(json(as("admin", "PUT " + path, body.put("max_in_flight", 7).toString())).path("max_in_flight").asInt())
+        .isEqualTo(7);
   }
 
   @Test

@@ -39,7 +39,8 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Queues")
 public final class QueuesController {
   @Required("topic")
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason"}) // a client may send a description back
+  // A client may send a description back without removing the fields that it does not know.
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring"})
   record QueueRequest(String topic,
       @Schema(types = {
           "string", "integer"},

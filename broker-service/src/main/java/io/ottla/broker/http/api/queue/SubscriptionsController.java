@@ -51,7 +51,8 @@ public final class SubscriptionsController {
   private static final int LEASE_MARGIN_MS = 5_000;
 
   @Required({"topic", "url"})
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason"}) // a client may send a description back
+  // A client may send a description back without removing the fields that it does not know.
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "throttled_until", "restoring"})
   record PushRequest(String topic,
       @Schema(description = "Must be allowed by the broker setting `webhook.allowed.destinations`.") String url,
       @Schema(types = {
