@@ -69,14 +69,18 @@ public final class AuthorizedQueues {
     return found;
   }
 
-  /** The error names the topic only to a caller who may describe it. */
   private void requireOnTopic(AclOperation operation, Found found) {
+    requireOnTopic(operation, found.topic(), "topic", found.queue());
+  }
+
+  /** The error names the topic only to a caller who may describe it. Any other caller learns only its role. */
+  private void requireOnTopic(AclOperation operation, String topic, String role, QueueDefinition queue) {
     try {
-      cluster.requireOnTopic(operation, found.topic());
+      cluster.requireOnTopic(operation, topic);
     } catch (OttlaException e) {
-      throw e.code() != ErrorCode.NOT_AUTHORIZED || cluster.allows(AclOperation.DESCRIBE, found.topic()) ? e
-          : e.code().exception("Not authorized: this needs " + operation + " on the topic of "
-              + found.queue().kind().label() + " " + found.queue().name() + ".");
+      throw e.code() != ErrorCode.NOT_AUTHORIZED || cluster.allows(AclOperation.DESCRIBE, topic) ? e
+          : e.code().exception("Not authorized: this needs " + operation + " on the " + role + " of "
+              + queue.kind().label() + " " + queue.name() + ".");
     }
   }
 
@@ -167,7 +171,6 @@ public final class AuthorizedQueues {
    */
   public Backup checkpoint(QueueKind kind, String name, Checkpoint.@Nullable Cursor from) {
     Found found = find(kind, name, AclOperation.DESCRIBE);
-    cluster.requireOnTopic(AclOperation.DESCRIBE, found.topic());
     cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
     Checkpoint.Page page = queues.checkpoint(found.queue(), from);
     Checkpoint.Letters letters = page.checkpoint().letters();
@@ -184,13 +187,18 @@ public final class AuthorizedQueues {
 
   /**
    * Restores a page of a checkpoint, and returns the number of its accepted records. Secrets and copies turn records of
-   * the dead-letter topic into jobs, so they need the permission to produce to the queue's topic.
+   * the dead-letter topic into jobs, so they need the permission to produce to the queue's topic. The signature of a
+   * restored copy is not verified, so copies also need the permission to read the dead-letter topic.
    */
   public int restore(QueueKind kind, String name, Checkpoint page) {
     Found found = readable(kind, name);
-    if ((page.letters() != null && !page.letters().signers().isEmpty())
-        || page.unsettled().stream().anyMatch(record -> Copies.areIn(record.partition()))) {
+    boolean hasCopies = page.unsettled().stream().anyMatch(record -> Copies.areIn(record.partition()));
+    if (hasCopies || (page.letters() != null && !page.letters().signers().isEmpty())) {
       cluster.requireOnTopic(AclOperation.WRITE, found.topic());
+    }
+    String deadLetters = found.queue().settings().deadLetterTopic();
+    if (hasCopies && deadLetters != null) {
+      requireOnTopic(AclOperation.READ, deadLetters, "dead-letter topic", found.queue());
     }
     cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
     return AuditedChanges.run(context.caller(), List.of("restore " + kind.label() + " " + name),

@@ -53,12 +53,12 @@ final class Checkpoints {
   int restore(QueueCall.Restore call) {
     Checkpoint page = call.checkpoint();
     validate(page);
-    if (letters != null) {
-      store.change((state, _) -> {
-        if (state.isRestoring()) {
-          state.letters().takeCopiesFrom(letters.id());
-        }
-      });
+    // The client was authorized for the copies in one topic, so their offsets must not apply to another.
+    if (letters != null && !QueueStore
+        .uncommitted(store.run((state, _) -> !state.isRestoring() || state.letters().takeCopiesFrom(letters.id())))) {
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The dead-letter topic of " + queue.name()
+          + " has changed since its copies were restored. Delete the " + queue.kind().label()
+          + ", and restore it again.");
     }
     return store.await(store.run((state, now) -> {
       if (!state.isRestoring()) {

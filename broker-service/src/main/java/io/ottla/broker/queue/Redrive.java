@@ -77,6 +77,7 @@ final class Redrive {
     this.deadlineMs = services.time().get().monotonicMs() + MAX_SCAN_MS;
   }
 
+  /** The errors do not name the topic, because the client may lack the permission to describe it. */
   private static TopicImage deadLetterTopic(QueueDefinition queue, QueueServices services) {
     String name = queue.settings().deadLetterTopic();
     if (name == null) {
@@ -84,7 +85,7 @@ final class Redrive {
           + " has no dead-letter topic, so there is nothing to redrive.");
     }
     return services.view().image().topic(name).orElseThrow(
-        () -> ErrorCode.ILLEGAL_GROUP_STATE.exception("The dead-letter topic " + name + " does not exist."));
+        () -> ErrorCode.ILLEGAL_GROUP_STATE.exception("The dead-letter topic of " + queue.name() + " does not exist."));
   }
 
   QueueCall.Redriven run() {

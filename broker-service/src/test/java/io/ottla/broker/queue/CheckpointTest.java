@@ -12,8 +12,10 @@ import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +154,20 @@ class CheckpointTest {
       }
     }
     assertThat(target.redrive().redriven()).isZero();
+  }
+
+  @Test
+  void restoredCopiesNeverMoveToAnotherDeadLetterTopic() {
+    target.topics.append(SimTopics.DEAD, 0, target.produce(0, "a"));
+    restore(new Checkpoint(null, List.of(new Checkpoint.Unsettled(Copies.partitionOf(0), 0, 0)), null)).resultNow();
+    UUID other = new UUID(11, 11);
+    target.broker.change(new MetadataRecord.TopicRecord(other, "other"), new MetadataRecord.PartitionRecord(other, 0,
+        target.broker.image().topic(SimTopics.DEAD).orElseThrow().partitions().getFirst()));
+    target.broker.put(target.definition().with(new QueueSettings(10_000, 3, List.of(0L), "other", 10), null));
+
+    Checkpoint.Letters letters = new Checkpoint.Letters(List.of(), List.of(), List.of(), List.of());
+    assertThat(errorOf(restore(new Checkpoint(List.of(), List.of(), letters))))
+        .isEqualTo(ErrorCode.ILLEGAL_GROUP_STATE);
   }
 
   @Test

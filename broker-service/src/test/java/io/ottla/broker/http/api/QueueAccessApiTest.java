@@ -140,6 +140,24 @@ class QueueAccessApiTest {
   }
 
   @Test
+  void restoringCopiesNeedsReadOnTheDeadLetterTopicAndNoErrorNamesIt() throws Exception {
+    createQueues();
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    json(as("admin", "PUT /queues/new", QUEUE.replace("}", ",\"start\":\"restore\"}")));
+    grant(Stream.of("READ:GROUP:*", "READ:TOPIC:work", "WRITE:TOPIC:work"));
+    String copies = "{\"copies\":[{\"partition\":0,\"offset\":0}]}";
+    assertThat(as("bob", "POST /queues/new/checkpoint", copies).body())
+        .contains("needs READ on the dead-letter topic of queue new");
+    grant(Stream.of("READ:TOPIC:dead"));
+    assertThat(as("bob", "POST /queues/new/checkpoint", copies).body()).contains("an offset that does not exist");
+
+    server.cluster.change(List.of(new MetadataRecord.RemoveAcl(acl("READ:TOPIC:dead")),
+        new MetadataRecord.RemoveTopic(server.cluster.image().topic("dead").orElseThrow().id())));
+    assertThat(as("bob", "POST /queues/jobs/redrive", "{}").body())
+        .contains("The dead-letter topic of jobs does not exist");
+  }
+
+  @Test
   void aWarningNamesOnlyTheQueuesThatTheCallerMayDescribe() throws Exception {
     createQueues();
     grant(Stream.of("DELETE:TOPIC:work", "DESCRIBE:GROUP:hook"));
