@@ -53,6 +53,12 @@ final class Checkpoints {
   int restore(QueueCall.Restore call) {
     Checkpoint page = call.checkpoint();
     validate(page);
+    // The last page allocates the state of every partition, and cannot be accepted in part.
+    if (page.nextOffsets() != null
+        && QueueStore.uncommitted(store.run((state, _) -> state.isRestoring() && state.isOwnerExhausted()))) {
+      throw ErrorCode.BUSY.exception("The owner of " + queue.name() + " has used its share of the coordinator's memory "
+          + "for queues. Retry when its other queues have fewer unsettled records, or give the brokers a larger heap.");
+    }
     // The client was authorized for the copies in one topic, so their offsets must not apply to another.
     if (letters != null && !QueueStore
         .uncommitted(store.run((state, _) -> !state.isRestoring() || state.letters().takeCopiesFrom(letters.id())))) {

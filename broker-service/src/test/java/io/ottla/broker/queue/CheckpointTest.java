@@ -10,11 +10,13 @@ import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.broker.queue.core.QueueState;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
@@ -168,6 +170,22 @@ class CheckpointTest {
     Checkpoint.Letters letters = new Checkpoint.Letters(List.of(), List.of(), List.of(), List.of());
     assertThat(errorOf(restore(new Checkpoint(List.of(), List.of(), letters))))
         .isEqualTo(ErrorCode.ILLEGAL_GROUP_STATE);
+  }
+
+  @Test
+  void aRestoreWaitsWhileItsOwnerHasNoMemoryLeft() {
+    target.broker.put(target.definition().with(RedriveFixture.SETTINGS, null)
+        .ownedBy(new QueueOwner("User:bob", List.of(), "127.0.0.1", QueueOwner.Account.EXTERNAL)));
+    QueueState sibling = new QueueState(target.definition(), target.broker.memory, new QueueRules(), () -> 4);
+    for (int partition = 0; !sibling.isOwnerExhausted(); partition++) {
+      sibling.partition(partition);
+    }
+    target.produce(0, "a");
+    Checkpoint last = new Checkpoint(List.of(1L), List.of(), null);
+    assertThat(errorOf(restore(last))).isEqualTo(ErrorCode.BUSY);
+
+    sibling.close();
+    assertThat(restore(last)).isCompletedWithValue(0);
   }
 
   @Test

@@ -167,6 +167,11 @@ public final class QueueState {
     return !mayGrow() || active.values().stream().anyMatch(partition -> !partition.canAdmit());
   }
 
+  /** Returns whether the queue's owner has used its share of the memory budget, including the reserve. */
+  public boolean isOwnerExhausted() {
+    return memory.isExhaustedFor(definition.owner());
+  }
+
   /** Returns the new end of the lease for an extension, 0 for any other success, or {@link QueuePartition#LOST}. */
   public long settle(Lease lease, Settlement how, Now now) {
     QueuePartition partition = of(lease);
@@ -383,8 +388,7 @@ public final class QueueState {
 
   /** Returns the reason to keep for a dead record. Long reasons must not take an owner beyond its share of memory. */
   String affordable(String reason) {
-    return reason.length() > OMITTED_REASON.length() && memory.isExhaustedFor(definition.owner()) ? OMITTED_REASON
-        : reason;
+    return reason.length() > OMITTED_REASON.length() && isOwnerExhausted() ? OMITTED_REASON : reason;
   }
 
   void changed(QueuePartition partition) {
