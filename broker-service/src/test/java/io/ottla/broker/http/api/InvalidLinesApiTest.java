@@ -201,16 +201,32 @@ class InvalidLinesApiTest {
   }
 
   @Test
+  void aMissingDeadLetterTopicDelaysOnlyTheRequestsThatNeedIt() throws Exception {
+    String query = "?dead_letter_topic=absent";
+    for (String bad : List.of("x", VIOLATION, "{\"amount\":1,\"n\":\"" + "0".repeat(20_000) + "\"}")) {
+      HttpResponse<String> response = post(query, NDJSON, GOOD + "\n" + bad);
+      assertThat(response.statusCode()).isEqualTo(503);
+      assertThat(response.body()).contains("Topic absent not found", "\"outcome\":\"refused\"");
+    }
+    assertThat(broker.values()).isEmpty();
+
+    HttpResponse<String> response = post(query, NDJSON, GOOD);
+
+    assertThat(counts(response)).isEqualTo("1 written, 0 invalid");
+    assertThat(response.headers().allValues("Warning")).singleElement().asString().contains("Topic absent not found");
+    assertThat(broker.values()).containsExactly(GOOD);
+  }
+
+  @Test
   void optionsThatCouldLoseLinesAreRejectedBeforeAnythingIsWritten() throws Exception {
-    assertThat(post("?dead_letter_topic=absent", NDJSON, GOOD).statusCode()).isEqualTo(404);
-    assertThat(post("?dead_letter_topic=orders", NDJSON, GOOD).statusCode()).isEqualTo(400);
+    assertThat(post("?dead_letter_topic=orders", NDJSON, "x").body()).contains("is the topic of the request");
     assertThat(post(TO_DEAD + "&skip_invalid=false", NDJSON, GOOD).statusCode()).isEqualTo(400);
     assertThat(post(TO_DEAD, NDJSON, GOOD, "Expected-Offset", "0").statusCode()).isEqualTo(400);
     changeDead(new ConfigRecord(ConfigResource.topic("dead"), "cleanup.policy", "compact"));
-    assertThat(post(TO_DEAD, NDJSON, GOOD).body()).contains("is compacted");
+    assertThat(post(TO_DEAD, NDJSON, "x").body()).contains("is compacted");
     cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
     changeDead(new SchemaRecord(DEAD, 1, ORDER));
-    assertThat(post(TO_DEAD, NDJSON, GOOD).body()).contains("has a schema");
+    assertThat(post(TO_DEAD, NDJSON, "x").body()).contains("has a schema");
     assertThat(broker.values()).isEmpty();
   }
 }

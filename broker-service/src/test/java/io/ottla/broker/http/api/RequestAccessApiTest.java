@@ -214,7 +214,7 @@ class RequestAccessApiTest {
     String user = userWithQuota("producer_byte_rate");
     String path = "/topics/a-1/records?dead_letter_topic=a-2";
     server.cluster.change(List.of(ClosedServer.allow(user, AclOperation.READ, ResourceType.TOPIC, "a-2")));
-    assertThat(server.send(user, "POST", path, "application/x-ndjson", "1").statusCode()).isEqualTo(403);
+    assertThat(server.send(user, "POST", path, "application/x-ndjson", "1\nx").statusCode()).isEqualTo(503);
     assertThat(server.cluster.log).isEmpty();
 
     server.cluster.change(List.of(ClosedServer.allow(user, AclOperation.WRITE, ResourceType.TOPIC, "a-2")));

@@ -20,6 +20,7 @@ import io.ottla.broker.records.produce.Validation;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.common.error.OttlaException;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
@@ -84,15 +85,14 @@ public final class BodyProduceController {
     ProduceParameters query = ProduceParameters.of(request, limits);
     BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits, new RecordDelays(cluster, topic));
     GuardHeaders headers = GuardHeaders.of(request, partition);
-    boolean skips = SkippingProduce.isRequested(request, headers);
-    DeadLetterLines deadLetters = deadLetters(records, topic, parser.fields(), query, request);
+    SkippingProduce skipping = SkippingProduce.isRequested(request, headers)
+        ? skipping(records, topic, parser.fields(), query, request, response) : null;
     byte[] body = bodies.readInflated(request);
     GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);
-    if (skips) {
+    if (skipping != null) {
       BodyParser.ValidLines valid = parser.parseValid(body, bodies);
       warnOfDelays(topic, valid.records(), response);
-      new SkippingProduce(records, deadLetters, request, response).run(
-          new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()), valid.source(), guard,
+      skipping.run(new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()), valid.source(), guard,
           query.async());
       return;
     }
@@ -109,21 +109,33 @@ public final class BodyProduceController {
   }
 
   /**
-   * Returns the writer for the request's dead-letter topic, or null. Every request checks that topic, so that a mistake
-   * shows when a shipper is set up, not with its first invalid line.
+   * Checks the request's dead-letter topic, if it has one. Every request does so, so that a mistake shows when a
+   * shipper is set up, not with its first invalid line.
    */
-  private @Nullable DeadLetterLines deadLetters(RecordGateway records, String topic, RecordFields fields,
-      ProduceParameters query, HttpServletRequest request) throws InterruptedException {
+  private SkippingProduce skipping(RecordGateway records, String topic, RecordFields fields, ProduceParameters query,
+      HttpServletRequest request, HttpServletResponse response) throws InterruptedException {
     String target = QueryParameters.text(request, SkippingProduce.DEAD_LETTER_TOPIC);
     if (target == null) {
-      return null;
+      return new SkippingProduce(records, null, null, request, response);
     }
-    started.admit(request, target, null);
-    for (String name : List.of(topic, target)) {
-      // A command without records checks the ACLs, and creates a topic that may be created on first use.
-      records.produce(new ProduceCommand(name, List.of(), query.acks(), query.timeoutMs()), ApiFilter.memory(request));
+    requireWritable(records, topic, query, request);
+    try {
+      started.admit(request, target, null);
+      requireWritable(records, target, query, request);
+      return new SkippingProduce(records, new DeadLetterLines(cluster.image(), topic, target, fields), null, request,
+          response);
+    } catch (OttlaException e) {
+      if (e.code().retriable()) {
+        throw e;
+      }
+      return new SkippingProduce(records, null, e.getMessage(), request, response);
     }
-    return new DeadLetterLines(cluster.image(), topic, target, fields);
+  }
+
+  /** A command without records checks the ACLs, and creates a topic that may be created on first use. */
+  private static void requireWritable(RecordGateway records, String topic, ProduceParameters query,
+      HttpServletRequest request) {
+    records.produce(new ProduceCommand(topic, List.of(), query.acks(), query.timeoutMs()), ApiFilter.memory(request));
   }
 
   private static void respond(String topic, RecordResults results, boolean async, HttpServletRequest request,

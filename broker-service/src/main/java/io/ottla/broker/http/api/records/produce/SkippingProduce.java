@@ -14,6 +14,7 @@ import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.broker.records.produce.Validation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a request with {@code skip_invalid} or {@code dead_letter_topic}. Log shippers drop a whole batch after most
- * 4xx statuses and retry it after 503. An invalid line therefore never fails the request, and a temporary failure
- * always does, with a status that is retried.
+ * 4xx statuses and retry it after 503. An invalid line therefore fails the request only if the dead-letter topic cannot
+ * keep it. That failure and every temporary one have a status that is retried.
  */
 final class SkippingProduce {
   static final String SKIP = "skip_invalid";
@@ -41,16 +42,19 @@ final class SkippingProduce {
 
   private final RecordGateway records;
   private final @Nullable DeadLetterLines deadLetters;
+  /** Why the request's dead-letter topic cannot be used, or null. */
+  private final @Nullable String unusable;
   private final HttpServletRequest request;
   private final HttpServletResponse response;
   private final HeldMemory memory;
   /** The failure of a record that exceeded the request's limit for schema validation, and may therefore be valid. */
   private RecordResult.@Nullable Failed unchecked;
 
-  SkippingProduce(RecordGateway records, @Nullable DeadLetterLines deadLetters, HttpServletRequest request,
-      HttpServletResponse response) {
+  SkippingProduce(RecordGateway records, @Nullable DeadLetterLines deadLetters, @Nullable String unusable,
+      HttpServletRequest request, HttpServletResponse response) {
     this.records = records;
     this.deadLetters = deadLetters;
+    this.unusable = unusable;
     this.request = request;
     this.response = response;
     this.memory = ApiFilter.memory(request);
@@ -73,7 +77,7 @@ final class SkippingProduce {
 
   /** Writes the valid lines, then the dead letters, and responds with their counts. */
   void run(ProduceCommand command, SourceLines lines, GuardHeaders guard, boolean async) throws IOException {
-    int written = writeValid(command, lines, guard);
+    int written = unusable == null ? writeValid(command, lines, guard) : writeAll(command, lines, guard, unusable);
     List<Invalid> invalid = lines.invalid();
     if (deadLetters == null && unchecked != null) {
       respondTooLarge(unchecked, written);
@@ -97,6 +101,29 @@ final class SkippingProduce {
     } else {
       respond(written, invalid);
     }
+  }
+
+  /**
+   * Writes all lines or none, because the dead-letter topic is unusable. Otherwise each retry would write the valid
+   * lines again, until an operator has repaired that topic.
+   */
+  private int writeAll(ProduceCommand command, SourceLines lines, GuardHeaders guard, String cause) {
+    String problem = "The dead-letter topic cannot be used, so requests with invalid lines fail. " + cause;
+    Warnings.add(response, problem);
+    if (!lines.invalid().isEmpty()) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception(problem);
+    }
+    int written;
+    try {
+      written = writeValid(new ProduceCommand(command.topic(), command.records(), command.acks(), command.timeoutMs(),
+          Validation.ALL_FIRST), lines, guard);
+    } catch (OttlaException e) {
+      throw INVALID.contains(e.code()) ? ErrorCode.LEADER_NOT_AVAILABLE.exception(problem + " " + e.getMessage()) : e;
+    }
+    if (!lines.invalid().isEmpty()) {
+      throw partlyWritten(problem); // a leader has rejected what this broker's metadata allows
+    }
+    return written;
   }
 
   /** Returns the number of written records, and adds the records that the topic rejects to the invalid lines. */
