@@ -8,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.ZipException;
 
 /**
@@ -128,7 +129,11 @@ public final class BodyReader {
   public static InputStream open(HttpServletRequest request, HeldMemory memory) throws IOException {
     ContentCoding coding = ContentCoding.of(request.getHeader("Content-Encoding"));
     request.setAttribute(STARTED, true);
-    return HttpTransport.of(request).inflate(coding, memory);
+    try {
+      return HttpTransport.of(request).inflate(coding, memory);
+    } catch (ZipException | EOFException e) {
+      throw Objects.requireNonNull(coding).malformed(); // gzip reads its header immediately
+    }
   }
 
   static OttlaException tooLarge(long maxBodyBytes) {

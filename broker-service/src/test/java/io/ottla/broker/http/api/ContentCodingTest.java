@@ -74,15 +74,25 @@ class ContentCodingTest {
   @Test
   void aStreamOfRecordsMayBeCompressed() throws Exception {
     byte[] body = compress("zstd", "{\"value\":{\"type\":\"JSON\",\"data\":1}}".repeat(2));
-    assertThat(stream(body)).doesNotContain("Content-Encoding");
-    assertThat(stream("not compressed".getBytes(UTF_8))).contains("does not match its Content-Encoding");
+    assertThat(stream("zstd", body)).doesNotContain("Content-Encoding");
+    assertThat(stream("zstd", "not compressed".getBytes(UTF_8))).contains("does not match its Content-Encoding");
     assertThat(cluster.log).hasSize(2);
   }
 
-  private static String stream(byte[] zstd) throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"gzip", "deflate", "zstd"})
+  void aTruncatedStreamEndsWithAnError(String coding) throws Exception {
+    byte[] body = compress(coding, "{\"value\":{\"type\":\"JSON\",\"data\":1}}".repeat(2));
+    for (int length : new int[] {3, body.length / 2, body.length - 2}) {
+      assertThat(stream(coding, Arrays.copyOf(body, length)).lines().toList()).last().asString()
+          .contains("\"error_code\":400", "truncated");
+    }
+  }
+
+  private static String stream(String coding, byte[] body) throws Exception {
     return ApiServer.send(HttpRequest.newBuilder(ApiServer.uri("/v3/clusters/c1/topics/orders/records"))
-        .header("Content-Type", "application/json").header("Content-Encoding", "zstd")
-        .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(zstd))).build()).body();
+        .header("Content-Type", "application/json").header("Content-Encoding", coding)
+        .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body))).build()).body();
   }
 
   @ParameterizedTest

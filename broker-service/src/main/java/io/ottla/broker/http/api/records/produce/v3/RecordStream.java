@@ -13,6 +13,7 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -123,9 +124,9 @@ final class RecordStream {
       }
     } catch (OttlaException e) {
       arrivals.add(Arrival.of(RecordDocument.rejected(null, e)));
-    } catch (ZipException e) {
+    } catch (ZipException | EOFException e) {
       arrivals.add(Arrival.of(RecordDocument.rejected(null,
-          ErrorCode.MALFORMED_BODY.exception("The body does not match its Content-Encoding."))));
+          ErrorCode.MALFORMED_BODY.exception("The body is truncated or does not match its Content-Encoding."))));
     } catch (IOException e) {
       LOG.debug("event=record_stream_broke_off", e);
     }
