@@ -8,6 +8,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses query parameters. An error names the parameter. */
 public final class QueryParameters {
+  public static final String STORE_HEADERS = "store_headers";
+
   private static final int MAX_PARAMETERS = 1000;
 
   private QueryParameters() {
@@ -32,6 +36,14 @@ public final class QueryParameters {
   public static @Nullable String lastEventId(HttpServletRequest request) {
     return Stream.of(request.getHeader("Last-Event-ID"), text(request, "lastEventId"), text(request, "last_event_id"))
         .filter(id -> id != null && !id.isEmpty()).findFirst().orElse(null);
+  }
+
+  /** Returns the distinct header names in {@code store_headers}, in lower case. */
+  public static List<String> storedHeaders(HttpServletRequest request) {
+    String[] lists = request.getQueryString() == null ? null : request.getParameterValues(STORE_HEADERS);
+    return lists == null ? List.of()
+        : Stream.of(String.join(",", lists).toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip).distinct()
+            .toList();
   }
 
   public static boolean flag(HttpServletRequest request, String name, boolean absent) {

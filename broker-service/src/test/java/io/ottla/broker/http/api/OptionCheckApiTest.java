@@ -128,6 +128,7 @@ class OptionCheckApiTest {
       "GET /v3/clusters/-/topics/orders?include_authorized_operations=false",
       "POST /consumers/g/instances/c/offsets?async=true", "POST /subscriptions/hook/pause",
       "GET /topics/orders/records?offset=earliest&offset=earliest",
+      "POST /topics/orders/records?store_headers=X-Idempotency-Key,x-record-id X-Idempotency-Key:a X-Record-Id:1",
       "GET /topics Referer:http://a/ X-Request-Id:1 X-Real-IP:10.0.0.1 Remote-User:a If-None-Match:* X-Product-Id:1",
       "POST /topics/orders/records record-header-a:1 RECORD-KEY:k ce-specversion:1.0 ce-id:1 ce-source:/ ce-type:t"})
   void theOptionsOfHttpAndOfOtherProductsCauseNoWarning(String call) throws Exception {

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.options;
 import static io.ottla.broker.records.fetch.RawRecordHeaders.EVENT_PREFIX;
 import static io.ottla.broker.records.fetch.RawRecordHeaders.HEADER_PREFIX;
 
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.UnknownNames;
 import io.ottla.broker.http.api.docs.GuardDocs;
 import io.ottla.broker.records.fetch.RawRecordHeaders;
@@ -43,7 +44,7 @@ final class OptionHeaders {
 
   /** Returns whether the header is an option, or looks like one, and the route does not apply it. */
   static boolean isIgnored(String name, RouteOptions route, HttpServletRequest request) {
-    if (!mayBeOption(name) || route.headers().contains(name)) {
+    if (!mayBeOption(name) || route.headers().contains(name) || isStored(name, route, request)) {
       return false;
     }
     if (startsWith(name, 0, HEADER_PREFIX)) {
@@ -75,6 +76,11 @@ final class OptionHeaders {
   /** OpenAPI cannot declare the prefixes {@code Record-Header-} and {@code ce-}, which accompany this header. */
   private static boolean takesRecordHeaders(RouteOptions route) {
     return route.headers().contains(RawRecordHeaders.KEY);
+  }
+
+  private static boolean isStored(String name, RouteOptions route, HttpServletRequest request) {
+    return route.query().containsKey(QueryParameters.STORE_HEADERS)
+        && QueryParameters.storedHeaders(request).stream().anyMatch(name::equalsIgnoreCase);
   }
 
   private static boolean isOfRecords(String name) {

@@ -2,21 +2,20 @@ package io.ottla.broker.http.api.records.produce;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.records.fetch.RawRecordHeaders;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Header;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Copies the request headers that the parameter {@code store_headers} names, such as a webhook's signature. */
 final class StoredHeaders {
-  static final String PARAMETER = "store_headers";
+  static final String PARAMETER = QueryParameters.STORE_HEADERS;
   /** Without an underscore after {@code ce}, which is the prefix of stored CloudEvents attributes. */
   private static final Pattern NAME = Pattern.compile("(?!ce_)[a-z0-9][a-z0-9_.-]*");
   /** Credentials are recognized by name, which also covers those of proxies and of webhook providers. */
@@ -32,12 +31,8 @@ final class StoredHeaders {
    * @throws OttlaException INVALID_REQUEST if a name is malformed or is that of a credential
    */
   static List<Header> of(HttpServletRequest request) {
-    String[] lists = request.getQueryString() == null ? null : request.getParameterValues(PARAMETER);
-    if (lists == null) {
-      return List.of();
-    }
     List<Header> headers = new ArrayList<>();
-    Arrays.stream(String.join(",", lists).toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip).distinct()
+    QueryParameters.storedHeaders(request).stream()
         .filter(name -> !name.equals(RawRecordHeaders.CONTENT_TYPE)) // which is always stored
         .forEach(name -> {
           requireStorable(name);
