@@ -203,7 +203,7 @@ public final class TailRequests implements TailOpener {
   }
 
   private static OttlaException malformedId(String example) {
-    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Last-Event-ID and 'last_event_id' must be the id of an event "
-        + "of this tail, such as " + example + ".");
+    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Last-Event-ID, 'lastEventId' and 'last_event_id' must be the "
+        + "id of an event of this tail, such as " + example + ".");
   }
 }
