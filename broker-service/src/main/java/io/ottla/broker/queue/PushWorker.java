@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.core.PushRetries;
 import io.ottla.broker.queue.core.PushThrottle;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
@@ -51,6 +52,7 @@ final class PushWorker {
   /** The revision whose receiver has responded with 410. It makes no further attempts while it is being disabled. */
   private volatile long goneRevision;
   // The following fields are guarded by this object's monitor. A thread that holds it never takes the store's lock.
+  private final PushRetries retries = new PushRetries();
   private PushThrottle throttle;
   private Webhook throttled;
   private int sending;
@@ -175,20 +177,19 @@ final class PushWorker {
 
   private synchronized Settlement settlement(QueueState state, Message message, Permit permit,
       WebhookSender.Result result, Now now) {
-    PushThrottle.Retry retry =
-        permit.throttle().end(permit.attempt(), result.status(), result.retryAfterMs(), state::unsettled, now);
+    PushThrottle.Retry retry = permit.throttle().end(permit.attempt(), result.status(), result.retryAfterMs(),
+        PushRetries.isSuspect(state, message.lease()), state::unsettled, now);
     int status = Objects.requireNonNullElse(result.status(), 0);
     if (status / 100 == 2) {
+      retries.accepted(state);
       return Settlement.ACK;
     }
     if (status == GONE || permit.throttle() != throttle()) { // a restart makes all retries due, including this one
       return Settlement.RETURN;
     }
-    if (!retry.counts()) {
-      return new Settlement(Settlement.Action.RETURN, retry.minDelayMs(), "");
-    }
-    return new Settlement(Settlement.Action.RELEASE, RetrySchedule.delayMs(state.definition().settings(),
-        message.deliveryCount(), retry.minDelayMs(), services.random()), result.error());
+    Settlement scheduled = new Settlement(Settlement.Action.RELEASE, RetrySchedule.delayMs(
+        state.definition().settings(), message.deliveryCount(), retry.minDelayMs(), services.random()), result.error());
+    return retries.failed(state, message.lease(), retry, scheduled, result.retryAfterMs(), now);
   }
 
   /** Stores the disabled state in the metadata. The next tick retries a request that fails. */

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,7 +107,7 @@ class PushWorkerTest {
     assertThat(status().counts().dead()).isZero();
 
     receiver = _ -> response(204, 0);
-    runSeconds(630);
+    runSeconds(35);
     assertThat(accepted).hasSize(records);
   }
 
@@ -137,6 +138,53 @@ class PushWorkerTest {
     subscribe(80, 100L);
     runSeconds(600);
     assertThat(accepted).hasSize(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,429,0", "500,502,0", "500,429,1000", "20,503,120000"})
+  void recordsThatAreAlwaysRefusedDieAfterThePausesAndTheirSchedule(int records, int status, long retryAfterMs) {
+    receiver = _ -> response(status, retryAfterMs);
+    subscribe(records, 5_000L, 600_000L);
+    runSeconds(900);
+    assertThat(status().counts().dead()).isZero();
+    runSeconds(1_100);
+    assertThat(status().counts().dead()).isEqualTo(records);
+  }
+
+  @Test
+  void aLongRunOfRefusedRecordsHoldsUpTheOthersOnlyOnce() {
+    receiver = offset -> offset < 200 ? response(502, 0) : response(204, 0);
+    subscribe(210, 5_000L, 60_000L, 60_000L, 60_000L, 60_000L, DAY_MS);
+    runSeconds(940);
+    assertThat(accepted).hasSize(10);
+    for (int record = 1; record <= 30; record++) {
+      broker.topics.append(0);
+      runSeconds(10);
+      assertThat(accepted).hasSize(10 + record);
+    }
+    assertThat(status().counts().dead()).as("the successes have not used up the schedule").isZero();
+  }
+
+  @Test
+  void theBacklogFlowsPromptlyAfterALongOutage() {
+    receiver = _ -> response(502, 0);
+    subscribe(300, 5_000L, DAY_MS, DAY_MS);
+    runSeconds(1_500);
+    receiver = _ -> response(204, 0);
+    runSeconds(35);
+    assertThat(accepted).hasSize(300).doesNotHaveDuplicates();
+  }
+
+  /** The waits are the first ones of the default schedule. */
+  @ParameterizedTest
+  @CsvSource(value = {"503", "refused"}, nullValues = "refused")
+  void aMinuteWithoutAReceiverKillsNoRecord(@Nullable Integer status) {
+    receiver = _ -> new Result(status, "unavailable", 0);
+    subscribe(100, 5_000L, 300_000L, 1_800_000L);
+    runSeconds(60);
+    receiver = _ -> response(204, 0);
+    runSeconds(280);
+    assertThat(accepted).hasSize(100);
   }
 
   enum Restart {

@@ -7,6 +7,8 @@ final class Entry {
   static final long NO_HOLDER = 0;
   /** The holder of a subscription's record that waits after an attempt which did not count. No lease has it. */
   static final long RETURNED = -1;
+  /** The {@link #recoveryMs} of a record that has failed in an outage which has ended. */
+  static final long SUSPECT = -1;
   /** The estimated heap size of an entry with its index nodes. */
   private static final int HEAP_BYTES = 200;
   private static final int LETTER_BYTES = 32;
@@ -31,6 +33,8 @@ final class Entry {
   long expiryMs;
   /** The record's timestamp, or -1 if this coordinator has not delivered the record. It is not stored. */
   long timestampMs = -1;
+  /** If positive, the wall-clock time from which the record is due once its receiver recovers. It is not stored. */
+  long recoveryMs;
   boolean rejected;
   String reason = "";
   /** The dead letter of a redriven original, which takes its place if the original is removed. */

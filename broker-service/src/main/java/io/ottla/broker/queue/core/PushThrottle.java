@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * attempt. Not thread-safe.
  *
  * <p>An outage looks the same as a record that the receiver always fails. The failure that opens the breaker therefore
- * counts for its record, but the later failures of the outage do not, and each probe uses another record.
+ * counts for its record, but the later failures of the outage do not, and each probe uses another record. After
+ * {@link #MAX_OUTAGE_MS}, the pauses end and all failures count. That bounds how long such records hold up the others,
+ * and lets the backlog of a receiver that is gone become dead.
  */
 public final class PushThrottle {
   static final long MIN_PAUSE_MS = 1_000;
@@ -20,7 +22,9 @@ public final class PushThrottle {
   /** A failed record stays delayed for this time after a pause, so that the next probe prefers another record. */
   static final long MARGIN_MS = 1_000;
   private static final long MAX_ATTEMPT_MS = 30_000;
-  private static final long MAX_ROTATION_MS = 86_400_000;
+  private static final long MAX_OUTAGE_MS = 900_000;
+  /** A failure after this time without any starts a new outage. It exceeds the longest {@code Retry-After}. */
+  private static final long MAX_IDLE_MS = 7_200_000;
 
   private int window;
   /** Increases with each pause. The attempts of an earlier round say nothing about the receiver's present state. */
@@ -30,17 +34,25 @@ public final class PushThrottle {
   private boolean open;
   private long pauseMs;
   private long pausedUntilMs = Long.MIN_VALUE;
-  /** The total time of this outage's completed pauses and probes. */
+  /** The duration of this outage. A time without attempts counts as one pause at most. */
   private long outageMs;
+  private long lastFailureMs;
 
   public record Attempt(long round, long startedMs) {}
 
-  /**
-   * How to retry the record of a failed attempt.
-   *
-   * @param counts whether the attempt is one of those that the record's schedule allows
-   */
-  public record Retry(boolean counts, long minDelayMs) {}
+  public enum Kind {
+    /** The attempt is one of those that the record's schedule allows. */
+    SCHEDULED,
+    /** The attempt was in progress when a pause started, and does not count. */
+    CONCURRENT,
+    /** The attempt followed a pause, and does not count. */
+    PROBE,
+    /** The outage has outlasted the pauses, so the record follows its schedule until the receiver recovers. */
+    LONG_OUTAGE
+  }
+
+  /** How to retry the record of a failed attempt. */
+  public record Retry(Kind kind, long minDelayMs) {}
 
   /** @param lastFailure as an earlier coordinator has stored it; after an overload, this one starts slowly */
   public PushThrottle(@Nullable PushFailure lastFailure) {
@@ -63,7 +75,8 @@ public final class PushThrottle {
 
   /** Returns the wall-clock end of the pause, or null unless a pause or a probe is in progress. */
   public @Nullable Long throttledUntilMs(int inProgress, Now now) {
-    return open && (inProgress > 0 || limit(now) == 0) ? now.epochMs() + pausedUntilMs - now.monotonicMs() : null;
+    boolean probing = inProgress > 0 && outageMs < MAX_OUTAGE_MS;
+    return open && (probing || limit(now) == 0) ? now.epochMs() + pausedUntilMs - now.monotonicMs() : null;
   }
 
   /**
@@ -71,37 +84,56 @@ public final class PushThrottle {
    *
    * @param status null if there was no response
    * @param retryAfterMs the wait that the receiver has requested, or 0
+   * @param suspect whether the record has also failed in an earlier outage, so that it is of no use as a probe
    * @param unsettled returns the number of records that the subscription tracks, including this one
    */
-  public Retry end(Attempt attempt, @Nullable Integer status, long retryAfterMs, IntSupplier unsettled, Now now) {
+  public Retry end(Attempt attempt, @Nullable Integer status, long retryAfterMs, boolean suspect, IntSupplier unsettled,
+      Now now) {
     boolean current = attempt.round() == round;
+    if (open && now.monotonicMs() - lastFailureMs > MAX_IDLE_MS) {
+      close();
+    }
     boolean unavailable = status == null || status == 503;
     if (!isOverload(status, retryAfterMs > 0) && !(open && unavailable)) {
       if (current) {
         close();
+        widen();
       }
-      return new Retry(true, retryAfterMs);
+      return new Retry(Kind.SCHEDULED, retryAfterMs);
     }
-    boolean counts = current && (!open || unsettled.getAsInt() == 1); // a single record is not a backlog
+    outageMs += open ? Math.min(now.monotonicMs() - lastFailureMs, MAX_PAUSE_MS) : 0;
+    lastFailureMs = now.monotonicMs();
+    if (current && open && (suspect || outageMs >= MAX_OUTAGE_MS)) {
+      if (status != null && status == 429) {
+        window = 1;
+      } else {
+        widen(); // one slow attempt at a time would not get through a large backlog
+      }
+      return new Retry(outageMs >= MAX_OUTAGE_MS ? Kind.LONG_OUTAGE : Kind.SCHEDULED, retryAfterMs);
+    }
+    int records = unsettled.getAsInt();
+    Kind kind = Kind.CONCURRENT;
     if (current) {
-      pause(attempt, retryAfterMs, now);
+      kind = open && records > 1 ? Kind.PROBE : Kind.SCHEDULED; // a single record is not a backlog
+      pause(retryAfterMs, now);
     } else if (open) {
       pausedUntilMs = Math.max(pausedUntilMs, now.monotonicMs() + Math.min(retryAfterMs, MAX_PAUSE_MS));
     }
-    return new Retry(counts,
-        Math.max(retryAfterMs,
-            Math.max(0, pausedUntilMs - now.monotonicMs()) + MARGIN_MS + rotationMs(unsettled.getAsInt())));
+    return new Retry(kind,
+        Math.max(retryAfterMs, Math.max(0, pausedUntilMs - now.monotonicMs()) + MARGIN_MS + rotationMs(records)));
   }
 
   private void close() {
     open = false;
     backoffMs = MIN_PAUSE_MS;
     outageMs = 0;
+  }
+
+  private void widen() {
     window += window < Integer.MAX_VALUE ? 1 : 0;
   }
 
-  private void pause(Attempt attempt, long retryAfterMs, Now now) {
-    outageMs += open ? pauseMs + now.monotonicMs() - attempt.startedMs() : 0;
+  private void pause(long retryAfterMs, Now now) {
     pauseMs = retryAfterMs > 0 ? Math.clamp(retryAfterMs, MIN_PAUSE_MS, MAX_PAUSE_MS) : backoffMs;
     backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
     pausedUntilMs = now.monotonicMs() + pauseMs;
@@ -113,10 +145,10 @@ public final class PushThrottle {
   /**
    * Returns how long a failed record yields to the others. The lowest available offset is delivered first, so a fixed
    * time would let a few records that always fail take all probes. The time grows with the outage, until it allows one
-   * probe for each other record.
+   * probe for each other record or reaches the end of the pauses.
    */
   private long rotationMs(int unsettled) {
-    return Math.min(Math.min(outageMs, MAX_ROTATION_MS),
+    return Math.min(Math.clamp(MAX_OUTAGE_MS - outageMs, 0, outageMs),
         Math.max(0, unsettled - 1) * (pauseMs + MAX_ATTEMPT_MS + MARGIN_MS));
   }
 }

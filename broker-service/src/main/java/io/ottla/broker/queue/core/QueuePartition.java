@@ -344,6 +344,18 @@ public final class QueuePartition {
     }
   }
 
+  /** Shortens the delays of the records that {@link PushRetries} has marked, and makes those records suspects. */
+  void endOutageDelays() {
+    for (Entry entry : entries.values().stream().filter(one -> one.recoveryMs > 0).toList()) {
+      if (entry.state == Entry.State.DELAYED && entry.recoveryMs < entry.untilMs) {
+        unlink(entry);
+        entry.untilMs = entry.recoveryMs;
+        link(entry, Entry.State.DELAYED);
+      }
+      entry.recoveryMs = Entry.SUSPECT;
+    }
+  }
+
   /** Ends the leases and the delays that are due. */
   void expire(Now now) {
     while (!leased.isEmpty() && leased.first().expiryMs < now.monotonicMs()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.PushThrottle.Attempt;
+import io.ottla.broker.queue.core.PushThrottle.Kind;
 import io.ottla.broker.queue.core.PushThrottle.Retry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,15 +24,15 @@ class PushThrottleTest {
   }
 
   private Retry end(Attempt attempt, @Nullable Integer status, long retryAfterMs) {
-    return throttle.end(attempt, status, retryAfterMs, () -> 100, now());
+    return throttle.end(attempt, status, retryAfterMs, false, () -> 100, now());
   }
 
   @Test
   void attemptsFromBeforeAPauseNeitherCountNorEndIt() {
     Attempt[] concurrent = {begin(), begin(), begin(), begin()};
-    assertThat(end(concurrent[0], 429, 0)).isEqualTo(new Retry(true, 2_000));
-    assertThat(end(concurrent[1], 429, 0)).isEqualTo(new Retry(false, 2_000));
-    assertThat(end(concurrent[2], 429, 10_000)).isEqualTo(new Retry(false, 11_000));
+    assertThat(end(concurrent[0], 429, 0)).isEqualTo(new Retry(Kind.SCHEDULED, 2_000));
+    assertThat(end(concurrent[1], 429, 0)).isEqualTo(new Retry(Kind.CONCURRENT, 2_000));
+    assertThat(end(concurrent[2], 429, 10_000)).isEqualTo(new Retry(Kind.CONCURRENT, 11_000));
     end(concurrent[3], 204, 0);
     assertThat(throttle.throttledUntilMs(0, now())).isEqualTo(10_000);
   }
@@ -50,11 +51,28 @@ class PushThrottleTest {
 
   @Test
   void aProbeWithoutAResponseContinuesTheOutage() {
-    assertThat(end(begin(), null, 0)).isEqualTo(new Retry(true, 0));
+    assertThat(end(begin(), null, 0)).isEqualTo(new Retry(Kind.SCHEDULED, 0));
     end(begin(), 502, 0);
     timeMs += 1_000;
-    assertThat(end(begin(), null, 0).counts()).isFalse();
+    assertThat(end(begin(), null, 0).kind()).isEqualTo(Kind.PROBE);
     assertThat(throttle.throttledUntilMs(0, now())).isEqualTo(3_000);
+  }
+
+  @Test
+  void thePausesEndAfterFifteenMinutesAndStartAgainInALaterOutage() {
+    for (int pause = 0; pause < 3; pause++) {
+      end(begin(), 429, 300_000);
+      timeMs += 300_000;
+    }
+    assertThat(end(begin(), 429, 300_000)).isEqualTo(new Retry(Kind.LONG_OUTAGE, 300_000));
+    assertThat(throttle.limit(now())).isEqualTo(1);
+    end(begin(), 504, 0);
+    assertThat(throttle.limit(now())).isEqualTo(2);
+    assertThat(throttle.throttledUntilMs(1, now())).isNull();
+
+    timeMs += 86_400_000;
+    assertThat(end(begin(), 429, 0)).isEqualTo(new Retry(Kind.SCHEDULED, 2_000));
+    assertThat(throttle.limit(now())).isZero();
   }
 
   @Test
