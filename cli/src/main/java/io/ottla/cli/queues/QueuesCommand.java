@@ -124,7 +124,7 @@ public final class QueuesCommand extends CommandGroup {
       JsonNode current = queues.describe(name);
       ObjectNode body = current.<ObjectNode>deepCopy().retain("topic", "start", "lease_ms", "max_deliveries",
           "retry_delay_ms", "retry_ms", "dead_letter_topic", "max_in_flight");
-      // The broker would keep a schedule that starts with the new delay.
+      // The broker prefers retry_ms, and warns if a request omits a stored schedule.
       if (changes.has("retry_delay_ms") && body.has("retry_ms"))
         body.putArray("retry_ms").add(changes.get("retry_delay_ms"));
       if (changes.has("retry_ms"))

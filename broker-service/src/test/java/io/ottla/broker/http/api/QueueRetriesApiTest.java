@@ -72,10 +72,10 @@ class QueueRetriesApiTest {
       'retry_ms':[1]                         | 1 5               | ``
       'retry_ms':[0,2,3,4,5,6]               | 0 7 [0,2,3,4,5,6] | ``
       'retry_ms':[3,4],'max_deliveries':2    | 3 2 [3,4]         | at least 3
-      'retry_delay_ms':7                     | 7 5               | ``
-      'retry_delay_ms':1,'max_deliveries':9  | 1 9 [1,2]         | keeps its 'retry_ms'
+      'retry_delay_ms':7                     | 7 5               | replaces
+      'retry_delay_ms':1,'max_deliveries':9  | 1 9               | replaces
       'retry_delay_ms':1,'retry_ms':[1,2]    | 1 5 [1,2]         | ``
-      'retry_delay_ms':7,'retry_ms':[1,2]    | 7 5               | replaces
+      'retry_delay_ms':7,'retry_ms':[1,2]    | 1 5 [1,2]         | is ignored
       'retry_delay_ms':0,'retry_ms':[1,2]    | 1 5 [1,2]         | is ignored
       """)
   void aClientMaySendEitherFieldOrADescription(String settings, String stored, String warning) throws Exception {
@@ -85,12 +85,18 @@ class QueueRetriesApiTest {
     assertThat(queue.path("retry_delay_ms") + " " + queue.path("max_deliveries") + " " + queue.path("retry_ms"))
         .isEqualToIgnoringWhitespace(stored);
     assertThat(warnings(response)).contains(warning).matches(text -> text.isEmpty() == warning.isEmpty());
+
+    json(put(settings));
+    JsonNode repeated = json(ApiServer.get(QUEUE));
+    for (String field : List.of("retry_delay_ms", "max_deliveries", "retry_ms")) {
+      assertThat(repeated.path(field)).as(field).isEqualTo(queue.path(field));
+    }
   }
 
   @Test
   void anInvalidScheduleIsNotStored() throws Exception {
     for (String settings : List.of("'retry_ms':[-1]", "'retry_ms':[null]", "'retry_ms':[604800001]",
-        "'retry_ms':[1" + ",1".repeat(20) + "]", "'retry_delay_ms':7,'retry_ms':[1,2]")) {
+        "'retry_ms':[1" + ",1".repeat(20) + "]")) {
       assertThat(outcome(put(settings))).as(settings).isEqualTo("422/422");
     }
     assertThat(cluster.changes).isEmpty();

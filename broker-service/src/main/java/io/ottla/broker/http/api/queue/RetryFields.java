@@ -9,9 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines a queue's fields {@code retry_delay_ms} and {@code retry_ms} into one schedule. A description has the first
- * wait in {@code retry_delay_ms}. A client that predates {@code retry_ms} may send that wait back to change another
- * setting, and must not shorten the schedule by doing so.
+ * Combines a queue's fields {@code retry_delay_ms} and {@code retry_ms} into one schedule. The result depends only on
+ * the request. If the request has both fields, as a description does, {@code retry_ms} applies.
  */
 final class RetryFields {
   private static final int MAX_WAITS = 20;
@@ -34,30 +33,15 @@ final class RetryFields {
       Consumer<String> warnings) {
     long delayMs = QueueFields.number("retry_delay_ms", retryDelayMs, 0, 0, QueueSettings.MAX_DELAY_MS);
     List<Long> waits = retryMs == null ? List.of() : waits(retryMs, 0);
-    if (retryDelayMs == null) {
-      return waits.isEmpty() ? List.of(0L) : waits;
-    }
     if (waits.isEmpty()) {
-      List<Long> current = stored.get();
-      if (current.size() > 1 && current.getFirst() == delayMs) {
-        warnings.accept("The queue keeps its 'retry_ms', because 'retry_delay_ms' equals the first wait. To remove the "
-            + "other waits, send 'retry_ms' with one wait.");
-        return current;
+      if (retryDelayMs != null && stored.get().size() > 1) { // the client may not know 'retry_ms'
+        warnings.accept("'retry_delay_ms' replaces the queue's 'retry_ms'.");
       }
       return List.of(delayMs);
     }
-    if (waits.getFirst() == delayMs) {
-      return waits;
+    if (retryDelayMs != null && waits.getFirst() != delayMs) {
+      warnings.accept("'retry_delay_ms' is ignored, because the request has 'retry_ms'. To use it, omit 'retry_ms'.");
     }
-    if (delayMs == 0) { // generated clients send the default
-      warnings.accept("'retry_delay_ms' is ignored, because the request has 'retry_ms'.");
-      return waits;
-    }
-    if (waits.equals(stored.get())) { // the client has changed only the delay in a description
-      warnings.accept("'retry_delay_ms' replaces the queue's 'retry_ms'.");
-      return List.of(delayMs);
-    }
-    throw ErrorCode.INCOMPLETE_REQUEST.exception("'retry_delay_ms' is " + delayMs + ", but 'retry_ms' starts with "
-        + waits.getFirst() + ". Send only one of these fields.");
+    return waits;
   }
 }
