@@ -114,7 +114,7 @@ class WorkCommandTest {
   /** Each record is in its third delivery. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      "retry_delay_ms":0                      | -n 1               | "delay_ms":9000,
+      "retry_delay_ms":0                      | -n 1               | "delay_ms":16000,
       "retry_delay_ms":5                      | -n 1               | ''
       "retry_delay_ms":0,"retry_ms":[0,5]     | -n 1               | ''
       "retry_delay_ms":0,"max_deliveries":3   | -n 1               | ''
@@ -133,8 +133,8 @@ class WorkCommandTest {
   void aBrokerThatRejectsTheReasonStillGetsTheBackoff() {
     respond("/receive", oneRecord());
     respond("/release", error(40000), okJson("{}"));
-    assertThat(work("-n 1 -- false").err()).contains("the next delivery is in 9s", "1 released");
-    assertThat(bodies("/release")).hasSize(2).endsWith("{\"receipts\":[\"r0\"],\"delay_ms\":9000}");
+    assertThat(work("-n 1 -- false").err()).contains("the next delivery is in 16s", "1 released");
+    assertThat(bodies("/release")).hasSize(2).endsWith("{\"receipts\":[\"r0\"],\"delay_ms\":16000}");
   }
 
   @Test

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 record Policy(Duration lease, int maxDeliveries, boolean hasDelay, boolean hasDeadLetterTopic) {
   static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
-  /** With the default of five deliveries, the waits add up to 40 s, which outlasts a typical restart. */
-  private static final int BACKOFF_FACTOR = 3;
+  /** With the default of five deliveries, the waits add up to 85 s, which outlasts an outage of a minute. */
+  private static final int BACKOFF_FACTOR = 4;
 
   static Policy of(JsonNode description) {
     return new Policy(Duration.ofMillis(description.path("lease_ms").asLong()),

@@ -43,8 +43,8 @@ public final class WorkCommand extends ClientCommand {
           + "--until-empty, requests for new records are retried indefinitely.")
   private int retrySeconds;
   @Option(names = "--backoff", paramLabel = "DURATION", converter = Durations.class,
-      description = "The wait after a record's first failed delivery, instead of the queue's. It triples with each "
-          + "further failure, up to 5m. Default: 1s if the queue has no retry delay.")
+      description = "The wait after a record's first failed delivery, instead of the queue's. It quadruples with "
+          + "each further failure, up to 5m. Default: 1s if the queue has no retry delay.")
   private @Nullable Duration backoff;
 
   @Override
