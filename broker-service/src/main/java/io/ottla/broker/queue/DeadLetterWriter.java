@@ -44,6 +44,7 @@ final class DeadLetterWriter {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
   /** The serial number of a letter whose queue has no secret. */
   private static final long UNSIGNED = -1;
+  private static final String OMITTED = "(The record is too large for this topic and was omitted.)";
   private static final long SECRET_RETRY_MS = 60_000;
   private static final int PRODUCE_TIMEOUT_MS = 10_000;
   private static final long RETRY_MS = 1_000;
@@ -194,15 +195,30 @@ final class DeadLetterWriter {
         return Outcome.LOST;
       }
       RecordResult result = produce(numbered, target, letter(queue, target, numbered, source, false), held);
-      if (result instanceof RecordResult.Failed failed && failed.code() == ErrorCode.RECORD_TOO_LARGE) {
+      if (isTooLarge(result)) {
         // The headers still identify the original, so it can be read and redriven.
-        result = produce(numbered, target, letter(queue, target, numbered, source, true), held);
+        String reason = (numbered.dead().reason() + " " + OMITTED).strip();
+        result = produce(numbered, target, letter(queue, target, withReason(numbered, reason), source, true), held);
+      }
+      if (isTooLarge(result)) {
+        // One worker's long reason must not block all later batches.
+        result = produce(numbered, target, letter(queue, target, withReason(numbered, OMITTED), source, true), held);
       }
       if (result instanceof RecordResult.Failed failed) {
         throw failed.code().exception(failed.message());
       }
       return Outcome.WRITTEN;
     }
+  }
+
+  private static boolean isTooLarge(RecordResult result) {
+    return result instanceof RecordResult.Failed failed && failed.code() == ErrorCode.RECORD_TOO_LARGE;
+  }
+
+  private static Numbered withReason(Numbered numbered, String reason) {
+    DeadRecord dead = numbered.dead();
+    return new Numbered(new DeadRecord(dead.lease(), dead.deliveryCount(), dead.rejected(), reason, dead.letter()),
+        numbered.serial(), numbered.partitions());
   }
 
   /** Reads a dead record from the topic, or else from the letter that it was redriven from. Null if both are gone. */
@@ -233,15 +249,13 @@ final class DeadLetterWriter {
     MetadataImage image = services.view().image();
     TopicImage letters = image.topic(target).orElse(null);
     boolean compacted = letters != null && image.settings(letters).compacts();
-    DeadRecord dead = numbered.dead();
     Record record = source.record();
     if (omits) {
-      dead = new DeadRecord(dead.lease(), dead.deliveryCount(), dead.rejected(),
-          (dead.reason() + " (The record is too large for this topic and was omitted.)").strip(), dead.letter());
       record = new Record(record.offset(), record.timestamp(), null, new byte[0], List.of());
     }
-    ProducerRecord letter = DeadLetter.of(queue, services.topicOf(queue).name(), dead, source.origin(), record,
-        compacted, services.time().get().epochMs());
+    ProducerRecord letter =
+        DeadLetter.of(queue, services.topicOf(queue).name(), numbered.dead(), source.origin(), record,
+            compacted, services.time().get().epochMs());
     if (numbered.serial() == UNSIGNED) {
       return letter;
     }
