@@ -172,7 +172,9 @@ final class Redrive {
   private void examine(LetterVerifier verifier, LetterPosition position, Record letter, DeadLetter.Origin origin) {
     LetterSignature signature = verifier.verify(position.partition(), letter);
     ReplayWindow window = windows.get(position.partition());
-    if (signature != null) {
+    if (signature != null && hasUnissuedSerial(signature)) {
+      missing++;
+    } else if (signature != null) {
       if (!services.rules().isReplay(window, signature.queueId(), signature.serial())) {
         windows.set(position.partition(), window.accept(signature.queueId(), signature.serial()));
         add(new Identity(signature.queueId(), origin), reopenSigned(verifier, signature, position, letter, origin));
@@ -186,6 +188,15 @@ final class Redrive {
           predatesSecret && exists(origin) ? state -> state.partition(origin.partition()).reopen(origin.offset())
               : null);
     }
+  }
+
+  /**
+   * Returns whether the holder of a backup has signed a serial number that the queue has not reached. In the replay
+   * window, that number would turn all later dead letters into replays.
+   */
+  private boolean hasUnissuedSerial(LetterSignature signature) {
+    return signature.queueId().equals(queue.queueId())
+        && !QueueStore.uncommitted(store.run((state, _) -> state.letters().hasIssued(signature.serial())));
   }
 
   /** @param reopen null if the record cannot be delivered */

@@ -9,8 +9,10 @@ import io.ottla.broker.queue.QueueCall.Redriven;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
@@ -24,10 +26,12 @@ import io.ottla.common.record.Record;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which dead letters a redrive delivers, on the real coordinator. */
@@ -200,6 +204,39 @@ class RedriveTest {
     queue.topics.trim(SimTopics.WORK, 1, 1);
     assertThat(queue.redrive()).isEqualTo(result(1, 1, 0));
     assertThat(queue.drain(ACK)).containsExactly("kept");
+  }
+
+  @Test
+  void aReasonThatIsTooLargeForTheTopicDoesNotBlockLaterLetters() {
+    Function<ProduceCommand, RecordResult> store = queue.topics.producer;
+    queue.topics.producer = command -> command.records().getFirst().headers().stream()
+        .allMatch(header -> header.value() == null || header.value().length < 1_000) ? store.apply(command)
+            : new RecordResult.Failed(0, ErrorCode.RECORD_TOO_LARGE, "Too large.");
+    queue.produce(0, "verbose");
+    queue.send(new QueueCall.Settle(queue.queue(), List.of(queue.receive().getFirst().lease()),
+        new Settlement(REJECT, Settlement.DEFAULT, "x".repeat(1_000))));
+    reject("later");
+    assertThat(queue.redrive()).isEqualTo(result(2, 0, 0));
+    assertThat(queue.drain(ACK)).containsExactlyInAnyOrder("verbose", "later");
+  }
+
+  @Test
+  void anUnissuedSerialNumberDoesNotTurnLaterLettersIntoReplays() {
+    reject("a");
+    queue.redrive();
+    queue.drain(ACK);
+    Record letter = RedriveFixture.withoutSignature(Stream.of(0, 1)
+        .flatMap(partition -> queue.topics.records(SimTopics.DEAD, partition).stream()).findFirst().orElseThrow());
+    String secret = Objects.requireNonNull(queue.definition().deadLetterSecret()).secret();
+    for (int partition = 0; partition < 2; partition++) {
+      ProducerRecord forged =
+          new LetterSignature(queue.definition().queueId(), Long.MAX_VALUE, 0, LetterSignature.Content.COMPLETE).sign(
+              secret, SimTopics.DEAD, new ProducerRecord(partition, null, null, null, letter.headers()));
+      queue.topics.append(SimTopics.DEAD, partition, new Record(0, letter.timestamp(), null, null, forged.headers()));
+    }
+    reject("b");
+    assertThat(queue.redrive()).isEqualTo(result(1, 2, 0));
+    assertThat(queue.drain(ACK)).containsExactly("b");
   }
 
   @Test

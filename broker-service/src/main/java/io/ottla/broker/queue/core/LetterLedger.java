@@ -108,6 +108,11 @@ public final class LetterLedger {
     return rest;
   }
 
+  /** Returns whether the queue has started the batch of a serial number. */
+  public boolean hasIssued(long serial) {
+    return serial >= ReplayWindow.BATCH_SIZE && serial / ReplayWindow.BATCH_SIZE <= batch.number();
+  }
+
   /** Counts signed letters whose writes are acknowledged. */
   public void addWritten(int letters) {
     if (letters > 0) {
