@@ -11,6 +11,7 @@ import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.QueueState;
+import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataRecord;
@@ -18,6 +19,7 @@ import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,14 +28,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Moves a queue from one simulated cluster to another, as a backup and a restore do. */
 class CheckpointTest {
   private final RedriveFixture source = new RedriveFixture(new QueueRules(), UnaryOperator.identity());
-  private final RedriveFixture target = new RedriveFixture(new QueueRules(),
-      one -> new QueueDefinition("jobs", new UUID(10, 10), 1, one.topicId(), Long.MAX_VALUE / 2,
-          QueueDefinition.RESTORE, 0, List.of(), one.settings(), null, null, new DeadLetterSecret("other", false)));
+  private RedriveFixture target = restoring(null);
+
+  private static RedriveFixture restoring(@Nullable Webhook hook) {
+    return new RedriveFixture(new QueueRules(),
+        one -> new QueueDefinition("jobs", new UUID(10, 10), 1, one.topicId(), Long.MAX_VALUE / 2,
+            QueueDefinition.RESTORE, 0, List.of(), one.settings(), hook, null, new DeadLetterSecret("other", false)));
+  }
 
   private static ErrorCode errorOf(CompletableFuture<?> response) {
     return ((OttlaException) response.exceptionNow()).code();
@@ -97,6 +104,33 @@ class CheckpointTest {
     assertThat(target.receive()).isEmpty();
     target.broker.timeMs += 1;
     assertThat(target.drain(ACK)).containsExactly("delayed");
+  }
+
+  @Test
+  void aRetryWhoseJitterExceedsTheLongestDelayIsRestoredAlive() {
+    source.produce(0, "retry");
+    source.settle(source.receive(), RELEASE, QueueSettings.MAX_DELAY_MS * 11 / 10);
+    backUpAndRestore();
+    assertThat(target.receive()).isEmpty();
+    target.broker.timeMs += QueueSettings.MAX_DELAY_MS;
+    assertThat(target.drain(ACK)).containsExactly("retry");
+  }
+
+  @Test
+  void aSubscriptionPostsOnlyItsUnsettledRecordsAndOnlyAfterItsRestore() {
+    Webhook hook = new Webhook("http://127.0.0.1/", 1_000, Webhook.State.ACTIVE, "secret", null, 0);
+    target = restoring(hook);
+    List<String> posted = new ArrayList<>();
+    target.broker.webhooks = (_, _, _, message) -> new WebhookSender.Result(
+        posted.add(RedriveFixture.text(message.record().value())) ? 204 : 500, "", 0);
+    List.of("done", "unsettled", "done", "unread").forEach(value -> target.produce(0, value));
+    restore(new Checkpoint(null, List.of(new Checkpoint.Unsettled(0, 1, 0)), null)).resultNow();
+    target.failOver();
+    assertThat(posted).isEmpty();
+
+    restore(new Checkpoint(List.of(3L), List.of(), null)).resultNow();
+    target.tick();
+    assertThat(posted).containsExactlyInAnyOrder("unsettled", "unread");
   }
 
   @Test

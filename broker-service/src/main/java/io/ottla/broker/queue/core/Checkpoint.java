@@ -1,6 +1,7 @@
 package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -94,7 +95,9 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
         if (!state.mayGrow()) {
           return i;
         }
-        state.partition(record.partition()).admit(record.offset(), record.dueAtMs(), now);
+        // Jitter can lengthen the wait of a retry beyond the limit at which a new record is dead.
+        long dueAtMs = Math.min(record.dueAtMs(), now.epochMs() + QueueSettings.MAX_DELAY_MS);
+        state.partition(record.partition()).admit(record.offset(), dueAtMs, now);
       }
     }
     return unsettled.size();
