@@ -341,6 +341,33 @@ class BackupQueuesTest {
     }
 
     @Test
+    void aQueueWhoseLastResponseIsLostIsNeitherDeletedNorRestoredAgain() throws IOException {
+      addCheckpoint();
+      SERVER.stubFor(post("/queues/q/checkpoint").withRequestBody(containing("next_offsets"))
+          .willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
+      restore(ExitCode.PARTLY_DONE, "--only-queues");
+      SERVER.answer("/queues/q", "{\"topic\":\"t\"}");
+      SERVER.answer("/queues/q/checkpoint", "{}");
+      assertThat(restore(ExitCode.OK, "--only-queues").err())
+          .contains("queue q already exists and is left unchanged\n");
+      assertThat(changes()).containsOnlyOnce("PUT /queues/q").doesNotContain("DELETE /queues/q");
+    }
+
+    @Test
+    void aSubscriptionIsPausedBeforeItGetsItsCheckpoint() throws IOException {
+      edit("\"positions\":[12]", """
+          "positions":[9],"checkpoint":{"next_offsets":[13],"unsettled":[{"partition":0,"offset":9}]}""");
+      SERVER.stubFor(post("/subscriptions/s/checkpoint").willReturn(okJson("{\"accepted\":1}")));
+      assertThat(restore(ExitCode.OK, "--only-queues").out()).contains("whsec_new");
+      SERVER.verify(putRequestedFor(urlPathEqualTo("/subscriptions/s"))
+          .withRequestBody(equalToJson("{\"start\":\"restore\"," + SUBSCRIPTION + "}")));
+      assertThat(changes()).startsWith("PUT /subscriptions/s", "POST /subscriptions/s/pause");
+      assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo("/subscriptions/s/checkpoint"))))
+          .map(request -> request.getBodyAsString().replace("\"", ""))
+          .containsExactly("{unsettled:[{partition:0,offset:1}]}", "{next_offsets:[3,0]}");
+    }
+
+    @Test
     void aDeniedDestinationStopsNothingElseAndCanBeRestoredLater() {
       SERVER.stubFor(put("/subscriptions/s").willReturn(error(422, 42212)));
       Outcome first = restore(ExitCode.PARTLY_DONE);

@@ -49,8 +49,7 @@ final class QueueRestore {
     for (StoredQueue queue : queues) {
       try {
         if (exists(queue)) {
-          console.printErr(queue.title() + " already exists and is left unchanged; if an interrupted restore created "
-              + "it without reporting it, delete it and run the restore again");
+          console.printErr(queue.title() + " already exists and is left unchanged" + advice(queue));
         } else {
           create(queue);
           restored.add(queue);
@@ -66,6 +65,15 @@ final class QueueRestore {
           + "with --only-queues");
     }
     return failed ? ExitCode.PARTLY_DONE : ExitCode.OK;
+  }
+
+  /** Deleting a queue that has got its checkpoint would repeat the jobs that its workers have processed since. */
+  private String advice(StoredQueue queue) {
+    if (!queue.checkpoint().isPresent() || !client.read(queue.path() + "/checkpoint", ClusterClient.JSON).ok()) {
+      return "; if an interrupted restore created it without reporting it, delete it and run the restore again";
+    }
+    return queue.kind() == QueueKind.QUEUE ? ""
+        : "; if you lack its secret, run `ottla subscriptions rotate-secret " + queue.name() + "`";
   }
 
   private boolean exists(StoredQueue queue) {
@@ -114,7 +122,9 @@ final class QueueRestore {
         seek(queue, topic);
       }
     } catch (CommandFailure failure) {
-      throw rollBack(queue, failure);
+      // If the last request has succeeded after all, workers are running. Otherwise, the queue makes retention and
+      // compaction wait until the next restore replaces it. A subscription is paused, and its secret is not yet shown.
+      throw restoring && !push ? failure : rollBack(queue, failure);
     }
     boolean exact = restoring && queue.checkpoint().isPresent();
     if (!exact) {
