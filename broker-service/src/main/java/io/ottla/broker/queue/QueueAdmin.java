@@ -277,11 +277,24 @@ public final class QueueAdmin {
   /** Repositions a queue, and returns warnings. */
   public List<String> seek(QueueKind kind, String name, QueueStart to) {
     List<String> warnings = new ArrayList<>(to instanceof QueueStart.AtTime time ? time.warnings("to") : List.of());
-    QueueStart complete =
-        to instanceof QueueStart.AtOffsets given ? withUnlisted(queues.readable(kind, name), given, warnings) : to;
+    AuthorizedQueues.Found found = queues.readable(kind, name);
+    QueueStart complete = to instanceof QueueStart.AtOffsets given ? withUnlisted(found, given, warnings) : to;
+    if (!to.equals(QueueStart.LATEST)) {
+      warnOfCopies(found, warnings);
+    }
     change(AlterQueueRequest.Action.SEEK, kind, name,
         queue -> queue.startingAt(offsets(cluster.topic(queue.topicId()), complete)));
     return warnings;
+  }
+
+  /** No position refers to a redriven copy, so even a seek that is meant as a replay discards it. */
+  private void warnOfCopies(AuthorizedQueues.Found found, List<String> warnings) {
+    QueueCall.Status status = found.queue().deadLetterSecret() == null ? null
+        : withStatus(found, shared.clock().millis() + STATUS_WAIT_MS).status();
+    if (status != null && status.copies() > 0) {
+      warnings.add("The seek has discarded " + status.copies() + " redriven copies of records that are no longer in "
+          + "the topic. They remain in the dead-letter topic, but another redrive does not deliver them.");
+    }
   }
 
   /** Adds the current positions of the partitions that a seek does not list. */

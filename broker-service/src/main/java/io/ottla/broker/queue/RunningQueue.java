@@ -165,10 +165,12 @@ final class RunningQueue {
         counts = counts.plus(state.counts(number, range == null ? 0 : range.end()));
         positions.add(state.start(number));
       }
-      counts = counts.plus(state.copyCounts());
+      QueueCounts copies = state.copyCounts();
+      counts = counts.plus(copies);
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
           counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring(),
-          push == null ? null : push.throttledUntilMs(now));
+          push == null ? null : push.throttledUntilMs(now),
+          copies.available() + copies.leased() + copies.delayed() + copies.dying());
     }));
   }
 

@@ -54,6 +54,19 @@ class QueueProgressApiTest {
   }
 
   @Test
+  void aReplayReportsTheRedrivenCopiesThatItDiscards() throws Exception {
+    raiseLevel();
+    append(cluster, 2);
+    send("PUT", QUEUE, SETTINGS + "}");
+    json(send("POST", QUEUE + "/reject", "{" + receipts(receive(1)) + "}"));
+    await().until(() -> json(ApiServer.get(QUEUE + "/positions")).at("/positions/0").asLong() == 1);
+    cluster.logStart = 1;
+    json(send("POST", QUEUE + "/redrive", ""));
+    assertThat(warnings(send("POST", QUEUE + "/seek", "{'to':'earliest'}"))).contains("discarded 1 redriven copies");
+    assertThat(warnings(send("POST", QUEUE + "/seek", "{'to':'earliest'}"))).isEmpty();
+  }
+
+  @Test
   void aTimeThatLooksLikeAnOffsetIsReported() throws Exception {
     assertThat(warnings(send("PUT", QUEUE, SETTINGS + ",'start':2}"))).contains("'start' is a time");
     for (String to : List.of("2", "'2'", "5000000")) {
