@@ -17,11 +17,8 @@ import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.log.producer.ProducerBudget;
 import io.ottla.broker.maintenance.CheckpointWriter;
 import io.ottla.broker.maintenance.CleanerStats;
-import io.ottla.broker.maintenance.LogCleaner;
-import io.ottla.broker.maintenance.LogRetention;
 import io.ottla.broker.maintenance.MisplacedReplicas;
 import io.ottla.broker.maintenance.OfflineReplicas;
-import io.ottla.broker.maintenance.ProducerCleanup;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DelayedPoll;
@@ -80,8 +77,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,9 +95,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final HostedPartitions partitions;
   private final FetchHandler fetchHandler;
   private final CheckpointWriter checkpoints;
-  private final List<LogRetention> retention;
-  private final List<ProducerCleanup> producerCleanup;
-  private final List<LogCleaner> cleaners;
+  private final LogMaintenance maintenance;
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
   private final GuardedPartition.Services guardServices;
@@ -162,16 +155,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
         metadata::retryDeferred,
         parts.fatal());
-    this.retention =
-        dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock(), parts.holds())).toList();
-    this.producerCleanup =
-        dirs.stream().map(dir -> new ProducerCleanup(producerBudget, this::hosted, () -> hostedIn(dir))).toList();
-    LogCleaner.Shared cleaning =
-        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), () -> metadata.image().level(),
-            parts.holds());
-    int cleanersPerDir = cleaning.threads();
-    this.cleaners = dirs.stream()
-        .flatMap(dir -> LogCleaner.of(() -> hostedIn(dir), cleanersPerDir, parts.clock(), cleaning).stream()).toList();
+    this.maintenance = new LogMaintenance(parts, this::hosted, this::hostedIn, () -> metadata.image().level());
   }
 
   private Workers threads(Parts parts, boolean sync) {
@@ -191,16 +175,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     dirs.forEach(dir -> dir.flushLoop().start());
     isrLoop.start();
     checkpoints.start();
-    retention.forEach(LogRetention::start);
-    producerCleanup.forEach(ProducerCleanup::start);
-    cleaners.forEach(LogCleaner::start);
+    maintenance.start();
   }
 
   /** Returns by topic the number of replicas in which retention or compaction waits for a hold. */
   public Map<String, Long> heldReplicas() {
-    return Stream.concat(retention.stream().map(LogRetention::held), cleaners.stream().map(LogCleaner::held))
-        .flatMap(Collection::stream).distinct()
-        .collect(Collectors.groupingBy(LocalReplica::topic, Collectors.counting()));
+    return maintenance.heldReplicas();
   }
 
   Collection<LocalReplica> hosted() {
@@ -484,7 +464,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   public CleanerStats cleanerStats() {
-    return cleaners.stream().map(LogCleaner::stats).reduce(CleanerStats.NONE, CleanerStats::plus);
+    return maintenance.cleanerStats();
   }
 
   /** Returns the number of delayed appends and reads. */
@@ -505,9 +485,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public void close() {
     fetchers.close();
     isrLoop.close();
-    retention.forEach(LogRetention::close);
-    producerCleanup.forEach(ProducerCleanup::close);
-    cleaners.forEach(LogCleaner::close);
+    maintenance.close();
     partitions.replicas().forEach(LocalReplica::close);
     dirs.forEach(dir -> dir.flushLoop().close());
     checkpoints.close();
