@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +135,22 @@ class QueueHoldsTest {
     assertThat(beforeSeek.apply(PARTITION).offset()).isEqualTo(1);
     broker.change(new MetadataRecord.QueueRecord(definition().startingAt(List.of())));
     assertThat(List.of(beforeSeek.apply(PARTITION).offset(), offset())).containsOnly(0L);
+  }
+
+  @Test
+  void aRedriveBetweenTheQueryAndTheRemovalDeliversTheCopies() {
+    RedriveFixture jobs = new RedriveFixture(new QueueRules(), UnaryOperator.identity());
+    List.of("expired", "compacted", "kept").forEach(value -> jobs.produce(0, value));
+    jobs.drain(Settlement.Action.REJECT);
+    QueueHolds.Pending pending = jobs.broker.holds((_, response) -> response).start(List.of(PARTITION));
+    jobs.runAll();
+
+    assertThat(jobs.redrive().redriven()).isEqualTo(3);
+    assertThat(pending.holds().apply(PARTITION).offset()).isEqualTo(3);
+    jobs.topics.trim(SimTopics.WORK, 0, 1);
+    jobs.topics.remove(0, 1);
+    assertThat(jobs.drain(Settlement.Action.ACK)).containsExactlyInAnyOrder("expired", "compacted", "kept");
+    assertThat(jobs.counts().lost()).isZero();
   }
 
   private QueueDefinition definition() {
