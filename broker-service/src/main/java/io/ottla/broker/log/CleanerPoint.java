@@ -93,6 +93,14 @@ public final class CleanerPoint {
     return seenAtMs;
   }
 
+  /**
+   * Returns an offset below which the cleaner saw all records before a time, or 0. Only the cleaner's thread may call
+   * this method.
+   */
+  public long seenBefore(long timeMs) {
+    return seenAtMs < timeMs ? seenEndOffset : 0;
+  }
+
   void setRemovalHorizon(long horizon) throws IOException {
     change(state.withHorizon(horizon));
   }

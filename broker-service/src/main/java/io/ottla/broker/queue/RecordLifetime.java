@@ -25,7 +25,8 @@ record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) 
     }
     long heldMs = sum(settings.minCompactionLagMs(), graceMs);
     long compactionMs = Math.max(settings.minCompactionLagMs(), Math.min(heldMs, settings.maxCompactionLagMs()));
-    return new RecordLifetime(retentionMs, compactionMs, compactionMs < heldMs);
+    return new RecordLifetime(retentionMs, compactionMs,
+        settings.maxCompactionLagMs() != UNLIMITED && settings.maxCompactionLagMs() <= heldMs);
   }
 
   /** Returns the effective grace period. Below metadata level 4, not every broker would respect one. */

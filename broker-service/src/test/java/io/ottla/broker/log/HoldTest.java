@@ -6,6 +6,7 @@ import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests how far retention and compaction go in a log whose records are still needed. */
@@ -75,6 +76,15 @@ class HoldTest {
     assertThat(memory.offsets()).containsExactly(0L, 1L, 2L, 3L);
     memory.compact(Hold.ALL, NOW + 1_001);
     assertThat(memory.offsets()).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void theMaximumLagEndsTheHoldInStepsSoThatNotEveryCheckStartsAPass() {
+    compactWith(0, 1_000);
+    segment(0, 30, 60, 100, 130);
+
+    assertThat(LongStream.of(1_000, 1_001, 1_031, 1_061, 1_100, 1_101)
+        .map(time -> Hold.ALL.compactionEnd(log, 5, NOW + time))).containsExactly(0L, 3L, 3L, 3L, 3L, 5L);
   }
 
   @Test

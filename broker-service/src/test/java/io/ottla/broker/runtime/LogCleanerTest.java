@@ -124,6 +124,22 @@ class LogCleanerTest {
   }
 
   @Test
+  void aHeldRecordWithAFutureTimestampDoesNotPostponeTheMaximumLag() {
+    log.updateConfig(LogConfigs.with(log.config(), new Compaction(0.5, 1_000, 0, 1_000)));
+    holds = _ -> _ -> Hold.ALL;
+    aheadMs = -900;
+    LogCleaner cleaner = cleaner();
+    cleaner.cleanDueLogs();
+    aheadMs = 100;
+    cleaner.cleanDueLogs();
+    assertThat(records()).containsExactly("a=1", "b=1", "a");
+
+    aheadMs = 101;
+    cleaner.cleanDueLogs();
+    assertThat(records()).containsExactly("b=1", "a");
+  }
+
+  @Test
   void aHoldThatBeginsDuringAPassEndsThePass() {
     holds = _ -> {
       holds = _ -> _ -> Hold.ALL;

@@ -122,6 +122,8 @@ class QueueLossApiTest {
     configure("work", "cleanup.policy", "compact");
     assertThat(put("")).isEmpty();
     assertThat(set("work", "max.compaction.lag.ms", 3_600_000)).contains("Compaction does not wait");
+    assertThat(set("work", "max.compaction.lag.ms", 604_800_000)).contains("Compaction does not wait");
+    assertThat(set("work", "max.compaction.lag.ms", 604_800_001)).isEmpty();
 
     configure("work", GRACE, 0);
     assertThat(put("")).contains("Compaction does not wait long enough for this queue");
