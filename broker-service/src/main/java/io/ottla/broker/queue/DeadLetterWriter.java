@@ -148,7 +148,8 @@ final class DeadLetterWriter {
       return;
     }
     QueueDefinition next =
-        queue.with(queue.settings(), queue.webhook()).signingWith(DeadLetterSecret.create(services.random(), true));
+        queue.with(queue.settings(), queue.webhook())
+            .signingWith(DeadLetterSecret.create(services.random()::nextLong, true));
     try {
       services.admin()
           .administer(new AlterQueueRequest(AlterQueueRequest.Action.ADD_SECRET, services.topicOf(queue).name(), next));

@@ -217,7 +217,7 @@ public final class QueueAdmin {
             0,
             offsets(topic, start), settings, webhook);
     return cluster.image().level() < MetadataLevel.RELEASE_0_3 ? queue
-        : queue.signingWith(DeadLetterSecret.create(shared.random(), false));
+        : queue.signingWith(DeadLetterSecret.create(shared.random()::nextLong, false));
   }
 
   private QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,

@@ -139,7 +139,7 @@ public final class SimQueueBroker implements BrokerView {
   /** Returns the first revision of a queue, or of a subscription if it has a webhook. */
   public QueueDefinition define(String name, QueueSettings settings, @Nullable Webhook webhook) {
     return new QueueDefinition(name, new UUID(9, image.index()), 1, WORK, 0, "earliest", 0, List.of(), settings,
-        webhook).signingWith(DeadLetterSecret.create(randomSource(), false));
+        webhook).signingWith(DeadLetterSecret.create(randomSource()::nextLong, false));
   }
 
   public QueueCall.Target put(QueueDefinition queue) {

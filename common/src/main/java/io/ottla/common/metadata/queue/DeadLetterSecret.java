@@ -1,7 +1,7 @@
 package io.ottla.common.metadata.queue;
 
-import io.ottla.common.random.RandomSource;
 import java.util.HexFormat;
+import java.util.function.LongSupplier;
 
 /**
  * The HMAC key with which a queue signs its dead letters. It is part of the metadata, because clients can read the
@@ -13,10 +13,10 @@ public record DeadLetterSecret(String secret, boolean addedLater) {
   /** The length of a secret in hexadecimal digits. */
   public static final int LENGTH = 64;
 
-  public static DeadLetterSecret create(RandomSource random, boolean addedLater) {
+  public static DeadLetterSecret create(LongSupplier random, boolean addedLater) {
     StringBuilder digits = new StringBuilder();
     while (digits.length() < LENGTH) {
-      digits.append(HexFormat.of().toHexDigits(random.nextLong()));
+      digits.append(HexFormat.of().toHexDigits(random.getAsLong()));
     }
     return new DeadLetterSecret(digits.toString(), addedLater);
   }

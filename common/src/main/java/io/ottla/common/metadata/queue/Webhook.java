@@ -3,8 +3,6 @@ package io.ottla.common.metadata.queue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
     long oldSecretUntilMs, @Nullable Long restarts) {
-  private static final Pattern ORIGIN =
-      Pattern.compile("(?i)(https?)://(\\[[^]]+]|[^/?#:@]+)(:\\d+)?(?![^/?#])");
-
   public enum State {
     ACTIVE,
     PAUSED,
@@ -64,13 +59,13 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
 
   /** Returns the URL's scheme, host and port. Unlike the path and the query, they contain no token. */
   public String origin() {
-    Matcher parts = ORIGIN.matcher(url);
-    if (!parts.lookingAt()) {
+    if (!url.matches("(?is)https?://(\\[[^]/?#]+]|[^/?#:@]+)(:\\d+)?([/?#].*)?")) {
       return "an invalid URL"; // brokers reject it
     }
-    String scheme = parts.group(1).toLowerCase(Locale.ROOT);
-    return scheme + "://" + parts.group(2)
-        + Objects.requireNonNullElse(parts.group(3), scheme.equals("https") ? ":443" : ":80");
+    String[] parts = url.split("[/?#]", 4); // the scheme with its colon, an empty string, the authority and the rest
+    String scheme = parts[0].toLowerCase(Locale.ROOT);
+    String defaultPort = scheme.equals("https:") ? ":443" : ":80";
+    return scheme + "//" + parts[2] + (parts[2].matches("(?s).*:\\d+") ? "" : defaultPort);
   }
 
   /** Omits the secrets and the URL, which may contain a token, because this text may be logged. */
