@@ -2,6 +2,7 @@ package io.ottla.broker.queue.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Header;
 import io.ottla.formats.Timestamps;
 import java.time.Duration;
@@ -11,8 +12,8 @@ import java.util.List;
 public final class DeliverAt {
   public static final String HEADER = "ottla-deliver-at";
   /** The reason in the dead letter of a record whose time is after {@link #latest}. */
-  static final String TOO_LATE = "The time in " + HEADER + " is more than 10 years ahead.";
-  /** Producers that set the header may exceed the REST API's limit on purpose. A time beyond this one is a mistake. */
+  static final String TOO_LATE = "The time in " + HEADER + " is too far ahead: the longest delay is 7 days.";
+  /** A time beyond this one is certainly a mistake. */
   static final long HORIZON_MS = Duration.ofDays(3_653).toMillis();
   /** A number with this many digits has microseconds or a smaller unit, and {@link Timestamps} rejects it. */
   private static final int MICROSECOND_DIGITS = 16;
@@ -47,8 +48,12 @@ public final class DeliverAt {
     }
   }
 
-  /** Returns the latest time that a record may wait for. */
-  static long latest(long nowMs) {
-    return nowMs + HORIZON_MS;
+  /**
+   * Returns the latest time that a record may wait for. The clock of the broker that accepted it may be ahead. Without
+   * a dead-letter topic, a dead record is dropped, so such a queue also honors a longer delay that may be intended.
+   */
+  static long latest(QueueSettings settings, long nowMs) {
+    return nowMs + (settings.deadLetterTopic() == null ? HORIZON_MS
+        : QueueSettings.MAX_DELAY_MS + QueueRules.CLOCK_TOLERANCE_MS);
   }
 }

@@ -162,7 +162,7 @@ public final class QueuePartition {
     advanceTo(offset + 1);
     Entry entry = new Entry(offset);
     entry.untilMs = deliverAtMs;
-    if (deliverAtMs > DeliverAt.latest(now.epochMs())) {
+    if (deliverAtMs > DeliverAt.latest(queue.definition().settings(), now.epochMs())) {
       dieUndelivered(entry, now);
     } else {
       link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
@@ -373,9 +373,9 @@ public final class QueuePartition {
     endExcessiveDelays(now);
   }
 
-  /** Applies the limit of {@link #admit} to the records that an earlier version has admitted. */
+  /** Ends the delays that an earlier version has admitted and that are certainly mistakes. */
   private void endExcessiveDelays(Now now) {
-    long latestMs = DeliverAt.latest(now.epochMs());
+    long latestMs = now.epochMs() + DeliverAt.HORIZON_MS;
     if (!delayed.isEmpty() && delayed.last().untilMs > latestMs) {
       // A record that has been delivered waits for a retry, not for its producer's time.
       for (Entry entry : delayed.descendingSet().stream().takeWhile(one -> one.untilMs > latestMs)

@@ -37,7 +37,8 @@ class DeliverAtTest {
   }
 
   @Test
-  void aTimeBeyondTheLimitOfTheRestApiIsHonored() {
+  void withoutADeadLetterTopicATimeBeyondSevenDaysIsHonored() {
+    queue = new QueueFixture(1, new QueueSettings(LEASE_MS, 3, List.of(0L), null, 1));
     queue.produce(0, DeliverAt.header(queue.timeMs + 100 * MAX_DELAY_MS));
     assertThat(queue.receive(1)).isEmpty();
     queue.failOver();
@@ -61,7 +62,7 @@ class DeliverAtTest {
   @Test
   void theirPendingDeadLettersTakeNoLeaseAndARedriveDeliversThemAtOnce() {
     queue = new QueueFixture(1, new QueueSettings(LEASE_MS, 3, List.of(0L), "dead", 1));
-    queue.produceMany(0, 3, DeliverAt.header(queue.timeMs + DeliverAt.HORIZON_MS + 3_600_000));
+    queue.produceMany(0, 3, DeliverAt.header(queue.timeMs + MAX_DELAY_MS + 3_600_000));
     queue.produceMany(0, 2);
     assertThat(queue.receive(9)).singleElement().satisfies(message -> queue.settle(message, Settlement.Action.ACK));
     queue.failOver();
@@ -69,7 +70,7 @@ class DeliverAtTest {
 
     List<DeadRecord> dead = queue.state.dying(9);
     assertThat(dead).hasSize(3)
-        .allMatch(one -> one.cause().equals("invalid_delivery_time") && one.reason().contains("10 years"));
+        .allMatch(one -> one.cause().equals("invalid_delivery_time") && one.reason().contains("7 days"));
     dead.forEach(one -> queue.state.settleDead(one.lease(), true));
     assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 0, 0, 3, 0));
     queue.state.partition(0).reopen(0);
