@@ -96,7 +96,9 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
           return i;
         }
         // Jitter can lengthen the wait of a retry beyond the limit at which a new record is dead.
-        long dueAtMs = Math.min(record.dueAtMs(), now.epochMs() + QueueSettings.MAX_DELAY_MS);
+        long dueAtMs = record.dueAtMs() <= DeliverAt.latest(state.definition().settings(), now.epochMs())
+            ? record.dueAtMs()
+            : now.epochMs() + QueueSettings.MAX_DELAY_MS;
         state.partition(record.partition()).admit(record.offset(), dueAtMs, now);
       }
     }
