@@ -159,12 +159,6 @@ class BackupQueuesTest {
     }
 
     @Test
-    void withheldSecretsAreReported() {
-      checkpointPage("", "{'next_offsets':[30],'unsettled':[],'dead_letters':{}}");
-      assertThat(backup(ExitCode.OK).err()).contains("queue q cannot be redriven", "lacks WRITE on topic t");
-    }
-
-    @Test
     void anOlderClusterIsBackedUpAsBefore() {
       SERVER.stubFor(get(urlPathMatching("/queues|/subscriptions")).willReturn(error(404, 404)));
       Outcome outcome = backup(ExitCode.OK);
@@ -284,7 +278,8 @@ class BackupQueuesTest {
           "positions":[7],"checkpoint":{"next_offsets":[13],"copies":[{"partition":0,"offset":4}],
            "unsettled":[{"partition":0,"offset":7,"due_at":99},{"partition":0,"offset":8},{"partition":0,"offset":12}],
            "dead_letters":{"redrive_offsets":[5],"windows":[{"batch":1}],"signers":[
-             {"secret":"old","end_offsets":[5],"shifts":[100]},{"secret":"own","end_offsets":[],"shifts":[]}]}}""");
+             {"public_key":"old","end_offsets":[5],"shifts":[100]},
+             {"public_key":"own","end_offsets":[],"shifts":[]}]}}""");
       try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(home.resolve("topics/dead.ndjson.gz")))) {
         records.write("""
             {"partition":0,"offset":4,"value":1}
@@ -301,7 +296,7 @@ class BackupQueuesTest {
     }
 
     @Test
-    void aCheckpointIsTranslatedAndItsSecretsCoverOnlyTheRestoredLetters() throws IOException {
+    void aCheckpointIsTranslatedAndItsKeysCoverOnlyTheRestoredLetters() throws IOException {
       addCheckpoint();
       SERVER.stubFor(post("/queues/q/checkpoint").withRequestBody(containing("unsettled"))
           .willReturn(okJson("{\"accepted\":2}")));
@@ -312,7 +307,7 @@ class BackupQueuesTest {
       assertThat(checkpoints()).containsExactly("{copies:[{partition:0,offset:0}]}",
           "{unsettled:[{partition:0,offset:0,due_at:99},{partition:0,offset:2}]}",
           "{next_offsets:[3,0],dead_letters:{end_offsets:[2],redrive_offsets:[1],windows:[{batch:1}],signers:["
-              + "{secret:old,end_offsets:[1],shifts:[107,0]},{secret:own,end_offsets:[2],shifts:[7,0]}]}}");
+              + "{public_key:old,end_offsets:[1],shifts:[107,0]},{public_key:own,end_offsets:[2],shifts:[7,0]}]}}");
       assertThat(changes()).doesNotContain("POST /queues/q/seek");
     }
 

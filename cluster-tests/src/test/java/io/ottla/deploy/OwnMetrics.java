@@ -29,6 +29,7 @@ import io.ottla.broker.metrics.HeapMetrics;
 import io.ottla.broker.metrics.HoldMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
+import io.ottla.broker.queue.Ed25519;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueMetrics;
 import io.ottla.broker.queue.QueueOwners;
@@ -143,7 +144,8 @@ final class OwnMetrics {
         unasked(AdminGateway.class), unasked(WebhookSender.class), new QueueRules(), new QueueMemory(1),
         MemoryBudget.unlimited(), () -> new Now(0, 0), unasked(RandomSource.class), Scheduler.THREADS, new LongAdder(),
         new AtomicInteger(), new QueueOwners(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
-            "controller.quorum.bootstrap.servers", "127.0.0.1:1")).security()));
+            "controller.quorum.bootstrap.servers", "127.0.0.1:1")).security()),
+        new Ed25519());
     new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0));
     var _ = QueueMetrics.attemptCounter(registry);
   }

@@ -12,6 +12,7 @@ import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.metrics.HoldMetrics;
 import io.ottla.broker.metrics.RefreshLoop;
 import io.ottla.broker.partition.RetentionHolds;
+import io.ottla.broker.queue.Ed25519;
 import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueFacade;
@@ -54,7 +55,7 @@ class QueueWiring {
     HostedStateTopic topic = node.stateTopic(InternalTopic.QUEUES);
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
         webhooks, new QueueRules(), memory, budget, node::now, random,
-        Scheduler.THREADS, new LongAdder(), new AtomicInteger(), owners), topic, Scheduler.THREADS,
+        Scheduler.THREADS, new LongAdder(), new AtomicInteger(), owners, new Ed25519()), topic, Scheduler.THREADS,
         () -> node.now().monotonicMs());
     node.addCoordinators(topic, coordinators.runtime(), _ -> {});
     node.addRoutes(QueueCallCodec.routes(coordinators, node.endpointContext()));

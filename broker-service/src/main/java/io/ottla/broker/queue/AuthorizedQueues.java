@@ -162,31 +162,28 @@ public final class AuthorizedQueues {
     return queues.status(found.queue(), check);
   }
 
-  /** @param signers the secrets of the queue's dead letters, oldest first; null if the caller may not have them */
-  public record Backup(Checkpoint.Page page, @Nullable List<LetterSigner> signers) {}
+  /** @param signers the public keys of the queue's dead letters, oldest first */
+  public record Backup(Checkpoint.Page page, List<LetterSigner> signers) {}
 
-  /**
-   * Returns a page of a queue's checkpoint. With a secret, a producer of the dead-letter topic can add jobs to the
-   * queue, so only a caller who may produce to the queue's topic gets the secrets.
-   */
+  /** Returns a page of a queue's checkpoint. */
   public Backup checkpoint(QueueKind kind, String name, Checkpoint.@Nullable Cursor from) {
     Found found = find(kind, name, AclOperation.DESCRIBE);
     cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
     Checkpoint.Page page = queues.checkpoint(found.queue(), from);
     Checkpoint.Letters letters = page.checkpoint().letters();
-    if (letters == null || !access.allows(context, AclOperation.WRITE, ResourceType.TOPIC, found.topic())) {
-      return new Backup(page, null);
+    if (letters == null) {
+      return new Backup(page, List.of());
     }
     List<LetterSigner> signers = new ArrayList<>(letters.signers());
     DeadLetterSecret own = found.queue().deadLetterSecret();
     if (own != null) {
-      signers.add(new LetterSigner(found.queue().queueId(), own.secret(), List.of(), List.of()));
+      signers.add(new LetterSigner(found.queue().queueId(), own.publicKey(), List.of(), List.of()));
     }
     return new Backup(page, signers);
   }
 
   /**
-   * Restores a page of a checkpoint, and returns the number of its accepted records. Secrets and copies turn records of
+   * Restores a page of a checkpoint, and returns the number of its accepted records. Keys and copies turn records of
    * the dead-letter topic into jobs, so they need the permission to produce to the queue's topic. The signature of a
    * restored copy is not verified, so copies also need the permission to read the dead-letter topic.
    */

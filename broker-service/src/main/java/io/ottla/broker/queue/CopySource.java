@@ -15,7 +15,7 @@ record CopySource(TopicImage topic, LetterVerifier verifier) {
     QueueDefinition queue = store.definition();
     return services.view().image().topic(id).map(
         topic -> new CopySource(topic,
-            new LetterVerifier(queue, services.topicOf(queue).name(), topic.name(), restored)))
+            new LetterVerifier(services.signatures(), queue, services.topicOf(queue).name(), topic.name(), restored)))
         .orElse(null);
   }
 }

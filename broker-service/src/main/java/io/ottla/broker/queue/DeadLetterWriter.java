@@ -69,6 +69,14 @@ final class DeadLetterWriter {
   /** A dead record's content, with the position that workers have seen. */
   private record Source(DeadLetter.Origin origin, Record record) {}
 
+  /**
+   * The parsed keys that the letters of one batch share.
+   *
+   * @param signer null if the queue has no secret
+   * @param copies null unless a record of the batch was redriven from a topic that still exists
+   */
+  private record Keys(SignatureScheme.@Nullable Signer signer, @Nullable CopySource copies) {}
+
   DeadLetterWriter(QueueStore store, QueueServices services) {
     this.store = store;
     this.services = services;
@@ -134,9 +142,15 @@ final class DeadLetterWriter {
     CoordinatorResult<List<Numbered>> dying = store.run((state, _) -> state.definition().deadLetterSecret() == null
         ? state.dying(ReplayWindow.BATCH_SIZE).stream().map(dead -> new Numbered(dead, UNSIGNED, 0)).toList()
         : state.letters().nextBatch(partitions));
+    List<Numbered> batch = QueueStore.uncommitted(dying);
+    if (batch.isEmpty()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    DeadLetterSecret secret = QueueStore.uncommitted(store.run((state, _) -> state.definition())).deadLetterSecret();
+    Keys keys = new Keys(secret == null ? null : services.signatures().signer(secret.secret()),
+        batch.stream().anyMatch(one -> one.dead().letter() != null) ? CopySource.of(store, services) : null);
     // A death that is not committed could be undone by a failover, after which a worker could acknowledge the record.
-    return QueueStore.uncommitted(dying).isEmpty() ? CompletableFuture.completedFuture(false)
-        : store.whenCommitted(dying).thenCompose(this::copyAndSettle);
+    return store.whenCommitted(dying).thenCompose(committed -> copyAndSettle(committed, keys));
   }
 
   /** Gives a queue from before metadata level 4 its secret. While that fails, its dead letters stay unsigned. */
@@ -149,7 +163,7 @@ final class DeadLetterWriter {
     }
     QueueDefinition next =
         queue.with(queue.settings(), queue.webhook())
-            .signingWith(DeadLetterSecret.create(services.random()::nextLong, true));
+            .signingWith(services.signatures().newKeys(services.random(), true));
     try {
       services.admin()
           .administer(new AlterQueueRequest(AlterQueueRequest.Action.ADD_SECRET, services.topicOf(queue).name(), next));
@@ -161,9 +175,9 @@ final class DeadLetterWriter {
     store.change((state, _) -> state.update(next));
   }
 
-  private CompletableFuture<Boolean> copyAndSettle(List<Numbered> dying) {
+  private CompletableFuture<Boolean> copyAndSettle(List<Numbered> dying, Keys keys) {
     Map<Numbered, CompletableFuture<Outcome>> copies = new LinkedHashMap<>();
-    dying.forEach(one -> copies.put(one, CompletableFuture.supplyAsync(() -> copy(one), services.scheduler())));
+    dying.forEach(one -> copies.put(one, CompletableFuture.supplyAsync(() -> copy(one, keys), services.scheduler())));
     return CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)).handleAsync((_, _) -> {
       store.change((state, _) -> {
         int signed = 0;
@@ -182,7 +196,7 @@ final class DeadLetterWriter {
     }, services.scheduler());
   }
 
-  private Outcome copy(Numbered numbered) {
+  private Outcome copy(Numbered numbered, Keys keys) {
     QueueDefinition queue = store.definition();
     String target = queue.settings().deadLetterTopic();
     if (target == null) {
@@ -191,19 +205,21 @@ final class DeadLetterWriter {
     services.owners().requireMayCopy(queue, services.view().image());
     TopicImage topic = services.topicOf(queue);
     try (HeldMemory held = services.budget().open(MemoryUse.PRODUCE)) {
-      Source source = read(queue, topic, numbered.dead(), held);
+      Source source = read(queue, topic, numbered.dead(), keys.copies(), held);
       if (source == null) {
         return Outcome.LOST;
       }
-      RecordResult result = produce(numbered, target, letter(queue, target, numbered, source, false), held);
+      RecordResult result = produce(numbered, target, letter(queue, keys, target, numbered, source, false), held);
       if (isTooLarge(result)) {
         // The headers still identify the original, so it can be read and redriven.
         String reason = (numbered.dead().reason() + " " + OMITTED).strip();
-        result = produce(numbered, target, letter(queue, target, withReason(numbered, reason), source, true), held);
+        result =
+            produce(numbered, target, letter(queue, keys, target, withReason(numbered, reason), source, true), held);
       }
       if (isTooLarge(result)) {
         // One worker's long reason must not block all later batches.
-        result = produce(numbered, target, letter(queue, target, withReason(numbered, OMITTED), source, true), held);
+        result =
+            produce(numbered, target, letter(queue, keys, target, withReason(numbered, OMITTED), source, true), held);
       }
       if (result instanceof RecordResult.Failed failed) {
         throw failed.code().exception(failed.message());
@@ -223,7 +239,8 @@ final class DeadLetterWriter {
   }
 
   /** Reads a dead record from the topic, or else from the letter that it was redriven from. Null if both are gone. */
-  private @Nullable Source read(QueueDefinition queue, TopicImage topic, DeadRecord dead, HeldMemory held) {
+  private @Nullable Source read(QueueDefinition queue, TopicImage topic, DeadRecord dead, @Nullable CopySource copies,
+      HeldMemory held) {
     Lease lease = dead.lease();
     Record original =
         Copies.areIn(lease.partition()) ? null : services.read(topic, lease.partition(), lease.offset(), held);
@@ -231,7 +248,6 @@ final class DeadLetterWriter {
       return new Source(new DeadLetter.Origin(lease.partition(), lease.offset()), original);
     }
     LetterPosition position = dead.letter();
-    CopySource copies = position == null ? null : CopySource.of(store, services);
     if (position == null || copies == null) {
       return null;
     }
@@ -246,7 +262,8 @@ final class DeadLetterWriter {
   }
 
   /** @param omits whether to leave out the record's key, value and headers */
-  private ProducerRecord letter(QueueDefinition queue, String target, Numbered numbered, Source source, boolean omits) {
+  private ProducerRecord letter(QueueDefinition queue, Keys keys, String target, Numbered numbered, Source source,
+      boolean omits) {
     MetadataImage image = services.view().image();
     TopicImage letters = image.topic(target).orElse(null);
     boolean compacted = letters != null && image.settings(letters).compacts();
@@ -269,7 +286,7 @@ final class DeadLetterWriter {
     LetterSignature.Content content = omits ? LetterSignature.Content.OMITTED
         : compacted && record.key() == null ? LetterSignature.Content.KEY_ADDED : LetterSignature.Content.COMPLETE;
     return new LetterSignature(queue.queueId(), numbered.serial(), record.timestamp(), content).sign(
-        Objects.requireNonNull(queue.deadLetterSecret()).secret(), target,
+        Objects.requireNonNull(keys.signer()), target,
         new ProducerRecord(partition, letter.timestamp(), key, letter.value(), letter.headers()));
   }
 

@@ -6,31 +6,30 @@ import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last header of a dead letter: these fields and an HMAC-SHA256, as text. The HMAC also covers the name of the
- * dead-letter topic, the partition, the key, the value and the other headers, all of which a restore preserves.
+ * The last header of a dead letter: these fields and the signature of a SHA-256 digest, as text. The digest also covers
+ * the name of the dead-letter topic, the partition, the key, the value and the other headers, all of which a restore
+ * preserves.
  *
- * @param queueId the queue whose secret has signed the letter
+ * @param queueId the queue whose key has signed the letter
  * @param serial the letter's number for the {@link io.ottla.broker.queue.core.ReplayWindow}
  * @param timestamp the timestamp of the original
  */
 record LetterSignature(UUID queueId, long serial, long timestamp, Content content) {
   private static final String HEADER = DeadLetter.PREFIX + "signature";
   private static final String VERSION = "v1";
-  private static final String ALGORITHM = "HmacSHA256";
+  private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
   private static final int FIELDS = 6;
-  private static final int MAX_BYTES = 200;
+  private static final int MAX_BYTES = 256;
 
   /** How a letter's key, value and headers relate to the original. The names are stored. */
   enum Content {
@@ -58,45 +57,58 @@ record LetterSignature(UUID queueId, long serial, long timestamp, Content conten
   }
 
   /** Returns a letter with this signature. The letter must specify its partition. */
-  ProducerRecord sign(String secret, String topic, ProducerRecord letter) {
+  ProducerRecord sign(SignatureScheme.Signer key, String topic, ProducerRecord letter) {
     List<Header> headers = new ArrayList<>(letter.headers());
-    headers.add(new Header(HEADER, value(secret, topic, Objects.requireNonNull(letter.partition()), letter.key(),
-        letter.value(), letter.headers())));
+    byte[] digest = digest(topic, Objects.requireNonNull(letter.partition()), letter.key(), letter.value(), headers);
+    headers.add(new Header(HEADER, text(key.sign(digest)).getBytes(UTF_8)));
     return new ProducerRecord(letter.partition(), letter.timestamp(), letter.key(), letter.value(), headers);
   }
 
   /** @param letter the record that this signature was parsed from */
-  boolean isValid(String secret, String topic, int partition, Record letter) {
+  boolean isValid(SignatureScheme.Verifier key, String topic, int partition, Record letter) {
     List<Header> headers = letter.headers();
-    return MessageDigest.isEqual(
-        value(secret, topic, partition, letter.key(), letter.value(), headers.subList(0, headers.size() - 1)),
-        headers.getLast().value());
+    String text = new String(Objects.requireNonNull(headers.getLast().value()), UTF_8);
+    byte[] signature;
+    try {
+      signature = Base64.getUrlDecoder().decode(text.substring(text.lastIndexOf(' ') + 1));
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+    // The parsers accept several spellings of a value, and only the one that was signed is valid.
+    return text.equals(text(signature)) && key.verify(
+        digest(topic, partition, letter.key(), letter.value(), headers.subList(0, headers.size() - 1)), signature);
   }
 
-  private byte[] value(String secret, String topic, int partition, byte @Nullable [] key, byte @Nullable [] value,
+  private String fields() {
+    return VERSION + " " + queueId + " " + serial + " " + timestamp + " " + content;
+  }
+
+  private String text(byte[] signature) {
+    return fields() + " " + BASE64.encodeToString(signature);
+  }
+
+  private byte[] digest(String topic, int partition, byte @Nullable [] key, byte @Nullable [] value,
       List<Header> headers) {
-    String fields = VERSION + " " + queueId + " " + serial + " " + timestamp + " " + content;
     try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(secret.getBytes(UTF_8), ALGORITHM));
-      update(mac, (fields + " " + topic + " " + partition).getBytes(UTF_8));
-      update(mac, key);
-      update(mac, value);
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      update(digest, (fields() + " " + topic + " " + partition).getBytes(UTF_8));
+      update(digest, key);
+      update(digest, value);
       for (Header header : headers) {
-        update(mac, header.key().getBytes(UTF_8));
-        update(mac, header.value());
+        update(digest, header.key().getBytes(UTF_8));
+        update(digest, header.value());
       }
-      return (fields + " " + Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal())).getBytes(UTF_8);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + ALGORITHM, e);
+      return digest.digest();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
     }
   }
 
   /** Prefixes each part with its length, so that no byte can move to another part. */
-  private static void update(Mac mac, byte @Nullable [] part) {
-    mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(part == null ? -1 : part.length).array());
+  private static void update(MessageDigest digest, byte @Nullable [] part) {
+    digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part == null ? -1 : part.length).array());
     if (part != null) {
-      mac.update(part);
+      digest.update(part);
     }
   }
 }

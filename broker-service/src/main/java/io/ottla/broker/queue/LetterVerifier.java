@@ -6,17 +6,40 @@ import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Record;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies that a queue has written a record of its dead-letter topic, now or before a restore. It does not detect
- * replays.
- *
- * @param topic the name of the queue's topic
- * @param letterTopic the name of the dead-letter topic
+ * replays. Thread-safe.
  */
-record LetterVerifier(QueueDefinition queue, String topic, String letterTopic, LetterLedger.Restored restored) {
+final class LetterVerifier {
+  private final SignatureScheme scheme;
+  private final QueueDefinition queue;
+  private final String topic;
+  private final String letterTopic;
+  private final LetterLedger.Restored restored;
+  private final Map<String, SignatureScheme.Verifier> parsedKeys = new ConcurrentHashMap<>();
+
+  /**
+   * @param topic the name of the queue's topic
+   * @param letterTopic the name of the dead-letter topic
+   */
+  LetterVerifier(SignatureScheme scheme, QueueDefinition queue, String topic, String letterTopic,
+      LetterLedger.Restored restored) {
+    this.scheme = scheme;
+    this.queue = queue;
+    this.topic = topic;
+    this.letterTopic = letterTopic;
+    this.restored = restored;
+  }
+
+  LetterLedger.Restored restored() {
+    return restored;
+  }
+
   /** Returns the signature of a record, or null unless it is a valid one of this queue. */
   @Nullable
   LetterSignature verify(int partition, Record record) {
@@ -24,17 +47,19 @@ record LetterVerifier(QueueDefinition queue, String topic, String letterTopic, L
     if (signature == null) {
       return null;
     }
-    String secret = secret(signature.queueId(), new LetterPosition(partition, record.offset()));
-    return secret != null && signature.isValid(secret, letterTopic, partition, record) ? signature : null;
+    String key = publicKey(signature.queueId(), new LetterPosition(partition, record.offset()));
+    return key != null
+        && signature.isValid(parsedKeys.computeIfAbsent(key, scheme::verifier), letterTopic, partition, record)
+            ? signature : null;
   }
 
-  private @Nullable String secret(UUID queueId, LetterPosition letter) {
+  private @Nullable String publicKey(UUID queueId, LetterPosition letter) {
     if (queueId.equals(queue.queueId())) {
       DeadLetterSecret own = queue.deadLetterSecret();
-      return own == null ? null : own.secret();
+      return own == null ? null : own.publicKey();
     }
     LetterSigner signer = signer(queueId);
-    return signer != null && signer.covers(letter) ? signer.secret() : null;
+    return signer != null && signer.covers(letter) ? signer.publicKey() : null;
   }
 
   @Nullable
@@ -44,7 +69,7 @@ record LetterVerifier(QueueDefinition queue, String topic, String letterTopic, L
 
   /**
    * Returns whether the record at the position of a redriven copy may be delivered. After an unclean election, that
-   * position can have another record. A restore vouches for its copies, even if its backup lacks the secrets.
+   * position can have another record. A restore vouches for its copies, because it keeps only the latest keys.
    */
   boolean isCopy(int partition, Record record) {
     if (restored.contains(new LetterPosition(partition, record.offset()))) {

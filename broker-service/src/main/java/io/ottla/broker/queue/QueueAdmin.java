@@ -13,7 +13,6 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
-import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -217,7 +216,7 @@ public final class QueueAdmin {
             0,
             offsets(topic, start), settings, webhook);
     return cluster.image().level() < MetadataLevel.RELEASE_0_3 ? queue
-        : queue.signingWith(DeadLetterSecret.create(shared.random()::nextLong, false));
+        : queue.signingWith(new Ed25519().newKeys(shared.random(), false));
   }
 
   private QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,

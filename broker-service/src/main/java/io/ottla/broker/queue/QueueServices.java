@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueueServices(BrokerView view, RecordGateway records, AdminGateway admin, WebhookSender webhooks,
     QueueRules rules, QueueMemory memory, MemoryBudget budget, Supplier<Now> time, RandomSource random,
-    Scheduler scheduler, LongAdder lostRecords, AtomicInteger subscriptions, QueueOwners owners) {
+    Scheduler scheduler, LongAdder lostRecords, AtomicInteger subscriptions, QueueOwners owners,
+    SignatureScheme signatures) {
   /** Returns the topic of a queue, or throws QUEUE_NOT_FOUND. */
   TopicImage topicOf(QueueDefinition queue) {
     return view.image().topic(queue.topicId())

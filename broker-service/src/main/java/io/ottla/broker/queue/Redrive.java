@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Redrive {
-  /** A request that has not reached the end of the dead-letter topic in this time reports that there is more. */
+  /**
+   * A request that has not reached the end of the dead-letter topic in this time reports that there is more. Verifying
+   * the signatures of 10,000 letters can take longer than the 10 s of one attempt.
+   */
   private static final long MAX_SCAN_MS = 5_000;
   private static final int READ_BYTES = 1024 * 1024;
 
@@ -96,7 +99,8 @@ final class Redrive {
       return new QueueCall.Redriven(before.redriven(), before.missing(), before.more(), start.examined().lastRemoved());
     }
     prepare();
-    LetterVerifier verifier = new LetterVerifier(queue, topic.name(), letters.name(), start.restored());
+    LetterVerifier verifier =
+        new LetterVerifier(services.signatures(), queue, topic.name(), letters.name(), start.restored());
     windows.addAll(start.examined().windowsOf(letters.name()));
     while (windows.size() < letters.partitions().size()) {
       windows.add(ReplayWindow.EMPTY);
@@ -191,8 +195,8 @@ final class Redrive {
   }
 
   /**
-   * Returns whether the holder of a backup has signed a serial number that the queue has not reached. In the replay
-   * window, that number would turn all later dead letters into replays.
+   * Returns whether a letter has a serial number that the queue has not reached, as after a loss of its state. In the
+   * replay window, that number would turn later dead letters into replays.
    */
   private boolean hasUnissuedSerial(LetterSignature signature) {
     return signature.queueId().equals(queue.queueId())

@@ -15,7 +15,6 @@ import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataRecord;
-import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -39,7 +38,7 @@ class CheckpointTest {
   private static RedriveFixture restoring(@Nullable Webhook hook) {
     return new RedriveFixture(new QueueRules(),
         one -> new QueueDefinition("jobs", new UUID(10, 10), 1, one.topicId(), Long.MAX_VALUE / 2,
-            QueueDefinition.RESTORE, 0, List.of(), one.settings(), hook, null, new DeadLetterSecret("other", false)));
+            QueueDefinition.RESTORE, 0, List.of(), one.settings(), hook, null, LetterSignatureTest.KEYS));
   }
 
   private static ErrorCode errorOf(CompletableFuture<?> response) {
@@ -82,7 +81,7 @@ class CheckpointTest {
     Checkpoint.Letters letters = Objects.requireNonNull(pages.getFirst().letters());
     List<Long> ends = IntStream.range(0, 2).mapToObj(p -> target.topics.offsets(SimTopics.DEAD, p).end()).toList();
     LetterSigner signer = new LetterSigner(source.definition().queueId(),
-        Objects.requireNonNull(source.definition().deadLetterSecret()).secret(), ends, shifts);
+        Objects.requireNonNull(source.definition().deadLetterSecret()).publicKey(), ends, shifts);
     restore(new Checkpoint(IntStream.range(0, 2).mapToObj(p -> next.get(p) - shifts.get(p)).toList(), List.of(),
         new Checkpoint.Letters(letters.redriveOffsets(), letters.windows(), List.of(signer), ends))).resultNow();
     target.failOver();
@@ -118,7 +117,7 @@ class CheckpointTest {
 
   @Test
   void aSubscriptionPostsOnlyItsUnsettledRecordsAndOnlyAfterItsRestore() {
-    Webhook hook = new Webhook("http://127.0.0.1/", 1_000, Webhook.State.ACTIVE, "secret", null, 0);
+    Webhook hook = new Webhook("http://127.0.0.1/", 1_000, Webhook.State.ACTIVE, "key", null, 0);
     target = restoring(hook);
     List<String> posted = new ArrayList<>();
     target.broker.webhooks = (_, _, _, message) -> new WebhookSender.Result(
@@ -180,7 +179,7 @@ class CheckpointTest {
   }
 
   @Test
-  void theSecretInABackupCannotSignLettersOfTheRestoredQueue() {
+  void aRestoredKeyIsNotValidForLaterLetters() {
     backUpAndRestore();
     source.produce(0, "forged");
     source.drain(REJECT);
@@ -226,7 +225,7 @@ class CheckpointTest {
   void aCheckpointMustStayWithinTheTopicsAndIsAcceptedOnlyOnce() {
     target.produce(0, "a");
     Checkpoint.Letters beyond = new Checkpoint.Letters(List.of(), List.of(),
-        List.of(new LetterSigner(new UUID(1, 1), "secret", List.of(1L), List.of())), List.of(0L));
+        List.of(new LetterSigner(new UUID(1, 1), "key", List.of(1L), List.of())), List.of(0L));
     assertThat(List.of(new Checkpoint(List.of(2L), List.of(), null), new Checkpoint(List.of(0L), List.of(), beyond),
         new Checkpoint(null, List.of(new Checkpoint.Unsettled(0, 1, 0)), null),
         new Checkpoint(null, List.of(new Checkpoint.Unsettled(Copies.partitionOf(2), 0, 0)), null)))

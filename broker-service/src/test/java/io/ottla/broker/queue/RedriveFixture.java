@@ -28,7 +28,11 @@ final class RedriveFixture {
   private long ids;
 
   RedriveFixture(QueueRules rules, UnaryOperator<QueueDefinition> definition) {
-    broker = new SimQueueBroker(rules);
+    this(rules, new Ed25519(), definition);
+  }
+
+  RedriveFixture(QueueRules rules, SignatureScheme signatures, UnaryOperator<QueueDefinition> definition) {
+    broker = new SimQueueBroker(rules, new QueueOwners(OwnerFixtures.SECURED), signatures);
     topics = broker.topics;
     TopicImage dead = broker.image().topic(SimTopics.DEAD).orElseThrow();
     broker.change(new MetadataRecord.PartitionRecord(dead.id(), 1, dead.partitions().getFirst()));

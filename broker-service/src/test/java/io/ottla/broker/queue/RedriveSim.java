@@ -79,7 +79,7 @@ final class RedriveSim {
           case NONE -> super.isReplay(window, signer, serial);
         };
       }
-    }, UnaryOperator.identity());
+    }, new SimSignatures(), UnaryOperator.identity());
     broker = queue.broker;
     store = broker.topics.producer;
     broker.topics.producer = this::produceLetter;

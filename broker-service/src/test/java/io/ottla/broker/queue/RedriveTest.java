@@ -5,6 +5,7 @@ import static io.ottla.broker.queue.core.Settlement.Action.REJECT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.coordinator.RetryPolicy;
 import io.ottla.broker.queue.QueueCall.Redriven;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueCounts;
@@ -19,8 +20,10 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.wire.admin.AlterQueueRequest;
@@ -227,7 +230,8 @@ class RedriveTest {
     queue.drain(ACK);
     Record letter = RedriveFixture.withoutSignature(Stream.of(0, 1)
         .flatMap(partition -> queue.topics.records(SimTopics.DEAD, partition).stream()).findFirst().orElseThrow());
-    String secret = Objects.requireNonNull(queue.definition().deadLetterSecret()).secret();
+    SignatureScheme.Signer secret =
+        new Ed25519().signer(Objects.requireNonNull(queue.definition().deadLetterSecret()).secret());
     for (int partition = 0; partition < 2; partition++) {
       ProducerRecord forged =
           new LetterSignature(queue.definition().queueId(), Long.MAX_VALUE, 0, LetterSignature.Content.COMPLETE).sign(
@@ -237,6 +241,45 @@ class RedriveTest {
     reject("b");
     assertThat(queue.redrive()).isEqualTo(result(1, 2, 0));
     assertThat(queue.drain(ACK)).containsExactly("b");
+  }
+
+  @Test
+  void slowVerificationsEndARedriveBeforeItsTimeoutAndSkipNoLetter() {
+    SimSignatures fast = new SimSignatures();
+    int[] parsed = {0};
+    queue = new RedriveFixture(new QueueRules(), new SignatureScheme() {
+      @Override
+      public DeadLetterSecret newKeys(RandomSource random, boolean addedLater) {
+        return fast.newKeys(random, addedLater);
+      }
+
+      @Override
+      public Signer signer(String privateKey) {
+        return fast.signer(privateKey);
+      }
+
+      @Override
+      public Verifier verifier(String publicKey) {
+        parsed[0]++;
+        return (digest, signature) -> {
+          queue.broker.timeMs += 2;
+          return fast.verifier(publicKey).verify(digest, signature);
+        };
+      }
+    }, UnaryOperator.identity());
+    for (int round = 0; round < 10; round++) {
+      IntStream.range(0, 1_000).forEach(i -> queue.produce(i % 2, "job" + i));
+      assertThat(queue.drain(REJECT)).hasSize(1_000);
+    }
+
+    List<Redriven> responses = new ArrayList<>();
+    while (responses.size() < 10 && (responses.isEmpty() || responses.getLast().more())) {
+      long startMs = queue.broker.timeMs;
+      responses.add(queue.redrive());
+      assertThat(queue.broker.timeMs - startMs).isLessThan(RetryPolicy.DEFAULT.attemptMs());
+    }
+    assertThat(responses.stream().mapToInt(Redriven::redriven).sum()).isEqualTo(10_000);
+    assertThat(responses).hasSize(parsed[0]).allMatch(one -> one.missing() == 0 && one.removed() == 0);
   }
 
   @Test

@@ -19,7 +19,6 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
@@ -65,6 +64,7 @@ public final class SimQueueBroker implements BrokerView {
   boolean outdated;
   private final QueueRules rules;
   private final QueueOwners owners;
+  private final SignatureScheme signatures;
   private final Random random = new Random(0);
   private final List<Task> tasks = new ArrayList<>();
   private MetadataImage image = MetadataImage.EMPTY;
@@ -78,6 +78,11 @@ public final class SimQueueBroker implements BrokerView {
   }
 
   public SimQueueBroker(QueueRules rules, QueueOwners owners) {
+    this(rules, owners, new SimSignatures());
+  }
+
+  SimQueueBroker(QueueRules rules, QueueOwners owners, SignatureScheme signatures) {
+    this.signatures = signatures;
     this.rules = rules;
     this.owners = owners;
     UUID directory = new UUID(1, 1);
@@ -101,7 +106,7 @@ public final class SimQueueBroker implements BrokerView {
     QueueServices services = new QueueServices(this, topics, adminGateway(),
         (subscription, webhook, topic, message) -> webhooks.send(subscription, webhook, topic, message),
         rules, memory, MemoryBudget.unlimited(), time, randomSource(), scheduler, new LongAdder(),
-        new AtomicInteger(), owners);
+        new AtomicInteger(), owners, signatures);
     return new QueueCoordinators(services, new HostedStateTopic(InternalTopic.QUEUES, this, _ -> log.lead()), scheduler,
         () -> time.get().monotonicMs());
   }
@@ -139,7 +144,7 @@ public final class SimQueueBroker implements BrokerView {
   /** Returns the first revision of a queue, or of a subscription if it has a webhook. */
   public QueueDefinition define(String name, QueueSettings settings, @Nullable Webhook webhook) {
     return new QueueDefinition(name, new UUID(9, image.index()), 1, WORK, 0, "earliest", 0, List.of(), settings,
-        webhook).signingWith(DeadLetterSecret.create(randomSource()::nextLong, false));
+        webhook).signingWith(signatures.newKeys(randomSource(), false));
   }
 
   public QueueCall.Target put(QueueDefinition queue) {

@@ -73,10 +73,6 @@ final class QueueBackup {
     String cause = "the cluster's metadata level is below 4";
     try {
       Optional<StoredCheckpoint> checkpoint = StoredCheckpoint.read(client, queue.path());
-      if (checkpoint.filter(StoredCheckpoint::lacksSecrets).isPresent()) {
-        console.printErr("warning: the dead letters of " + queue.title() + " cannot be redriven after a restore, "
-            + "because this user lacks WRITE on topic " + queue.topic());
-      }
       checkpoint.map(one -> one.json().path("omitted_copies").asLong()).filter(count -> count > 0)
           .ifPresent(count -> console.printErr("warning: the backup does not include " + count + " redriven copies of "
               + queue.title() + " from its former dead-letter topic"));

@@ -130,7 +130,7 @@ final class QueueRestore {
     if (!exact) {
       warnings.add(repeatedRecords(queue, topic));
     }
-    if (hasLetters && (!exact || queue.checkpoint().lacksSecrets())) {
+    if (hasLetters && !exact) {
       warnings.add("cannot redrive its restored dead letters; to process them, create a queue on topic "
           + queue.deadLetterTopic());
     }

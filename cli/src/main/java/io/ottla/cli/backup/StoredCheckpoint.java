@@ -64,11 +64,6 @@ record StoredCheckpoint(JsonNode json) {
     return json.isObject();
   }
 
-  /** Returns whether the user lacked the permission to read the secrets that have signed the dead letters. */
-  boolean lacksSecrets() {
-    return json.has(DEAD_LETTERS) && !json.path(DEAD_LETTERS).has(SIGNERS);
-  }
-
   /** Passes each partition and offset of the queue's topic that a restore translates. */
   void forEachOffset(BiConsumer<Integer, Long> action) {
     byPartition(json.path(NEXT_OFFSETS), action);

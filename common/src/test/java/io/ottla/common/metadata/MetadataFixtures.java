@@ -108,7 +108,7 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.EndSessions(null, 7));
     records.add(new MetadataRecord.QueueRecord(queue
         .ownedBy(new QueueOwner("User:amy", List.of("Group:b", "Group:a"), "10.0.0.1", QueueOwner.Account.DELETED))));
-    records.add(new MetadataRecord.QueueRecord(queue.signingWith(new DeadLetterSecret("0123abcd", true))));
+    records.add(new MetadataRecord.QueueRecord(queue.signingWith(new DeadLetterSecret("0123abcd", "4567cdef", true))));
     records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
         new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0, 2L))));
     return records;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *  ----------  -----  ------------------------------------------------------------------------------------------
  *  5 batch     queue  number, partitions, written, list of leases (generation, partition, offset, holder)
  *  6 examined  queue  topic, topic id, list of windows (signer, batch, seen), accounted, last removed
- *  7 restored  queue  request id, topic id, list of end offsets, list of signers (id, secret, end offsets, shifts)
+ *  7 restored  queue  request id, topic id, list of end offsets, list of signers (id, key, end offsets, shifts)
  * </pre>
  */
 public final class LetterLedger {
@@ -171,7 +171,7 @@ public final class LetterLedger {
     restored = next;
     RecordWriter out = QueueRecordFormat.value().number(next.requestId()).id(next.topicId());
     store(RESTORED, out.list(next.endOffsets(), out::number).list(next.signers(), signer -> out.id(signer.queueId())
-        .text(signer.secret()).list(signer.endOffsets(), out::number).list(signer.shifts(), out::number)));
+        .text(signer.publicKey()).list(signer.endOffsets(), out::number).list(signer.shifts(), out::number)));
   }
 
   private void store(int type, RecordWriter value) {

@@ -21,6 +21,8 @@ import java.util.function.LongBinaryOperator;
  */
 public final class ReadAhead {
   public static final int MAX_RECORDS = 4096;
+  /** Limits the time of a read of copies, because the verification of each signature takes about 1 ms. */
+  private static final int MAX_COPIES = 1024;
   /** The cache is cleared at this age, so that a record is not delivered long after it was deleted from the topic. */
   static final long MAX_AGE_MS = 1_000;
   private static final int MIN_RECORDS = 64;
@@ -117,15 +119,15 @@ public final class ReadAhead {
 
   /** Plans a read of the available records that are not cached, for receivers that want this many records. */
   public Plan planReread(int demand) {
-    return planReread(queue.active().headMap(Copies.FIRST_PARTITION).values(), demand);
+    return planReread(queue.active().headMap(Copies.FIRST_PARTITION).values(), demand, MAX_RECORDS);
   }
 
   /** Like {@link #planReread(int)}, for the {@link Copies} in the dead-letter topic. */
   public Plan planCopies(int demand) {
-    return planReread(queue.active().tailMap(Copies.FIRST_PARTITION).values(), demand);
+    return planReread(queue.active().tailMap(Copies.FIRST_PARTITION).values(), demand, MAX_COPIES);
   }
 
-  private Plan planReread(Collection<QueuePartition> partitions, int demand) {
+  private Plan planReread(Collection<QueuePartition> partitions, int demand, int limit) {
     SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
     long span = 0;
     for (QueuePartition partition : queue.isRestoring() ? List.<QueuePartition>of() : partitions) {
@@ -135,10 +137,10 @@ public final class ReadAhead {
         long first = missing.getFirst().offset;
         offsets.put(partition.number(), first);
         span += partition.available().tailSet(missing.getFirst()).stream().limit(Math.max(window, demand))
-            .mapToLong(entry -> entry.offset - first + 1).filter(length -> length <= MAX_RECORDS).max().orElse(1);
+            .mapToLong(entry -> entry.offset - first + 1).filter(length -> length <= limit).max().orElse(1);
       }
     }
-    return plan(offsets, (int) Math.min(span, MAX_RECORDS), false, false);
+    return plan(offsets, (int) Math.min(span, limit), false, false);
   }
 
   /** Plans a read of new records from the partitions that have too few available ones. */

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -22,6 +23,7 @@ import io.ottla.common.security.ResourceType;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -120,23 +122,25 @@ class QueueAccessApiTest {
   }
 
   @Test
-  void onlyAProducerOfTheTopicReadsOrRestoresWhatTurnsDeadLettersIntoJobs() throws Exception {
+  void onlyAProducerOfTheTopicRestoresWhatTurnsDeadLettersIntoJobs() throws Exception {
     createQueues();
     server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     json(as("admin", "PUT /queues/new", QUEUE.replace("}", ",\"start\":\"restore\"}")));
     assertThat(outcome(server.get("bob", "/queues/new/checkpoint"))).isEqualTo("403/40301");
-    String secret = json(server.get("admin", "/queues/new/checkpoint")).at("/dead_letters/signers/0").toString();
-    String withSecret = "{\"next_offsets\":[],\"dead_letters\":{\"signers\":[" + secret + "]}}";
+    String signer = json(server.get("admin", "/queues/new/checkpoint")).at("/dead_letters/signers/0").toString();
+    DeadLetterSecret keys =
+        Objects.requireNonNull(Objects.requireNonNull(server.cluster.image().queues().get("new")).deadLetterSecret());
+    String withKey = "{\"next_offsets\":[],\"dead_letters\":{\"signers\":[" + signer + "]}}";
 
     grant(Stream.of("READ:GROUP:new", "READ:TOPIC:work", "WRITE:TOPIC:dead"));
-    assertThat(json(server.get("bob", "/queues/new/checkpoint")).toString()).doesNotContain("secret");
-    for (String body : List.of(withSecret, "{\"copies\":[{\"partition\":0,\"offset\":0}]}")) {
+    assertThat(server.get("bob", "/queues/new/checkpoint").body()).contains(signer, keys.publicKey());
+    for (String body : List.of(withKey, "{\"copies\":[{\"partition\":0,\"offset\":0}]}")) {
       assertThat(outcome(as("bob", "POST /queues/new/checkpoint", body))).isEqualTo("403/40301");
     }
 
     grant(Stream.of("WRITE:TOPIC:work"));
-    assertThat(server.get("bob", "/queues/new/checkpoint").body()).contains(secret);
-    assertThat(outcome(as("bob", "POST /queues/new/checkpoint", withSecret))).isEqualTo("200");
+    assertThat(server.get("bob", "/queues/new/checkpoint").body()).contains(signer).doesNotContain(keys.secret());
+    assertThat(outcome(as("bob", "POST /queues/new/checkpoint", withKey))).isEqualTo("200");
   }
 
   @Test

@@ -120,7 +120,7 @@ class QueueProgressApiTest {
     send("PUT", QUEUE, SETTINGS + ",'start':'restore'}");
     for (String body : List.of("{'unsettled':[null]}", "{'unsettled':[{'partition':1073741824,'offset':0}]}",
         "{'unsettled':[{'partition':0,'offset':1},{'partition':0,'offset':0}]}", "{'next_offsets':[-1]}",
-        "{'dead_letters':{}}", "{'next_offsets':[],'dead_letters':{'signers':[{'secret':''}]}}")) {
+        "{'dead_letters':{}}", "{'next_offsets':[],'dead_letters':{'signers':[{'public_key':''}]}}")) {
       assertThat(outcome(send("POST", QUEUE + "/checkpoint", body))).as(body).isEqualTo("422/422");
     }
     assertThat(outcome(ApiServer.get(QUEUE + "/checkpoint?page=1"))).isEqualTo("400/400");

@@ -155,7 +155,7 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, null, 2));
     Checkpoint checkpoint = new Checkpoint(List.of(6L, 7L), List.of(new Checkpoint.Unsettled(1, 2, TIME_MS)),
         new Checkpoint.Letters(List.of(8L), List.of(new ReplayWindow(new UUID(1, 2), 9, -10)),
-            List.of(new LetterSigner(new UUID(1, 2), "secret", List.of(11L), List.of(12L, 13L))), List.of(14L)));
+            List.of(new LetterSigner(new UUID(1, 2), "key", List.of(11L), List.of(12L, 13L))), List.of(14L)));
     exchanges.queue("backup", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41)),
         new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 4, 42), 15));
     exchanges.queue("restore", new QueueCall.Restore(queue, 9, checkpoint), 1);

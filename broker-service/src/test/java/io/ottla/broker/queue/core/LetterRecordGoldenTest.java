@@ -41,7 +41,7 @@ class LetterRecordGoldenTest {
     sample.letters()
         .set(new LetterLedger.Examined("dead", TOPIC_ID, List.of(new ReplayWindow(SIGNER, 12, -13)), 14, 15));
     sample.letters().set(new LetterLedger.Restored(16, TOPIC_ID, List.of(17L),
-        List.of(new LetterSigner(SIGNER, "secret", List.of(18L), List.of(19L)))));
+        List.of(new LetterSigner(SIGNER, "key", List.of(18L), List.of(19L)))));
 
     GoldenFile golden = GoldenFile.open("queue-letters.txt");
     List<StateRecord> stored = new ArrayList<>();

@@ -111,7 +111,8 @@ final class MetadataJsonSize {
         + 2 * (numbers(queue.startOffsets()) + numbers(queue.settings().retryDelaysMs()))
         + (webhook == null ? 0 : text(webhook.url()) + text(webhook.secret()) + text(webhook.oldSecret()))
         + bound(queue.owner())
-        + (queue.deadLetterSecret() == null ? 0 : FIXED + text(queue.deadLetterSecret().secret()));
+        + (queue.deadLetterSecret() == null ? 0
+            : FIXED + text(queue.deadLetterSecret().secret()) + text(queue.deadLetterSecret().publicKey()));
   }
 
   private static int bound(@Nullable QueueOwner owner) {

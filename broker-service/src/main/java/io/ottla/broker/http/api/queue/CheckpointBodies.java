@@ -3,12 +3,12 @@ package io.ottla.broker.http.api.queue;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.queue.Ed25519;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +22,7 @@ final class CheckpointBodies {
   private static final String UNSETTLED = "Unsettled records of the topic, in the order of partition and offset.";
   private static final String COPIES = "Unsettled redriven copies, by their position in the dead-letter topic.";
   private static final String NEXT_OFFSETS = "For each partition, the offset from which all records are unsettled.";
-  private static final String SIGNERS =
-      "The secrets that have signed the dead letters, oldest first. Absent without `WRITE` on the queue's topic.";
+  private static final String SIGNERS = "The queues that have signed the dead letters, oldest first.";
 
   private CheckpointBodies() {
   }
@@ -54,22 +53,19 @@ final class CheckpointBodies {
   }
 
   @Schema(name = "DeadLetterSigner")
-  record Signer(UUID queueId, String secret,
-      @Schema(description = "For each partition of the dead-letter topic, the offset from which the secret is not "
-          + "valid. It is empty for the secret that the queue signs with.") List<Long> endOffsets,
+  record Signer(UUID queueId,
+      @Schema(description = "An Ed25519 public key, as 64 hexadecimal digits.") String publicKey,
+      @Schema(description = "For each partition of the dead-letter topic, the offset from which the key is not "
+          + "valid. It is empty for the key that the queue signs with.") List<Long> endOffsets,
       @Schema(description = "For each partition of the topic, by how much restores have lowered the offsets that the "
           + "dead letters name.") List<Long> shifts) {
     LetterSigner parse() {
-      if (QueueFields.required("secret", secret).length() != DeadLetterSecret.LENGTH) {
-        throw ErrorCode.INCOMPLETE_REQUEST.exception("'secret' must have " + DeadLetterSecret.LENGTH + " characters.");
+      if (!Ed25519.isPublicKey(QueueFields.required("public_key", publicKey))) {
+        throw ErrorCode.INCOMPLETE_REQUEST
+            .exception("'public_key' must be an Ed25519 public key, as 64 hexadecimal digits.");
       }
-      return new LetterSigner(QueueFields.required("queue_id", queueId), secret, offsets("end_offsets", endOffsets),
+      return new LetterSigner(QueueFields.required("queue_id", queueId), publicKey, offsets("end_offsets", endOffsets),
           offsets("shifts", shifts));
-    }
-
-    @Override
-    public String toString() {
-      return "Signer[" + queueId + "]";
     }
   }
 
@@ -79,15 +75,14 @@ final class CheckpointBodies {
       @Schema(
           description = "By partition, the first offset that no redrive has examined.") List<Long> redriveOffsets,
       List<Window> windows,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = SIGNERS) @Nullable List<Signer> signers,
+      @Schema(description = SIGNERS) List<Signer> signers,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "In a restore: by partition, the end of the restored records.") List<Long> endOffsets) {
-    static Letters of(Checkpoint.Letters letters, @Nullable List<LetterSigner> signers) {
+    static Letters of(Checkpoint.Letters letters, List<LetterSigner> signers) {
       return new Letters(letters.redriveOffsets(),
           letters.windows().stream().map(one -> new Window(one.signer(), one.batch(), one.seen())).toList(),
-          signers == null ? null
-              : signers.stream().map(one -> new Signer(one.queueId(), one.secret(), one.endOffsets(), one.shifts()))
-                  .toList(),
+          signers.stream().map(one -> new Signer(one.queueId(), one.publicKey(), one.endOffsets(), one.shifts()))
+              .toList(),
           List.of());
     }
 
@@ -114,8 +109,7 @@ final class CheckpointBodies {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
           description = "The number of redriven copies in a former dead-letter topic.") long omittedCopies,
       @Schema(description = "The `page` of the next request. Absent in the last page.") @Nullable String nextPage) {
-    /** @param signers null if the caller may not see them */
-    static Page of(Checkpoint.Page page, @Nullable List<LetterSigner> signers) {
+    static Page of(Checkpoint.Page page, List<LetterSigner> signers) {
       Checkpoint checkpoint = page.checkpoint();
       Checkpoint.Letters letters = checkpoint.letters();
       Checkpoint.Cursor next = page.next();
