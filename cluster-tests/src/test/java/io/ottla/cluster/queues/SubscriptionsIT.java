@@ -172,6 +172,38 @@ class SubscriptionsIT {
   }
 
   @Test
+  void retentionWaitsOnEveryBrokerUntilTheRecordsAreSettled() {
+    String topic = """
+        {'replicas_assignments':{'0':[%d],'1':[%d],'2':[%d]},
+         'configs':[{'name':'retention.ms','value':'1000'},{'name':'min.insync.replicas','value':'1'}]}"""
+        .formatted(CLUSTER.brokers().get(0).id(), CLUSTER.brokers().get(1).id(), CLUSTER.brokers().get(2).id());
+    call(201, "PUT", "/topics/held", topic);
+    call(201, "PUT", "/topics/not-held", topic);
+    put(201, "held", "held", url("held"), "");
+    call(204, "POST", "/subscriptions/held/pause", "");
+    Waiting.pause(2_000); // the time within which an attempt may still start
+    for (String name : List.of("held", "not-held")) {
+      call(200, "POST", "/topics/" + name,
+          "{'records':[{'partition':0,'value':0},{'partition':1,'value':1},{'partition':2,'value':2}]}");
+    }
+    Waiting.until("the retention of the other topic", PATIENCE,
+        () -> startOffsets("not-held").equals(List.of(1, 1, 1)));
+    assertThat(startOffsets("held")).containsExactly(0, 0, 0);
+
+    call(204, "POST", "/subscriptions/held/resume", "");
+    awaitRequests("held", 3);
+    Waiting.until("the retention of the settled records", PATIENCE,
+        () -> startOffsets("held").equals(List.of(1, 1, 1)));
+    assertThat(describe("held").at("/counts/lost").asInt(-1)).isZero();
+  }
+
+  private List<Integer> startOffsets(String topic) {
+    return IntStream.range(0, 3).mapToObj(partition -> CLUSTER.http()
+        .getJson(broker.clientUrl() + "/topics/" + topic + "/partitions/" + partition + "/offsets", PATIENCE)
+        .path("beginning_offset").asInt(-1)).toList();
+  }
+
+  @Test
   void pauseAndDeleteStopAttempts() {
     List<String> names = List.of("paused", "deleted");
     for (String name : names) {
