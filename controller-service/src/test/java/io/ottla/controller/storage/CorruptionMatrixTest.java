@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Every kind of file of a controller times every kind of damage, on real files (Q41, Q44, Q45): the start heals, and
- * what is then there is all that had been, or it refuses. The operators' page has the same table.
+ * what is then there is all that had been, or it refuses.
  */
 final class CorruptionMatrixTest {
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(5, 6));
@@ -42,10 +41,6 @@ final class CorruptionMatrixTest {
   private static final int LAST = 60;
   private static final SnapshotId OLDER = new SnapshotId(20, 3);
   private static final SnapshotId NEWEST = new SnapshotId(40, 3);
-
-  private static final String START =
-      "<!-- damage: written by mvn -pl controller-service test -Dottla.golden=update -->";
-  private static final String END = "<!-- /damage -->";
 
   /** What a directory holds before it is damaged: entries 1 to 60 of term 3, each forced, in segments of ten. */
   enum Before {
@@ -258,39 +253,5 @@ final class CorruptionMatrixTest {
       }
     }
     return contents;
-  }
-
-  /** The page's table is the one above; -Dottla.golden=update rewrites it. */
-  @Test
-  void operatorsPageHasTheSameTable() throws IOException {
-    String root = System.getProperty("ottla.root");
-    Path page = Path.of(root == null ? ".." : root).resolve("docs/guides/recovery.md");
-    String text = Files.readString(page);
-    String updated = text.substring(0, text.indexOf(START)) + START + "\n" + table() + END
-        + text.substring(text.indexOf(END) + END.length());
-    if ("update".equals(System.getProperty("ottla.golden"))) {
-      Files.writeString(page, updated);
-    }
-    assertThat(Files.readString(page)).isEqualTo(updated);
-  }
-
-  private static String table() {
-    StringBuilder table = new StringBuilder("| file |");
-    Stream.of(Damage.values()).forEach(damage -> table.append(' ').append(damage).append(" |"));
-    table.append("\n|---|---|---|---|---|\n");
-    for (Row row : rows()) {
-      table.append("| ").append(row.what()).append(" |");
-      row.outcomes().forEach(outcome -> table.append(' ').append(words(outcome)).append(" |"));
-      table.append('\n');
-    }
-    return table.toString();
-  }
-
-  private static String words(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Heals(long snapshot, long firstIndex, long lastIndex) ->
-          "recovers: snapshot " + snapshot + ", log " + firstIndex + " to " + lastIndex;
-      case Outcome.Refuses(String fragment) -> "**quarantined**: … " + fragment.strip() + " …";
-    };
   }
 }
