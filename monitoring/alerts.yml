@@ -109,14 +109,14 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: A broker moves the state of idle producers to disk, because its memory for [producer state](operations.md#per-broker-limits) is nearly full. Their retries are still detected.
+          summary: A broker moves the state of idle producers to disk, because its memory for [producer state](sizing.md#per-broker-limits) is nearly full. Their retries are still detected.
           remedy: Reuse producers instead of creating one for each record, lower `producer.id.expiration.ms`, or give all brokers a larger heap.
       - alert: ProducersDelayed
         expr: rate(ottla_producer_delays_total[5m]) > 0
         for: 6m
         labels: {severity: page}
         annotations:
-          summary: New Kafka producers cannot write to a broker, because active producers fill its memory for [producer state](operations.md#per-broker-limits).
+          summary: New Kafka producers cannot write to a broker, because active producers fill its memory for [producer state](sizing.md#per-broker-limits).
           remedy: Stop the application that creates many producers, or give all brokers a larger heap.
       - alert: BrokerOverloaded
         expr: sum by (cluster, instance) (rate(ottla_errors_total{code="42902"}[5m])) > 0.1
@@ -242,7 +242,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A broker's compaction passes fail, take more than an hour, or miss `max.compaction.lag.ms` by more than ten minutes. Compacted topics grow, and deleted values stay readable.
-          remedy: Free disk space if the log has `event=cleaning_put_off`. Otherwise, see [Compaction](operations.md#compaction).
+          remedy: Free disk space if the log has `event=cleaning_put_off`. Otherwise, see [Compaction](sizing.md#compaction).
       - alert: CompactionAwaitsReplica
         expr: ottla_log_cleaner_partitions_awaiting_replicas > 0
         for: 1h
@@ -294,7 +294,7 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: A broker's state uses more than 75% of the total in the [heap plan](operations.md#heap-plan). The rest may be reserved for other kinds of state, so the broker may reject growth.
+          summary: A broker's state uses more than 75% of the total in the [heap plan](sizing.md#heap-plan). The rest may be reserved for other kinds of state, so the broker may reject growth.
           remedy: Find the largest shares in `ottla_heap_share_used_bytes`. Delete state that is not needed, or give all brokers a larger heap.
       - alert: QueueMemoryFull
         expr: >-

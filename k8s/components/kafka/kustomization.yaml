@@ -1,5 +1,5 @@
 # Enables the Kafka protocol. Clients in the cluster connect to ottla-kafka:9092, and clients on your machine connect
-# through `kubectl port-forward`. See "Kafka clients" in docs/guides/operations.md.
+# through `kubectl port-forward`. See "Kafka clients" in docs/guides/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

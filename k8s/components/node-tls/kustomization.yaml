@@ -2,7 +2,7 @@
 # ottla-broker-internal-tls (tls.crt, tls.key and ca.crt, as cert-manager writes them) and must be valid for
 # *.controller-internal and *.broker-internal respectively. Nodes load renewed certificates without a restart.
 # Requires components/node-secrets. To enable this component on a running cluster, see "Production" in
-# docs/guides/operations.md.
+# docs/guides/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,5 +1,5 @@
 # Runs three controllers and three brokers for production data in the namespace ottla. The Secrets, certificates and
-# StorageClass must exist first. See "Production" in docs/guides/operations.md.
+# StorageClass must exist first. See "Production" in docs/guides/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: ottla

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FirstCommandsIT {
   private static final List<String> PAGES = List.of("README.md", "docs/reference/command-line.md",
-      "docs/reference/rest-api.md", "docs/reference/settings.md", "docs/guides/operations.md",
+      "docs/guides/backup.md", "docs/reference/rest-api.md", "docs/reference/settings.md",
+      "docs/guides/installation.md", "docs/guides/maintenance.md", "docs/guides/upgrading.md",
       "docs/guides/troubleshooting.md", "docs/reference/any-body.md", "docs/reference/safe-retries.md",
       "docs/reference/queues.md", "docs/reference/transactions.md");
   private static final Pattern BLOCK = Pattern.compile("^```console\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);

@@ -22,19 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Renders the Kubernetes examples of docs/guides/operations.md, and compares its figures with the manifests. */
+/** Renders the Kubernetes examples of docs/guides/kubernetes.md, and compares its figures with the manifests. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
 @Tag("extended")
 class KubernetesManualTest {
   private static final long GIB = 1L << 30;
 
   private static String manual() throws IOException {
-    return Files.readString(Rendering.K8S.resolveSibling("docs/guides/operations.md"));
+    return Files.readString(Rendering.K8S.resolveSibling("docs/guides/kubernetes.md"));
   }
 
   /** The first YAML block after a heading. */
   private static String example(String heading) throws IOException {
-    return Pattern.compile("#### " + heading + "\n.*?```yaml\n(.*?)```", Pattern.DOTALL).matcher(manual()).results()
+    return Pattern.compile("\n## " + heading + "\n.*?```yaml\n(.*?)```", Pattern.DOTALL).matcher(manual()).results()
         .findFirst().orElseThrow().group(1);
   }
 

@@ -31,7 +31,7 @@ class VersionTest {
       k8s/chart/Chart.yaml                       | ^appVersion: (\\S+)
       k8s/chart/values.yaml                      | ^  tag: (\\S+)
       k8s/e2e/run                                | \\bottla:(\\d+\\.[\\d.]+)
-      docs/guides/operations.md                  | \\bottla:(\\d+\\.[\\d.]+)
+      docs/guides/kubernetes.md                  | \\bottla:(\\d+\\.[\\d.]+)
       docs/guides/testing.md                     | <version>(\\S+)</version>
       """)
   void aDeploymentFileNamesTheProjectsVersion(String file, String pattern) throws IOException {
