@@ -13,8 +13,8 @@ public final class DeliverAt {
   public static final String HEADER = "ottla-deliver-at";
   /** The reason in the dead letter of a record whose time is after {@link #latest}. */
   static final String TOO_LATE = "The time in " + HEADER + " is too far ahead: the longest delay is 7 days.";
-  /** A time beyond this one is certainly a mistake. */
-  static final long HORIZON_MS = Duration.ofDays(3_653).toMillis();
+  /** A time more than 1,000 years ahead has the wrong unit. An earlier one may be meant to park a record. */
+  static final long HORIZON_MS = Duration.ofDays(365_250).toMillis();
   /** A number with this many digits has microseconds or a smaller unit, and {@link Timestamps} rejects it. */
   private static final int MICROSECOND_DIGITS = 16;
 

@@ -79,6 +79,18 @@ class DeliverAtTest {
   }
 
   @Test
+  void aStoredDelayOfCenturiesStays() {
+    queue = new QueueFixture(1, new QueueSettings(LEASE_MS, 3, List.of(0L), "dead", 1));
+    queue.skewMs = 10_000 * MAX_DELAY_MS;
+    queue.produce(0, DeliverAt.header(queue.now().epochMs() + 1_000));
+    assertThat(queue.receive(1)).isEmpty();
+    queue.skewMs = 0;
+    queue.failOver();
+    queue.state.expire(queue.now());
+    assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 0, 1, 0, 0));
+  }
+
+  @Test
   void aStoredDelayAboveTheLimitEndsButALongRetryDoesNot() {
     // An earlier version stored any time. A clock that is ahead produces the same state.
     queue.skewMs = 2 * DeliverAt.HORIZON_MS;
