@@ -345,7 +345,7 @@ test('a subscription shows its secret once and its failures, and is paused, redr
   const secret = await page.locator('.secret').innerText();
   await produce(topic, 0, 1);
   await eventually(async () =>
-    assert.match((await cells(page, 'Subscriptions'))[0].join('|'), /Active\|Status 500.*\|1$/),
+    assert.match((await cells(page, 'Subscriptions'))[0].join('|'), /Active\|Status 500.*\|1\|0$/),
   );
   await checkAppearance(page, 'subscriptions');
 

@@ -95,7 +95,8 @@ class QueueExamplesIT {
   private void awaitSettled(String path, int dead) {
     Waiting.until("all records are settled", LIMIT, () -> {
       JsonNode counts = cluster.http().getJson(url() + path, LIMIT).path("counts");
-      return counts.toString().equals("{\"available\":0,\"leased\":0,\"delayed\":0,\"dead\":" + dead + "}");
+      List<String> none = List.of("available", "leased", "delayed", "pending_dead_letters", "lost");
+      return counts.path("dead").asInt(-1) == dead && none.stream().allMatch(name -> counts.path(name).asInt(-1) == 0);
     }, this::output);
   }
 
