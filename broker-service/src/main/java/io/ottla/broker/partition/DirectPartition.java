@@ -273,8 +273,11 @@ public final class DirectPartition {
       Supplier<AppendResult> append =
           () -> log.appender().appendValidated(batch, epoch, context.clock().forRecords(), oldest,
               guard == null ? 0 : guard.serial());
-      // The log itself rejects an unverified batch, after its more specific checks of the epoch and the sequence.
-      return guard == null ? append.get() : guards.appendBatch(batch, guard, epoch, append);
+      if (guard == null) { // the log rejects an unverified batch, after its checks of the epoch and the sequence
+        return append.get();
+      }
+      guards.requireEarlierMarker(batch);
+      return guards.appendBatch(batch, guard, epoch, append);
     });
   }
 

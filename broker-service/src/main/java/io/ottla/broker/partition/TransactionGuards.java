@@ -67,6 +67,20 @@ final class TransactionGuards {
     return isAmbiguous(marker, leaderEpoch) ? new VerificationGuard(marker.producerId(), leaderEpoch) : null;
   }
 
+  /**
+   * Rejects a verified batch with a retriable error if a transaction of an earlier producer epoch is still open. The
+   * coordinator has ended that transaction, so this replica has probably missed a leader change.
+   */
+  void requireEarlierMarker(ByteBuffer batch) {
+    long producerId = BatchFormat.producerId(batch, batch.position());
+    ProducerEntry known = log.producers().states().entry(producerId);
+    if (known != null && known.hasOpenTransaction()
+        && known.epoch() < BatchFormat.producerEpoch(batch, batch.position())) {
+      throw ErrorCode.NOT_LEADER.exception("This broker lacks the marker of the previous transaction of producer "
+          + producerId + ", so it may no longer be the leader.");
+    }
+  }
+
   /** Runs the append of a batch, unless the batch would open a transaction that is not known to be ongoing. */
   AppendResult appendBatch(ByteBuffer batch, @Nullable VerificationGuard guard, int leaderEpoch,
       Supplier<AppendResult> append) {
@@ -77,6 +91,12 @@ final class TransactionGuards {
       return append.get();
     }
     requireEpoch(guard, leaderEpoch);
+    short producerEpoch = BatchFormat.producerEpoch(batch, batch.position());
+    // Kafka Streams recovers from a fencing error after a transaction timeout, but stops after INVALID_TXN_STATE.
+    if (guard.isFenced(producerEpoch)) {
+      throw ErrorCode.INVALID_PRODUCER_EPOCH.exception("producer " + guard.producerId() + " sent epoch " + producerEpoch
+          + ", which the end of its transaction has fenced");
+    }
     if (!guard.isOngoing()) {
       throw ended(guard.producerId());
     }
@@ -151,7 +171,7 @@ final class TransactionGuards {
   private synchronized void onMarker(TransactionMarker marker) {
     for (VerificationGuard guard : pending) {
       if (guard.producerId() == marker.producerId()) {
-        guard.onMarker(marker.serial());
+        guard.onMarker(marker);
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.ottla.broker.partition;
 
+import io.ottla.common.record.TransactionMarker;
+
 /**
  * The verification guard of KIP-890. A leader creates it before it sends a request to a transaction coordinator, and
  * uses it to detect that a marker or a leader change has made the response obsolete. Thread-safe.
@@ -10,6 +12,8 @@ public final class VerificationGuard {
   private volatile long serial;
   /** The highest serial of the producer's markers since this guard was created. Written under the replica's lock. */
   private volatile long endedSerial;
+  /** The highest producer epoch of those markers. Written under the replica's lock. */
+  private volatile int endedEpoch = -1;
 
   VerificationGuard(long producerId, int leaderEpoch) {
     this.producerId = producerId;
@@ -34,8 +38,14 @@ public final class VerificationGuard {
     return serial;
   }
 
-  void onMarker(long markerSerial) {
-    endedSerial = Math.max(endedSerial, markerSerial);
+  void onMarker(TransactionMarker marker) {
+    endedSerial = Math.max(endedSerial, marker.serial());
+    endedEpoch = Math.max(endedEpoch, marker.producerEpoch());
+  }
+
+  /** Returns whether a marker has raised the producer's epoch above the given one. */
+  boolean isFenced(short producerEpoch) {
+    return endedEpoch > producerEpoch;
   }
 
   boolean isOngoing() {

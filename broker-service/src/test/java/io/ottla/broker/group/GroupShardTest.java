@@ -382,7 +382,7 @@ class GroupShardTest {
     call(end(1, false));
     serial.complete(1L);
 
-    assertRefused(staged, ErrorCode.INVALID_TXN_STATE);
+    assertRefused(staged, ErrorCode.PRODUCER_FENCED);
     assertThat(call(new Committed(GROUP))).isEmpty();
   }
 

@@ -102,7 +102,7 @@ class DelayedTransactionRequestsTest {
     cluster.leader().log.producers().expire(Long.MAX_VALUE);
     assertThat(cluster.leader().log.producers().find(PRODUCER)).isNull();
     verifications.getLast().complete(1L);
-    assertRejected(late, ErrorCode.INVALID_TXN_STATE);
+    assertRejected(late, ErrorCode.INVALID_PRODUCER_EPOCH);
     assertStableWith();
   }
 

@@ -136,6 +136,21 @@ class TransactionalPartitionTest {
     assertCommittedEverywhere("b=1");
   }
 
+  @Test
+  void aLeaderThatHasMissedAMarkerRejectsTheNextTransactionWithARetriableError() {
+    var _ = send(batch(1, 0, 0, "a=1"), 1);
+    cluster.replicate();
+
+    assertThatThrownBy(() -> send(batch(1, 1, 0, "b=1"), 2)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
+
+    var _ = leader().appendMarker(new TransactionMarker(1, (short) 1, 0, 1, true), null, 1_000);
+    var _ = send(batch(1, 1, 0, "b=1"), 2);
+    var _ = leader().appendMarker(new TransactionMarker(1, (short) 2, 0, 2, true), null, 1_000);
+    cluster.replicate();
+    assertCommittedEverywhere("a=1", "b=1");
+  }
+
   /** Leaves the new leader as an unclean election does: with a transaction's record, but without its marker. */
   private void loseAMarker() {
     var _ = send(batch(1, 0, 0, "a=1"), 1);

@@ -41,7 +41,8 @@ public final class EndWatch {
     EndWatch last = this;
     for (EndWatch end = next; end != null; end = end.next) {
       if (end.producerId == ofProducerId && end.serial >= ofSerial) {
-        throw ErrorCode.INVALID_TXN_STATE.exception("The transaction ended before its offsets reached the group.");
+        // A client waits for its offsets before it ends a transaction, so a coordinator has aborted and fenced it.
+        throw ErrorCode.PRODUCER_FENCED.exception("The transaction ended before its offsets reached the group.");
       }
       last = end;
     }

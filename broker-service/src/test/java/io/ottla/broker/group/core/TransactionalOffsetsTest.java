@@ -124,9 +124,9 @@ class TransactionalOffsetsTest extends KafkaFixture {
     end(1, 2, false);
     end(2, 9, false);
 
-    assertThat(refused(stage(null, late, offset(10, null)))).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+    assertThat(refused(stage(null, late, offset(10, null)))).isEqualTo(ErrorCode.PRODUCER_FENCED);
     assertThat(refused(coordinator.kafkaOffsets().stage(sender("", -1), late, offset(10, null), null, now())))
-        .isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        .isEqualTo(ErrorCode.PRODUCER_FENCED);
     accepted(stage(null, next, offset(10, null)));
     failOver();
     assertThat(refused(stage(null, next, offset(11, null)))).isEqualTo(ErrorCode.NOT_COORDINATOR);

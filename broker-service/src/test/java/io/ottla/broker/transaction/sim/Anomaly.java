@@ -34,6 +34,8 @@ enum Anomaly {
   STALE_VERIFICATION,
   /** A commit is acknowledged, but no coordinator has decided the transaction. */
   UNDECIDED_COMMIT,
+  /** A KIP-890 client's batch is rejected with an error that stops Kafka Streams, instead of a fencing error. */
+  FATAL_REJECTION,
   /** A client cannot commit although the faults have ended. */
   NO_PROGRESS,
   /** The production code has thrown an unexpected exception, raised an alarm or returned an impossible error. */

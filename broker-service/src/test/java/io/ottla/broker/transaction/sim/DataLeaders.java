@@ -112,7 +112,12 @@ final class DataLeaders {
   Endpoint<Long> produce(SimBatch batch, Endpoint<Long> verification, @Nullable RetryDetector retries) {
     return recording(batch, client -> {
       SimReplica replica = partitions.get(batch.partition).route();
-      Consumer<Reply<Long>> respond = reply -> client.accept(forKafkaClient(reply, batch, replica));
+      Consumer<Reply<Long>> respond = reply -> {
+        if (retries == null && reply.error() == ErrorCode.INVALID_TXN_STATE) {
+          world.report(Anomaly.FATAL_REJECTION, batch + " is rejected with " + reply);
+        }
+        client.accept(forKafkaClient(reply, batch, replica));
+      };
       long nextArrival = arrivals + 1;
       PartitionBatch sent = new PartitionBatch("data", batch.partition, bytes(batch, replica));
       if (retries != null) {

@@ -108,9 +108,12 @@ class TransactionalProduceTest {
   }
 
   private void writeMarker(long serial) {
+    writeMarker(new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, serial, true));
+  }
+
+  private void writeMarker(TransactionMarker marker) {
     DirectPartition partition = broker.partition(broker.id("t", 0)).direct();
-    var written =
-        partition.appendMarker(new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, serial, true), null, 60_000);
+    var written = partition.appendMarker(marker, null, 60_000);
     partition.flush();
     assertThat(written.join()).isInstanceOf(AppendOutcome.Ok.class);
   }
@@ -279,6 +282,17 @@ class TransactionalProduceTest {
     assertThat(openOffset()).isEqualTo(-1);
     open(0, 2);
     assertThat(openOffset()).isEqualTo(1);
+  }
+
+  /** Kafka Streams recovers from this error, and stops after TRANSACTION_ABORTABLE. */
+  @Test
+  void aBatchIsFencedIfItsTransactionTimesOutDuringTheVerification() {
+    CompletableFuture<Errors> late = send(0);
+    writeMarker(new TransactionMarker(PRODUCER.id(), (short) (PRODUCER.epoch() + 1), 4, 1, false));
+    verify(1);
+
+    assertThat(late.join()).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+    assertThat(openOffset()).isEqualTo(-1);
   }
 
   @Test
