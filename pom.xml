@@ -59,6 +59,11 @@
     <commonmark.version>0.29.0</commonmark.version>
     <re2j.version>1.8</re2j.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <avro.version>1.12.2</avro.version>
+    <!-- The registry uses Wire's internal packages, so any new version can need changes. -->
+    <wire.version>7.2.2</wire.version>
+    <kotlin.version>2.4.21</kotlin.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.2.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -125,6 +130,30 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <!-- The schema registry reads no Avro container files, and generates no code. -->
+      <dependency>
+        <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version>
+        <exclusions>
+          <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+          <exclusion><groupId>com.palantir.javapoet</groupId><artifactId>javapoet</artifactId></exclusion>
+          <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet-jvm</artifactId></exclusion>
+          <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
+          <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <!-- Lit's modules declare version ranges, so each is pinned. Browsers do not need the type declarations. -->
       <dependency><groupId>org.mvnpm</groupId><artifactId>lit</artifactId><version>${lit.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>${lit.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
