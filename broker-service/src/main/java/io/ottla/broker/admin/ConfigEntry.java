@@ -102,7 +102,8 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
 
   private static SortedMap<String, List<Synonym>> clusterWide(MetadataImage image) {
     SortedMap<String, List<Synonym>> configs = new TreeMap<>();
-    Stream.concat(TopicConfigs.supported(image.level()).stream(), ClusterConfigs.supported(image.level()).stream())
+    Stream.concat(TopicConfigs.supported(image.level()).stream().filter(TopicConfigs::hasClusterDefault),
+        ClusterConfigs.supported(image.level()).stream())
         .forEach(key -> configs.put(key.clusterName(), clusterWide(image, key.clusterName())));
     Stream.concat(Stream.of(ClusterConfigs.AUTO_CREATE_TOPICS), image.configs(ConfigResource.CLUSTER).keySet().stream())
         .forEach(name -> configs.put(name, clusterWide(image, name)));
@@ -110,7 +111,8 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
   }
 
   private static List<Synonym> clusterWide(MetadataImage image, String name) {
-    List<Synonym> builtIn = ClusterConfigs.key(name).stream()
+    List<Synonym> builtIn = ClusterConfigs.key(name)
+        .or(() -> TopicConfigs.key(name).filter(key -> !TopicConfigs.hasClusterDefault(key))).stream()
         .map(key -> new Synonym(name, key.defaultValue(), Source.DEFAULT_CONFIG)).toList();
     return override(builtIn, name, image.configs(ConfigResource.CLUSTER).get(name),
         Source.DYNAMIC_DEFAULT_BROKER_CONFIG);

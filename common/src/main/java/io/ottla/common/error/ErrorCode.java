@@ -126,6 +126,8 @@ public enum ErrorCode {
   /** The document is not a JSON Schema that brokers can enforce. */
   INVALID_SCHEMA(Outcome.REFUSED, false),
   SCHEMA_NOT_FOUND(Outcome.REFUSED, false),
+  /** A topic cannot have a JSON Schema of its own and also be typed. Sent only from metadata level 4. */
+  TOPIC_SCHEMA_CONFLICT(Outcome.REFUSED, false),
   /** No queue or subscription has this name. */
   QUEUE_NOT_FOUND(Outcome.REFUSED, false),
   /** The name belongs to a consumer group, or to a queue or subscription of another kind or topic. */
@@ -219,6 +221,13 @@ public enum ErrorCode {
   INVALID_FETCH_MIN_BYTES(Outcome.REFUSED, false),
   INVALID_CONSUMER_CONFIG(Outcome.REFUSED, false),
   EMPTY_BODY(Outcome.REFUSED, false),
+  /** A produce request in a format with schemas has keys, but no schema for them. */
+  KEY_SCHEMA_MISSING(Outcome.REFUSED, false),
+  VALUE_SCHEMA_MISSING(Outcome.REFUSED, false),
+  /** The text of a schema in a produce request is invalid. */
+  INVALID_RECORD_SCHEMA(Outcome.REFUSED, false),
+  /** The schema that a produce request selects does not exist, has another type, or cannot be registered. */
+  RECORD_SCHEMA_UNAVAILABLE(Outcome.REFUSED, false),
   /** A batch of records has no entries, too many entries, or invalid entry ids. */
   INVALID_PRODUCE_BATCH(Outcome.REFUSED, false);
 

@@ -38,7 +38,7 @@ public record HttpError(int status, int errorCode) {
       case STALE_TOPIC_ID, OUT_OF_ORDER_SEQUENCE, DUPLICATE_SEQUENCE, INVALID_PRODUCER_EPOCH, STALE_BROKER_EPOCH,
           UNKNOWN_BROKER, DUPLICATE_BROKER, INVALID_CLUSTER_ID, INVALID_UPDATE_VERSION, INELIGIBLE_REPLICA,
           NEW_LEADER_ELECTED, PREFERRED_LEADER_NOT_AVAILABLE, WOULD_LOSE_DATA, BROKER_IN_USE, UNSUPPORTED_LEVEL,
-          LAST_ADMINISTRATOR, BALANCE_PAUSED -> new HttpError(409, 40901);
+          LAST_ADMINISTRATOR, BALANCE_PAUSED, TOPIC_SCHEMA_CONFLICT -> new HttpError(409, 40901);
       case MEMBER_EXISTS, USER_EXISTS, QUEUE_NAME_IN_USE -> new HttpError(409, 40902);
       case CONCURRENT_POLL, ILLEGAL_GROUP_STATE, NOT_SUBSCRIBED, PARTITION_NOT_ASSIGNED -> new HttpError(409, 40903);
       // Only the group requests of Kafka clients fail with these codes.
@@ -58,6 +58,10 @@ public record HttpError(int status, int errorCode) {
       case OFFSET_OUT_OF_RANGE -> new HttpError(416, 41601);
       case INCOMPLETE_REQUEST, UNDECODABLE_RECORD -> new HttpError(422, 422);
       case INVALID_FETCH_MIN_BYTES -> new HttpError(422, 40001);
+      case KEY_SCHEMA_MISSING -> new HttpError(422, 42201);
+      case VALUE_SCHEMA_MISSING -> new HttpError(422, 42202);
+      case INVALID_RECORD_SCHEMA -> new HttpError(422, 42205);
+      case RECORD_SCHEMA_UNAVAILABLE -> new HttpError(422, 42207);
       case INVALID_CONSUMER_CONFIG -> new HttpError(422, 42204);
       case INVALID_TOPIC_NAME, EMPTY_BODY -> new HttpError(422, 42206);
       case INVALID_PRODUCE_BATCH -> new HttpError(422, 42208);

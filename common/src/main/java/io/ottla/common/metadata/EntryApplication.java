@@ -16,9 +16,11 @@ import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.SecurityImage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -187,6 +189,10 @@ final class EntryApplication {
     TreePMap<String, String> old = or(configs.get(resource), TreePMap.empty());
     TreePMap<String, String> updated = value == null ? old.minus(config.key()) : old.plus(config.key(), value);
     configs = updated.isEmpty() ? configs.minus(resource) : configs.plus(resource, updated);
+    if (resource.type() == ConfigResource.Type.TOPIC && TopicTyping.isSetting(config.key())) {
+      TopicImage topic = topic(Objects.requireNonNull(topicIdsByName.get(resource.name())), config);
+      touchedTopics.put(topic.id(), topic.withTyping(TopicTyping.of(updated)));
+    }
     changedConfigs.add(resource);
   }
 

@@ -5,10 +5,12 @@ import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.SecurityImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
@@ -124,6 +126,14 @@ public final class ImageBuilder {
     }
   }
 
+  private void deriveTyping(ConfigResource resource, Map<String, String> own) {
+    UUID id = resource.type() == ConfigResource.Type.TOPIC ? topicIdsByName.get(resource.name()) : null;
+    TopicImage topic = id == null ? null : topicsById.get(id);
+    if (topic != null && own.keySet().stream().anyMatch(TopicTyping::isSetting)) {
+      topicsById = topicsById.plus(topic.id(), topic.withTyping(TopicTyping.of(own)));
+    }
+  }
+
   /**
    * Builds the image and verifies its digest.
    *
@@ -132,6 +142,7 @@ public final class ImageBuilder {
    */
   public MetadataImage build(String digest) throws IOException {
     closeTopic();
+    configs.forEach(this::deriveTyping);
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
         nextProducerId, level, security, queues);
     String actual = image.digest();

@@ -1,5 +1,6 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.metadata.settings.TopicTyping;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,22 +13,27 @@ public final class TopicImage {
   private final String name;
   private final PartitionList partitions;
   private final TopicSchema schema;
+  /** Derived from the topic's settings, so that no request has to parse them. */
+  private final TopicTyping typing;
+  private final boolean typed;
   /** Computed lazily. The race is benign: concurrent threads compute the same result. */
   private @Nullable TopicShares shares;
 
-  private TopicImage(UUID id, String name, PartitionList partitions, TopicSchema schema) {
+  private TopicImage(UUID id, String name, PartitionList partitions, TopicSchema schema, TopicTyping typing) {
     this.id = id;
     this.name = name;
     this.partitions = partitions;
     this.schema = schema;
+    this.typing = typing;
+    this.typed = typing.isTyped();
   }
 
   static TopicImage empty(UUID id, String name) {
-    return new TopicImage(id, name, PartitionList.EMPTY, TopicSchema.NONE);
+    return new TopicImage(id, name, PartitionList.EMPTY, TopicSchema.NONE, TopicTyping.DEFAULT);
   }
 
   static TopicImage of(UUID id, String name, List<PartitionState> partitions) {
-    return new TopicImage(id, name, PartitionList.of(partitions), TopicSchema.NONE);
+    return new TopicImage(id, name, PartitionList.of(partitions), TopicSchema.NONE, TopicTyping.DEFAULT);
   }
 
   /** Returns the topic id, which is random and never reused. */
@@ -57,6 +63,15 @@ public final class TopicImage {
     return schema.document() != null;
   }
 
+  public TopicTyping typing() {
+    return typing;
+  }
+
+  /** Returns whether the keys or the values that clients produce need a schema from the registry. */
+  public boolean isTyped() {
+    return typed;
+  }
+
   /** Returns this topic's replica, leader and ISR counts per broker. */
   public TopicShares shares() {
     TopicShares counted = shares;
@@ -69,17 +84,21 @@ public final class TopicImage {
 
   TopicImage withPartition(int number, PartitionState state) {
     return new TopicImage(id, name,
-        number == partitions.size() ? partitions.plus(state) : partitions.with(number, state), schema);
+        number == partitions.size() ? partitions.plus(state) : partitions.with(number, state), schema, typing);
   }
 
   TopicImage withSchema(TopicSchema next) {
-    return new TopicImage(id, name, partitions, next);
+    return new TopicImage(id, name, partitions, next, typing);
+  }
+
+  TopicImage withTyping(TopicTyping next) {
+    return new TopicImage(id, name, partitions, schema, next);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other == this || (other instanceof TopicImage topic && id.equals(topic.id) && name.equals(topic.name)
-        && partitions.equals(topic.partitions) && schema.equals(topic.schema));
+        && partitions.equals(topic.partitions) && schema.equals(topic.schema) && typing.equals(topic.typing));
   }
 
   @Override

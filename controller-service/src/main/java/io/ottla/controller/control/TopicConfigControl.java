@@ -11,6 +11,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
+import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
@@ -56,6 +57,9 @@ final class TopicConfigControl {
     if (image.isInternal(found)) {
       requireFixedUnchanged(image, found, stored, wanted);
     }
+    if (!found.isTyped() && TopicTyping.of(wanted).isTyped()) {
+      requireTypeable(image, found);
+    }
     TopicSettings after = image.settings(wanted);
     if (!request.capMinIsr()) {
       TopicConfigs.conflict(image.settings(found), after, given, mostReplicas(found)).ifPresent(conflict -> {
@@ -77,6 +81,17 @@ final class TopicConfigControl {
     return records.isEmpty() || request.validateOnly()
         ? Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index())
         : Decision.accept(records, new AlterTopicConfigsResponse(image.index() + 1), image.index());
+  }
+
+  private static void requireTypeable(MetadataImage image, TopicImage topic) {
+    if (image.isInternal(topic)) {
+      throw ErrorCode.INVALID_CONFIG
+          .exception("Topic " + topic.name() + " is internal, so its keys and values cannot be validated.");
+    }
+    if (topic.hasSchema()) {
+      throw ErrorCode.TOPIC_SCHEMA_CONFLICT.exception("Topic " + topic.name() + " has a JSON Schema of its own, so it "
+          + "cannot also use the schema registry. Delete the topic's schema first.");
+    }
   }
 
   /** Rejects a change to an internal topic's fixed settings. A client may send back their effective values. */

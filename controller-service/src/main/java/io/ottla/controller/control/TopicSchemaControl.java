@@ -41,6 +41,10 @@ final class TopicSchemaControl {
     if (image.isInternal(topic)) {
       throw ErrorCode.INVALID_REQUEST.exception("Topic " + topic.name() + " is internal and cannot have a schema.");
     }
+    if (topic.isTyped()) {
+      throw ErrorCode.TOPIC_SCHEMA_CONFLICT.exception("Topic " + topic.name() + " is validated with the schema "
+          + "registry, so it cannot have a schema of its own. Reset its settings *.schema.validation first.");
+    }
     int bytes = document.getBytes(UTF_8).length;
     if (bytes > TopicSchema.MAX_BYTES) {
       throw ErrorCode.REQUEST_TOO_LARGE

@@ -92,7 +92,13 @@ public final class TopicConfigs {
 
   /** Finds a topic setting by the name of its cluster-wide default, such as {@code log.retention.ms}. */
   public static Optional<ConfigKey> keyOfDefault(String clusterName) {
-    return KEYS.values().stream().filter(key -> key.clusterName().equals(clusterName)).findFirst();
+    return KEYS.values().stream().filter(key -> key.clusterName().equals(clusterName) && hasClusterDefault(key))
+        .findFirst();
+  }
+
+  /** Returns whether the setting can also be set for the whole cluster. */
+  public static boolean hasClusterDefault(ConfigKey key) {
+    return !TopicTyping.isSetting(key.name());
   }
 
   /** Returns the validation error for a setting's name and value, or empty if both are valid. */
@@ -253,6 +259,7 @@ public final class TopicConfigs {
                 + "empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
             "", UNCLEAN_RECOVERY_NONE, UNCLEAN_RECOVERY_LAST_KNOWN_LEADER))
         .forEach(key -> keys.put(key.name(), key));
+    TopicTyping.definitions().forEach(key -> keys.put(key.name(), key));
     CompatibilityConfigs.all().forEach(key -> keys.put(key.name(), key));
     return Collections.unmodifiableSortedMap(keys);
   }

@@ -1,0 +1,100 @@
+package io.ottla.common.metadata.settings;
+
+import io.ottla.common.metadata.MetadataLevel;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings that bind a topic's keys and values to the schema registry. A topic is <em>typed</em> if either part is
+ * validated. These settings have no cluster-wide default, which would also apply to internal topics, dead-letter topics
+ * and topics with a JSON Schema.
+ */
+public record TopicTyping(Rule key, Rule value) {
+  private static final Rule NO_RULE = new Rule(Validation.NONE, SubjectNameStrategy.TOPIC_NAME);
+  /** The typing of a topic that has none of the settings. */
+  public static final TopicTyping DEFAULT = new TopicTyping(NO_RULE, NO_RULE);
+  private static final Set<String> NAMES = definitions().stream().map(ConfigKey::name).collect(Collectors.toSet());
+
+  /** How much of a key or value the broker checks. */
+  public enum Validation {
+    NONE,
+    /** The schema id belongs to a live version of the subject. */
+    ID,
+    /** The payload also decodes completely. */
+    FULL
+  }
+
+  /** The settings for the keys or for the values. */
+  public record Rule(Validation validation, SubjectNameStrategy strategy) {
+    public boolean isTyped() {
+      return validation != Validation.NONE;
+    }
+  }
+
+  /** Parses the settings that are stored for a topic. A value that this version does not know counts as unset. */
+  public static TopicTyping of(Map<String, String> own) {
+    TopicTyping typing = new TopicTyping(parse(own, RecordPart.KEY), parse(own, RecordPart.VALUE));
+    return typing.equals(DEFAULT) ? DEFAULT : typing;
+  }
+
+  private static Rule parse(Map<String, String> own, RecordPart part) {
+    Validation validation = switch (own.getOrDefault(validationSetting(part), "")) {
+      case "full" -> Validation.FULL;
+      case "id" -> Validation.ID;
+      default -> Boolean.parseBoolean(own.get(confluentSetting(part))) ? Validation.ID : Validation.NONE;
+    };
+    String strategy = own.get(strategySetting(part));
+    return new Rule(validation, Arrays.stream(SubjectNameStrategy.values()).filter(one -> one.name().equals(strategy))
+        .findFirst().orElse(SubjectNameStrategy.TOPIC_NAME));
+  }
+
+  public Rule rule(RecordPart part) {
+    return part == RecordPart.KEY ? key : value;
+  }
+
+  public boolean isTyped() {
+    return key.isTyped() || value.isTyped();
+  }
+
+  /** Returns whether a topic setting is one of this class. */
+  public static boolean isSetting(String name) {
+    return NAMES.contains(name);
+  }
+
+  public static String validationSetting(RecordPart part) {
+    return part.label() + ".schema.validation";
+  }
+
+  public static String strategySetting(RecordPart part) {
+    return part.label() + ".subject.name.strategy";
+  }
+
+  private static String confluentSetting(RecordPart part) {
+    return "confluent." + validationSetting(part);
+  }
+
+  static List<ConfigKey> definitions() {
+    return Arrays.stream(RecordPart.values()).flatMap(TopicTyping::definitions)
+        .map(key -> key.since(MetadataLevel.RELEASE_0_3)).toList();
+  }
+
+  private static Stream<ConfigKey> definitions(RecordPart part) {
+    String label = part.label();
+    String level = " Requires metadata level 4.";
+    return Stream.of(
+        ConfigKey.choice(validationSetting(part), validationSetting(part), "none",
+            "With `id`, each " + label + " needs the schema id of a live version of its subject. With `full`, it must "
+                + "also decode completely. With either, the broker encodes and decodes JSON." + level,
+            "none", "id", "full"),
+        ConfigKey.choice(strategySetting(part), strategySetting(part), SubjectNameStrategy.TOPIC_NAME.name(),
+            "The subject of a " + label + ": `TOPIC-" + label + "`, the record's full name, or `TOPIC-` and that name."
+                + level,
+            Arrays.stream(SubjectNameStrategy.values()).map(Enum::name).toArray(String[]::new)),
+        ConfigKey.flag(confluentSetting(part), confluentSetting(part),
+            "Confluent's name: `true` raises `" + validationSetting(part) + "` from `none` to `id`." + level));
+  }
+}
