@@ -31,6 +31,7 @@ import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
+import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import java.time.Duration;
@@ -79,7 +80,8 @@ public final class ControllerAdminGateway implements AdminGateway {
       case CreateTopicRequest _, BalanceRequest _, CreateOffsetsTopicRequest _, CreateTransactionTopicRequest _,
           DeleteTopicRequest _, AlterTopicConfigsRequest _, AlterResourceConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
-          AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _, EndSessionsRequest _ ->
+          AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _, EndSessionsRequest _,
+          RegistryRequest<?> _ ->
         controllers.administer(request, clients);
       // @formatter:on
     };

@@ -7,6 +7,7 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
@@ -161,6 +162,10 @@ public final class SecurityAdmin {
 
   /** Like {@link #createAcls}, but as Kafka does, also stores ALLOW entries for an operation that has no effect. */
   public void importAcls(List<Acl> acls) {
+    if (acls.stream().anyMatch(acl -> acl.type() == ResourceType.SUBJECT)) {
+      cluster.requireOnCluster(AclOperation.ALTER);
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "An ACL on a subject");
+    }
     cluster.administer(AlterSecurityRequest.ofAcls(acls, List.of()));
   }
 

@@ -69,7 +69,7 @@ public enum ErrorCode {
   /** Another live process holds this broker id. */
   DUPLICATE_BROKER(Outcome.REFUSED, true),
   INVALID_CLUSTER_ID(Outcome.REFUSED, false),
-  /** The partition epoch in the request is not the current one. */
+  /** The partition epoch or revision in the request is not the current one. */
   INVALID_UPDATE_VERSION(Outcome.REFUSED, true),
   /** A proposed ISR member is fenced, is shutting down, or has a different broker epoch. */
   INELIGIBLE_REPLICA(Outcome.REFUSED, true),
@@ -148,6 +148,27 @@ public enum ErrorCode {
   TRANSACTIONAL_ID_NOT_FOUND(Outcome.REFUSED, false),
   /** An open transaction may still change the committed offset. */
   UNSTABLE_OFFSET_COMMIT(Outcome.REFUSED, true),
+  /** The schema registry has no version of this subject. */
+  SUBJECT_NOT_FOUND(Outcome.REFUSED, false),
+  SUBJECT_VERSION_NOT_FOUND(Outcome.REFUSED, false),
+  /** All versions of the subject are already soft-deleted. */
+  SUBJECT_SOFT_DELETED(Outcome.REFUSED, false),
+  /** A subject must be soft-deleted before it is deleted permanently. */
+  SUBJECT_NOT_SOFT_DELETED(Outcome.REFUSED, false),
+  VERSION_SOFT_DELETED(Outcome.REFUSED, false),
+  VERSION_NOT_SOFT_DELETED(Outcome.REFUSED, false),
+  /** A schema for the registry is invalid, or has an invalid type or reference. */
+  INVALID_REGISTRY_SCHEMA(Outcome.REFUSED, false),
+  INVALID_SUBJECT_VERSION(Outcome.REFUSED, false),
+  /** The registry's mode does not allow the change, or an import conflicts with a stored schema. */
+  NOT_PERMITTED_IN_MODE(Outcome.REFUSED, false),
+  /** Another schema refers to the version that is to be deleted. */
+  SCHEMA_REFERENCED(Outcome.REFUSED, false),
+  /** The imported version already has the same schema under another id. */
+  SCHEMA_ID_MISMATCH(Outcome.REFUSED, false),
+  INVALID_SUBJECT(Outcome.REFUSED, false),
+  /** A schema, its subject or the registry would exceed a limit. */
+  SCHEMA_TOO_LARGE(Outcome.REFUSED, false),
   /** An unexpected error that indicates a bug. The response does not expose internal details. */
   INTERNAL(Outcome.UNKNOWN, false),
 
@@ -211,6 +232,15 @@ public enum ErrorCode {
   OFFSET_MISMATCH(Outcome.REFUSED, false),
   /** Compaction has removed the record at this offset. */
   RECORD_NOT_FOUND(Outcome.REFUSED, false),
+  /** The registry has no schema with this id, guid or content. */
+  SCHEMA_ID_NOT_FOUND(Outcome.REFUSED, false),
+  SUBJECT_CONFIG_NOT_FOUND(Outcome.REFUSED, false),
+  SUBJECT_MODE_NOT_FOUND(Outcome.REFUSED, false),
+  /** The schema violates its subject's compatibility level. */
+  INCOMPATIBLE_SCHEMA(Outcome.REFUSED, false),
+  INVALID_COMPATIBILITY_LEVEL(Outcome.REFUSED, false),
+  INVALID_REGISTRY_MODE(Outcome.REFUSED, false),
+  RULE_SET_NOT_SUPPORTED(Outcome.REFUSED, false),
   REQUEST_TOO_LARGE(Outcome.REFUSED, false),
   /** The content type, charset or content encoding is not supported. */
   UNSUPPORTED_MEDIA_TYPE(Outcome.REFUSED, false),

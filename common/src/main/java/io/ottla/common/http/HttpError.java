@@ -69,6 +69,27 @@ public record HttpError(int status, int errorCode) {
       case SCHEMA_VIOLATION -> new HttpError(422, 42211);
       case DESTINATION_NOT_ALLOWED -> new HttpError(422, 42212);
       case INVALID_SCHEMA -> new HttpError(422, 42213);
+      // The numbers of Confluent's Schema Registry, some of which have other meanings on other routes.
+      case SUBJECT_NOT_FOUND -> new HttpError(404, 40401);
+      case SUBJECT_VERSION_NOT_FOUND -> new HttpError(404, 40402);
+      case SCHEMA_ID_NOT_FOUND -> new HttpError(404, 40403);
+      case SUBJECT_SOFT_DELETED -> new HttpError(404, 40404);
+      case SUBJECT_NOT_SOFT_DELETED -> new HttpError(404, 40405);
+      case VERSION_SOFT_DELETED -> new HttpError(404, 40406);
+      case VERSION_NOT_SOFT_DELETED -> new HttpError(404, 40407);
+      case SUBJECT_CONFIG_NOT_FOUND -> new HttpError(404, 40408);
+      case SUBJECT_MODE_NOT_FOUND -> new HttpError(404, 40409);
+      case INCOMPATIBLE_SCHEMA -> new HttpError(409, 40901);
+      case INVALID_REGISTRY_SCHEMA -> new HttpError(422, 42201);
+      case INVALID_SUBJECT_VERSION -> new HttpError(422, 42202);
+      case INVALID_COMPATIBILITY_LEVEL -> new HttpError(422, 42203);
+      case INVALID_REGISTRY_MODE -> new HttpError(422, 42204);
+      case NOT_PERMITTED_IN_MODE -> new HttpError(422, 42205);
+      case SCHEMA_REFERENCED -> new HttpError(422, 42206);
+      case SCHEMA_ID_MISMATCH -> new HttpError(422, 42207);
+      case INVALID_SUBJECT -> new HttpError(422, 42208);
+      case SCHEMA_TOO_LARGE -> new HttpError(422, 42209);
+      case RULE_SET_NOT_SUPPORTED -> new HttpError(422, 42210);
       case THROTTLED -> new HttpError(429, 42901);
       // Not 503, after which Tomcat closes the connection: reconnecting clients would add to the load.
       case OVERLOADED -> new HttpError(429, 42902);

@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.ProducerIds;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
+import io.ottla.common.metadata.MetadataRecord.RegistryRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramRecord;
@@ -16,7 +17,9 @@ import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.registry.RegistryEditor;
 import io.ottla.common.metadata.settings.TopicTyping;
+import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,6 +56,7 @@ final class EntryApplication {
   private int level;
   private SecurityImage security;
   private TreePMap<String, QueueDefinition> queues;
+  private @Nullable RegistryEditor registry;
 
   EntryApplication(MetadataImage before, long index, long term) {
     if (index <= before.index() || term < before.term()) {
@@ -87,6 +91,7 @@ final class EntryApplication {
       case ProducerIds ids -> apply(ids);
       case FeatureLevel feature -> apply(feature);
       case SecurityRecord part -> apply(part);
+      case RegistryRecord part -> apply(part);
     }
   }
 
@@ -94,7 +99,7 @@ final class EntryApplication {
   MetadataImage finish() {
     touchedTopics.forEach((id, topic) -> topicsById = topicsById.plus(id, topic));
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
-        nextProducerId, level, security, queues);
+        nextProducerId, level, security, queues, registry == null ? before.registry() : registry.build());
     EntryInvariants.check(before, image, this);
     return image;
   }
@@ -240,9 +245,32 @@ final class EntryApplication {
         "SCRAM records are not supported at metadata level " + level, change);
     require(level >= MetadataLevel.RELEASE_0_3 || !(change instanceof MetadataRecord.EndSessions),
         "sessions cannot be ended at metadata level " + level, change);
+    require(level >= MetadataLevel.RELEASE_0_3
+        || !(change instanceof MetadataRecord.AclRecord(var acl) && acl.type() == ResourceType.SUBJECT),
+        "ACLs on subjects are not supported at metadata level " + level, change);
     security = SecurityRecords.apply(security, change, index);
     if (change instanceof MetadataRecord.RemoveUser(String name)) {
       markOwnerDeleted(name);
+    }
+  }
+
+  private void apply(RegistryRecord change) {
+    require(level >= MetadataLevel.RELEASE_0_3, "the registry is not supported at metadata level " + level, change);
+    if (registry == null) {
+      registry = new RegistryEditor(before.registry(), index);
+    }
+    switch (change) {
+      case MetadataRecord.RegisteredSchemaRecord schema ->
+          registry.addSchema(schema.id(), schema.guid(), schema.content());
+      case MetadataRecord.SubjectVersionRecord(String subject, int version, int id) ->
+          registry.addVersion(subject, version, id);
+      case MetadataRecord.DeleteSubjectVersions delete when delete.permanent() ->
+          registry.remove(delete.subject(), delete.schemaVersions());
+      case MetadataRecord.DeleteSubjectVersions delete ->
+          registry.softDelete(delete.subject(), delete.schemaVersions());
+      case MetadataRecord.RegistrySettingsRecord settings ->
+          registry.configure(settings.subject(), settings.config(), settings.mode());
+      case MetadataRecord.NextSchemaId(long nextId) -> registry.skipIdsTo(nextId);
     }
   }
 

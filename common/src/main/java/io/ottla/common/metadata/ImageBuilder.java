@@ -5,6 +5,8 @@ import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.registry.RegistryEditor;
+import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.SecurityImage;
 import java.io.IOException;
@@ -30,6 +32,7 @@ public final class ImageBuilder {
   private SecurityImage security = SecurityImage.EMPTY;
   private TreePMap<String, QueueDefinition> queues = TreePMap.empty();
   private @Nullable OpenTopic open;
+  private @Nullable RegistryEditor registry;
 
   /** The topic whose partitions are being added. */
   private record OpenTopic(UUID id, String name, int count, List<PartitionState> partitions) {}
@@ -106,6 +109,21 @@ public final class ImageBuilder {
     nextProducerId = next;
   }
 
+  /** Starts the schema registry, and returns the editor to which the caller adds its schemas and subjects. */
+  public RegistryEditor beginRegistry(long revision) {
+    require(registry == null && revision > 0 && revision <= index, "the registry is repeated or has a wrong revision");
+    registry = new RegistryEditor(RegistryImage.EMPTY, revision);
+    return registry;
+  }
+
+  /** Returns the editor of {@link #beginRegistry}. */
+  public RegistryEditor registry() {
+    if (registry == null) {
+      throw new IllegalArgumentException("a schema or a subject precedes the registry");
+    }
+    return registry;
+  }
+
   /** Returns the id of the log directory at the given index in the broker's directory list. */
   public UUID directory(int brokerId, int number) {
     BrokerRegistration broker = brokers.get(brokerId);
@@ -144,7 +162,7 @@ public final class ImageBuilder {
     closeTopic();
     configs.forEach(this::deriveTyping);
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
-        nextProducerId, level, security, queues);
+        nextProducerId, level, security, queues, registry == null ? RegistryImage.EMPTY : registry.build());
     String actual = image.digest();
     if (!actual.equals(digest)) {
       throw new IOException("snapshot " + index + ":" + term + " has digest " + actual + ", but its stored digest "

@@ -28,6 +28,7 @@ final class ImageDifference {
     require(after.level() >= before.level(), "a lower metadata level");
     this.before = before;
     this.after = after;
+    require(after.registry().nextId() >= before.registry().nextId(), "a lower next schema id");
     compareBrokers();
     compareTopics();
     collectChanged(changedConfigs, before.allConfigs(), after.allConfigs());

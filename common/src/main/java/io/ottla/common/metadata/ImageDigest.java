@@ -2,6 +2,11 @@ package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.registry.Fingerprint;
+import io.ottla.common.metadata.registry.RegistryImage;
+import io.ottla.common.metadata.registry.StoredSchema;
+import io.ottla.common.metadata.registry.Subject;
+import io.ottla.common.metadata.registry.SubjectVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -75,6 +80,42 @@ final class ImageDigest {
     for (QueueDefinition queue : image.queues().values()) {
       flush();
       hash.update(MetadataJson.encode(List.of(new MetadataRecord.QueueRecord(queue))));
+    }
+    if (image.registry().revision() > 0) {
+      write(image.registry());
+    }
+  }
+
+  /** A schema is represented by its fingerprint, so the time does not depend on the size of the texts. */
+  private void write(RegistryImage registry) {
+    longNumber(registry.revision());
+    longNumber(registry.nextId());
+    number(registry.schemas().size());
+    for (StoredSchema schema : registry.schemas().values()) {
+      number(schema.id());
+      id(schema.guid());
+      longNumber(schema.revision());
+      Fingerprint content = schema.fingerprint();
+      reserve(4 * Long.BYTES).putLong(content.first()).putLong(content.second()).putLong(content.third())
+          .putLong(content.fourth());
+    }
+    write(registry.global());
+    number(registry.subjects().size());
+    registry.subjects().values().forEach(this::write);
+  }
+
+  private void write(Subject subject) {
+    text(subject.name());
+    longNumber(subject.revision());
+    text(Objects.toString(subject.config().compatibility(), ""));
+    text(Objects.toString(subject.config().normalize(), ""));
+    text(Objects.toString(subject.config().policy(), ""));
+    text(subject.mode().map(Enum::name).orElse(""));
+    number(subject.versions().size());
+    for (SubjectVersion version : subject.versions().values()) {
+      number(version.version());
+      number(version.id());
+      flag(version.deleted());
     }
   }
 

@@ -2,6 +2,7 @@ package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueuesByTopic;
+import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -32,7 +33,8 @@ import org.pcollections.TreePMap;
 public final class MetadataImage {
   /** The image before the first log entry. */
   public static final MetadataImage EMPTY = new MetadataImage(0, 0, TreePMap.empty(), HashTreePMap.empty(),
-      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, TreePMap.empty());
+      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, TreePMap.empty(),
+      RegistryImage.EMPTY);
 
   private final long index;
   private final long term;
@@ -44,14 +46,16 @@ public final class MetadataImage {
   private final int level;
   private final SecurityImage security;
   private final TreePMap<String, QueueDefinition> queues;
+  private final RegistryImage registry;
   private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
   private volatile @Nullable QueuesByTopic queuesByTopic;
 
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
       HashPMap<UUID, TopicImage> topicsById, TreePMap<String, UUID> topicIdsByName,
       TreePMap<ConfigResource, TreePMap<String, String>> configs, long nextProducerId, int level,
-      SecurityImage security, TreePMap<String, QueueDefinition> queues) {
+      SecurityImage security, TreePMap<String, QueueDefinition> queues, RegistryImage registry) {
     this.queues = queues;
+    this.registry = registry;
     this.index = index;
     this.term = term;
     this.brokers = brokers;
@@ -109,7 +113,7 @@ public final class MetadataImage {
     return hidden.isEmpty()
         ? this
         : new MetadataImage(index, term, brokers, topicsById, topicIdsByName.minusAll(hidden), configs, nextProducerId,
-            level, security, queues);
+            level, security, queues, registry);
   }
 
   public int topicCount() {
@@ -284,6 +288,11 @@ public final class MetadataImage {
   /** Returns the users, API keys, ACLs and quotas. */
   public SecurityImage security() {
     return security;
+  }
+
+  /** Returns the schemas, subjects and settings of the schema registry. */
+  public RegistryImage registry() {
+    return registry;
   }
 
   /** Returns the first producer id that has not been allocated to a broker. */

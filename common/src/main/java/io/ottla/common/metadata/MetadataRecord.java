@@ -1,6 +1,13 @@
 package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.registry.CompatibilityLevel;
+import io.ottla.common.metadata.registry.CompatibilityPolicy;
+import io.ottla.common.metadata.registry.RegistryConfig;
+import io.ottla.common.metadata.registry.RegistryMode;
+import io.ottla.common.metadata.registry.SchemaContent;
+import io.ottla.common.metadata.registry.SchemaReference;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
@@ -160,6 +167,62 @@ public sealed interface MetadataRecord {
    * records that older versions cannot read.
    */
   record FeatureLevel(String name, int level) implements MetadataRecord {}
+
+  /** A change to the schema registry. Requires metadata level {@link MetadataLevel#RELEASE_0_3}. */
+  sealed interface RegistryRecord extends MetadataRecord {}
+
+  /** Adds a schema with an unused id, and raises the next id above it. Its first version follows in the same entry. */
+  record RegisteredSchemaRecord(int id, UUID guid, SchemaType schemaType, String text, List<SchemaReference> references,
+      @Nullable String metadata) implements RegistryRecord {
+    public RegisteredSchemaRecord {
+      references = List.copyOf(references);
+    }
+
+    public static RegisteredSchemaRecord of(int id, UUID guid, SchemaContent content) {
+      return new RegisteredSchemaRecord(id, guid, content.type(), content.text(), content.references(),
+          content.metadata());
+    }
+
+    public SchemaContent content() {
+      return new SchemaContent(schemaType, text, references, metadata);
+    }
+
+    /** Omits the text, which may be large. */
+    @Override
+    public String toString() {
+      return "RegisteredSchemaRecord[id=" + id + ", " + content() + "]";
+    }
+  }
+
+  /** Adds a live version to a subject, or makes a soft-deleted version with the same id live again. */
+  record SubjectVersionRecord(String subject, int schemaVersion, int id) implements RegistryRecord {}
+
+  /**
+   * Soft-deletes live versions, or permanently deletes soft-deleted ones. A permanent deletion also removes the schemas
+   * that no other version has, and removes the subject's settings with its last version.
+   */
+  record DeleteSubjectVersions(String subject, List<Integer> schemaVersions, boolean permanent)
+      implements
+        RegistryRecord {
+    public DeleteSubjectVersions {
+      schemaVersions = List.copyOf(schemaVersions);
+    }
+  }
+
+  /** Replaces the config and the mode of a subject, or the global ones if the name is empty. Null means not set. */
+  record RegistrySettingsRecord(String subject, @Nullable CompatibilityLevel compatibility, @Nullable Boolean normalize,
+      @Nullable CompatibilityPolicy policy, @Nullable RegistryMode mode) implements RegistryRecord {
+    public static RegistrySettingsRecord of(String subject, RegistryConfig config, @Nullable RegistryMode mode) {
+      return new RegistrySettingsRecord(subject, config.compatibility(), config.normalize(), config.policy(), mode);
+    }
+
+    public RegistryConfig config() {
+      return new RegistryConfig(compatibility, normalize, policy);
+    }
+  }
+
+  /** Skips schema ids in a {@link QuorumRecovery}. */
+  record NextSchemaId(long nextId) implements RegistryRecord {}
 
   /** A change to users, API keys, ACLs or quotas. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
   sealed interface SecurityRecord extends MetadataRecord {}

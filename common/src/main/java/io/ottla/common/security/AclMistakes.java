@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Kafka clients may allow any operation. A stored ACL with a mistake loads and can be deleted, and brokers report it.
  */
 public final class AclMistakes {
-  private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
+  static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
   private static final List<String> UNSPECIFIED_ADDRESSES = List.of("0.0.0.0", "0:0:0:0:0:0:0:0");
   private static final Map<ResourceType, Set<AclOperation>> OPERATIONS = new EnumMap<>(Map.of(
       ResourceType.TOPIC, EnumSet.of(AclOperation.READ, AclOperation.WRITE, AclOperation.CREATE, AclOperation.DELETE,
@@ -24,7 +24,9 @@ public final class AclMistakes {
           AclOperation.CLUSTER_ACTION, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS,
           AclOperation.IDEMPOTENT_WRITE),
       ResourceType.TRANSACTIONAL_ID, EnumSet.of(AclOperation.WRITE, AclOperation.DESCRIBE),
-      ResourceType.USER, EnumSet.of(AclOperation.ALTER, AclOperation.DESCRIBE)));
+      ResourceType.USER, EnumSet.of(AclOperation.ALTER, AclOperation.DESCRIBE),
+      ResourceType.SUBJECT, EnumSet.of(AclOperation.WRITE, AclOperation.DELETE, AclOperation.DESCRIBE,
+          AclOperation.ALTER_CONFIGS)));
 
   private AclMistakes() {
   }

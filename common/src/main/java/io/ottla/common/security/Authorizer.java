@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Evaluates ACLs with Kafka's rules: a DENY entry overrides all ALLOW entries, and an operation that no entry allows is
  * denied. If {@code allow.everyone.if.no.acl.found} is true, every principal may access a resource that no entry
  * covers. Super users may perform every operation. Instances are immutable, and a new one is built when ACLs change.
+ *
+ * <p>The entries of a topic also apply to the subjects {@code <topic>-key} and {@code <topic>-value}.
  */
 public final class Authorizer {
   private static final Set<AclOperation> DESCRIBERS = EnumSet.of(AclOperation.DESCRIBE, AclOperation.READ,
@@ -73,8 +76,7 @@ public final class Authorizer {
     if (isSuperUser(caller)) {
       return new Decision(true, null);
     }
-    Entries ofType = entries.get(type);
-    List<Acl> found = ofType == null ? List.of() : ofType.of(name);
+    List<Acl> found = type == ResourceType.SUBJECT ? onSubject(name) : on(type, name);
     if (found.isEmpty()) {
       return new Decision(allowedWithoutAcls, null);
     }
@@ -94,6 +96,24 @@ public final class Authorizer {
       }
     }
     return new Decision(allowed != null, allowed);
+  }
+
+  private List<Acl> on(ResourceType type, String name) {
+    Entries ofType = entries.get(type);
+    return ofType == null ? List.of() : ofType.of(name);
+  }
+
+  private List<Acl> onSubject(String subject) {
+    List<Acl> found = new ArrayList<>(on(ResourceType.SUBJECT, subject));
+    topicOfSubject(subject).ifPresent(topic -> found.addAll(on(ResourceType.TOPIC, topic)));
+    return found;
+  }
+
+  /** Returns the topic of a subject that is named {@code <topic>-key} or {@code <topic>-value}. */
+  public static Optional<String> topicOfSubject(String subject) {
+    return subject.endsWith("-key") || subject.endsWith("-value")
+        ? Optional.of(subject.substring(0, subject.lastIndexOf('-'))).filter(AclMistakes.TOPIC_NAME.asMatchPredicate())
+        : Optional.empty();
   }
 
   /** Returns whether the caller may perform every operation regardless of the ACLs. */

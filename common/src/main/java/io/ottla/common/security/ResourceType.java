@@ -8,5 +8,7 @@ public enum ResourceType {
   CLUSTER,
   /** A producer's transactional id. */
   TRANSACTIONAL_ID,
-  USER
+  USER,
+  /** A subject of the schema registry. Requires metadata level 4, and does not exist in the Kafka protocol. */
+  SUBJECT
 }

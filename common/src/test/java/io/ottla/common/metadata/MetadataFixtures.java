@@ -17,6 +17,11 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.registry.CompatibilityLevel;
+import io.ottla.common.metadata.registry.CompatibilityPolicy;
+import io.ottla.common.metadata.registry.RegistryMode;
+import io.ottla.common.metadata.registry.SchemaReference;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -112,7 +117,27 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
         new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0, 2L))));
     records.add(new MetadataRecord.QueueRecord(queue.replayingFrom(List.of(4L, 5L)).repositioning(List.of(6L))));
+    records.addAll(oneOfEachOfRegistry());
+    records.add(new AclRecord(new Acl(ResourceType.SUBJECT, "shop/", PatternType.PREFIXED, "User:amy", Acl.ANY,
+        AclOperation.WRITE, Permission.ALLOW)));
     return records;
+  }
+
+  /** The records apply in this order to an empty registry. */
+  public static List<MetadataRecord> oneOfEachOfRegistry() {
+    return List.of(
+        new MetadataRecord.RegisteredSchemaRecord(1, new UUID(6, 1), SchemaType.PROTOBUF, "message Ä {}\n", List.of(),
+            null),
+        new MetadataRecord.SubjectVersionRecord("shop/a.proto", 1, 1),
+        new MetadataRecord.RegisteredSchemaRecord(7, new UUID(6, 7), SchemaType.JSON, "true",
+            List.of(new SchemaReference("a", "shop/a.proto", 1)), "{ }"),
+        new MetadataRecord.SubjectVersionRecord("orders-value", 3, 7),
+        new MetadataRecord.SubjectVersionRecord("orders-value", 4, 1),
+        new MetadataRecord.DeleteSubjectVersions("orders-value", List.of(4), false),
+        new MetadataRecord.RegistrySettingsRecord("orders-value", CompatibilityLevel.FULL_TRANSITIVE, true,
+            CompatibilityPolicy.LENIENT, RegistryMode.IMPORT),
+        new MetadataRecord.RegistrySettingsRecord("", null, null, null, RegistryMode.READONLY),
+        new MetadataRecord.NextSchemaId(1_000_008));
   }
 
   /** The credentials belong to the user and the API key of {@link #oneOfEachOfSecurity}. */

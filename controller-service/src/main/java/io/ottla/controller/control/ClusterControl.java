@@ -18,6 +18,8 @@ import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.random.RandomSource;
+import io.ottla.common.registry.RegistryChange;
+import io.ottla.common.registry.RegistryRules;
 import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.RecoveryStatus;
 import io.ottla.common.wire.admin.AdminRequest;
@@ -39,6 +41,7 @@ import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
+import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -266,6 +269,10 @@ public class ClusterControl {
         case CreatePartitionsRequest create -> topics.createPartitions(image, create);
         case AlterTopicConfigsRequest alter -> TopicConfigControl.alter(image, alter);
         case AlterTopicSchemaRequest alter -> TopicSchemaControl.alter(image, alter);
+        case RegistryRequest<?> registry -> {
+          RegistryChange<?> change = RegistryRules.decide(image, registry);
+          yield Decision.accept(change.records(), change.response(), image.index());
+        }
         case AlterClusterConfigsRequest alter -> ClusterConfigControl.alter(image, alter);
         case AlterResourceConfigsRequest alter -> ResourceConfigControl.alter(image, alter);
         case ElectLeadersRequest elect ->

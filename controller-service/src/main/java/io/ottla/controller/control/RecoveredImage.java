@@ -20,7 +20,7 @@ import java.util.UUID;
  * used, and every ISR is discarded.
  */
 public final class RecoveredImage {
-  /** The margin of the Raft term, and of each leader epoch, partition epoch, queue generation and schema version. */
+  /** The margin of the Raft term, leader and partition epochs, queue generations, and schema versions and ids. */
   static final int EPOCH_MARGIN = 1_000_000;
   private static final long COUNTER_MARGIN = 1_000_000_000;
   private static final long VALUES_PER_RECOVERY_EPOCH = 1_000_000;
@@ -69,6 +69,7 @@ public final class RecoveredImage {
     int anyBroker = copy.brokers().firstKey();
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new MetadataRecord.ProducerIds(anyBroker, index, skip(copy.nextProducerId(), epoch)));
+    records.add(new MetadataRecord.NextSchemaId(skipSchemaIds(copy.registry().nextId(), epoch)));
     // A lost entry may also have set the first schema of a topic.
     copy.topics().stream().filter(topic -> !copy.isInternal(topic)).forEach(topic -> records.add(
         new MetadataRecord.SchemaRecord(topic.id(), skipInt(topic.schema().version(), epoch),
@@ -83,6 +84,11 @@ public final class RecoveredImage {
   /** The result also rises with the recovery epoch, so that two recoveries from the same copy differ. */
   private static int skipInt(int counter, long epoch) {
     return Math.max(Math.addExact(counter, EPOCH_MARGIN), (int) (epoch % INT_VALUES_FROM_EPOCH));
+  }
+
+  /** Like {@link #skipInt}, but the result may exceed the highest id, after which registrations are rejected. */
+  private static long skipSchemaIds(long nextId, long epoch) {
+    return Math.max(nextId + EPOCH_MARGIN, epoch % INT_VALUES_FROM_EPOCH);
   }
 
   private static long skip(long counter, long epoch) {

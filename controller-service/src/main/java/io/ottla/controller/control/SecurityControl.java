@@ -52,13 +52,15 @@ final class SecurityControl {
     return new SecurityControl(image).alter(request, random);
   }
 
-  /** Returns the records that create a user with all permissions on all resources. */
-  static List<MetadataRecord> administrator(User user) {
+  /** Returns the records that create a user with all permissions on all resources of a metadata level. */
+  static List<MetadataRecord> administrator(User user, int level) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new UserRecord(user));
     for (ResourceType type : ResourceType.values()) {
-      records.add(new AclRecord(new Acl(type, type == ResourceType.CLUSTER ? Acl.CLUSTER_NAME : Acl.ANY,
-          PatternType.LITERAL, "User:" + user.name(), Acl.ANY, AclOperation.ALL, Permission.ALLOW)));
+      if (type != ResourceType.SUBJECT || level >= MetadataLevel.RELEASE_0_3) {
+        records.add(new AclRecord(new Acl(type, type == ResourceType.CLUSTER ? Acl.CLUSTER_NAME : Acl.ANY,
+            PatternType.LITERAL, "User:" + user.name(), Acl.ANY, AclOperation.ALL, Permission.ALLOW)));
+      }
     }
     return records;
   }
@@ -73,6 +75,9 @@ final class SecurityControl {
     }
     request.removedKeys().stream().filter(security.keys()::containsKey).map(RemoveApiKey::new).forEach(records::add);
     for (Acl acl : request.newAcls()) {
+      if (acl.type() == ResourceType.SUBJECT) {
+        FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "ACLs on subjects");
+      }
       if (!request.restoring()) {
         SecurityRules.requireNone(AclMistakes.inScope(acl));
       }

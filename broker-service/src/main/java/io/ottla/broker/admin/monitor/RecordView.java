@@ -14,6 +14,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.registry.Subject;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -125,7 +126,31 @@ final class RecordView {
       case MetadataRecord.FeatureLevel feature ->
           new Fields("FeatureLevel").put("name", feature.name()).put("level", feature.level());
       case SecurityRecord security -> security(security);
+      case MetadataRecord.RegistryRecord registry -> registry(registry);
     };
+  }
+
+  /** Omits a schema's text and references, which need a permission on one of its subjects. */
+  private Fields registry(MetadataRecord.RegistryRecord change) {
+    return switch (change) {
+      case MetadataRecord.RegisteredSchemaRecord schema ->
+          new Fields("RegisteredSchema").put("id", schema.id()).put("schema_type", schema.schemaType());
+      case MetadataRecord.SubjectVersionRecord version -> subject("SubjectVersion", version.subject())
+          .put("schema_version", version.schemaVersion()).put("id", version.id());
+      case MetadataRecord.DeleteSubjectVersions delete -> subject("DeleteSubjectVersions", delete.subject())
+          .put("schema_versions", delete.schemaVersions()).put("permanent", delete.permanent());
+      case MetadataRecord.RegistrySettingsRecord settings -> subject("RegistrySettings", settings.subject())
+          .putIfSet("compatibility", settings.compatibility()).putIfSet("normalize", settings.normalize())
+          .putIfSet("policy", settings.policy()).putIfSet("mode", settings.mode());
+      case MetadataRecord.NextSchemaId next -> new Fields("NextSchemaId").put("next_id", next.nextId());
+    };
+  }
+
+  private Fields subject(String type, String name) {
+    return name.equals(Subject.GLOBAL)
+        ? new Fields(type)
+        : new Fields(type).put("subject", name)
+            .onlyIf(permissions.allows(AclOperation.DESCRIBE, ResourceType.SUBJECT, name));
   }
 
   private static Fields broker(String type, int id, long epoch) {

@@ -35,10 +35,12 @@ import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
+import io.ottla.common.wire.admin.DeleteSubjectRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
+import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -180,6 +182,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           true;
       // @formatter:on
       case EndSessionsRequest _ -> true;
+      case DeleteSubjectRequest _ -> false; // a retry fails, or deletes the next latest version
+      case RegistryRequest<?> _ -> true;
       case UpdateFeaturesRequest _ -> false; // may take long, because it waits for unresponsive controllers
       case BalanceRequest _ -> false; // may take long, because it plans for every partition
       case DeleteTopicRequest _,UnregisterBrokerRequest _ -> false;

@@ -12,6 +12,8 @@ import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.registry.SchemaReference;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -63,7 +65,12 @@ class RecordViewTest {
       new MetadataRecord.ScramCredentialRecord(
           new ScramCredential("u", "k", ScramMechanism.SCRAM_SHA_256, SECRET, 4_096, SECRET, SECRET)),
       new MetadataRecord.RemoveScramCredential("u", ScramMechanism.SCRAM_SHA_256),
-      new MetadataRecord.ScramSeed(SECRET), new MetadataRecord.EndSessions(SECRET, 1));
+      new MetadataRecord.ScramSeed(SECRET), new MetadataRecord.EndSessions(SECRET, 1),
+      new MetadataRecord.RegisteredSchemaRecord(1, TOPIC, SchemaType.AVRO, SECRET,
+          List.of(new SchemaReference(SECRET, SECRET, 1)), SECRET),
+      new MetadataRecord.SubjectVersionRecord("s", 1, 1),
+      new MetadataRecord.DeleteSubjectVersions("s", List.of(1), false),
+      new MetadataRecord.RegistrySettingsRecord("s", null, true, null, null), new MetadataRecord.NextSchemaId(2));
 
   private static List<Map<String, @Nullable Object>> shown(List<MetadataRecord> records,
       RecordView.Permissions permissions) {
@@ -99,6 +106,8 @@ class RecordViewTest {
     assertThat(types(ALL, (_, type, _) -> type != ResourceType.TOPIC)).contains("RemoveQueue", "User")
         .doesNotContain("Topic", "Partition", "PartitionChange", "Config", "Schema", "Queue", "RemoveTopic");
     assertThat(types(ALL, (_, type, _) -> type != ResourceType.GROUP)).doesNotContain("Queue", "RemoveQueue");
+    assertThat(types(ALL, (_, type, _) -> type != ResourceType.SUBJECT))
+        .doesNotContain("SubjectVersion", "DeleteSubjectVersions", "RegistrySettings");
     assertThat(types(ALL, (operation, _, _) -> operation == AclOperation.DESCRIBE)).contains("Topic")
         .doesNotContain("Config");
     List<MetadataRecord> cluster =

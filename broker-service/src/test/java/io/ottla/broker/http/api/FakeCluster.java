@@ -50,6 +50,8 @@ import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Record;
+import io.ottla.common.registry.RegistryChange;
+import io.ottla.common.registry.RegistryRules;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -87,6 +89,7 @@ import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
+import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerResponse;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
@@ -547,11 +550,20 @@ final class FakeCluster
           .toList(), 5);
       case DecommissionBrokerRequest _ -> new DecommissionBrokerResponse(0, 5);
       case UnregisterBrokerRequest _ -> new UnregisterBrokerResponse(5);
+      case RegistryRequest<?> registry -> alterRegistry(registry);
       case AlterQueueRequest alter -> {
         queues.alter(alter);
         yield new AlterTopicConfigsResponse(image.index());
       }
     };
+  }
+
+  private synchronized AdminResponse alterRegistry(RegistryRequest<?> request) {
+    RegistryChange<? extends AdminResponse> decided = RegistryRules.decide(image, request);
+    if (!decided.records().isEmpty()) {
+      change(decided.records());
+    }
+    return decided.response();
   }
 
   private AlterTopicSchemaResponse alterSchema(AlterTopicSchemaRequest request) {

@@ -53,6 +53,7 @@ final class MetadataJsonSize {
   /** The maximum encoded size of one character in bytes, which is the length of a JSON Unicode escape. */
   private static final int CHARACTER = 6;
   private static final int ENDPOINT = 60;
+  private static final int REFERENCE = 50;
   private static final int FEATURE = 2 * NUMBER + 10;
 
   private MetadataJsonSize() {
@@ -73,6 +74,12 @@ final class MetadataJsonSize {
       case MetadataRecord.RemoveQueue(String name) -> text(name);
       case FeatureLevel feature -> text(feature.name());
       case SecurityRecord part -> bound(part);
+      case MetadataRecord.RegisteredSchemaRecord schema -> text(schema.text()) + text(schema.metadata())
+          + schema.references().stream().mapToInt(one -> REFERENCE + text(one.name()) + text(one.subject())).sum();
+      case MetadataRecord.SubjectVersionRecord version -> text(version.subject());
+      case MetadataRecord.DeleteSubjectVersions delete -> text(delete.subject()) + numbers(delete.schemaVersions());
+      case MetadataRecord.RegistrySettingsRecord settings -> text(settings.subject());
+      case MetadataRecord.NextSchemaId _ -> 0;
     };
   }
 

@@ -88,6 +88,11 @@ final class RecordJson {
       case RemoveScramCredential remove -> new Typed("RemoveScramCredential", remove);
       case ScramSeed seed -> new Typed("ScramSeed", seed);
       case EndSessions end -> new Typed("EndSessions", end);
+      case MetadataRecord.RegisteredSchemaRecord schema -> new Typed("RegisteredSchema", schema);
+      case MetadataRecord.SubjectVersionRecord version -> new Typed("SubjectVersion", version);
+      case MetadataRecord.DeleteSubjectVersions delete -> new Typed("DeleteSubjectVersions", delete);
+      case MetadataRecord.RegistrySettingsRecord settings -> new Typed("RegistrySettings", settings);
+      case MetadataRecord.NextSchemaId next -> new Typed("NextSchemaId", next);
     };
   }
 
@@ -117,6 +122,11 @@ final class RecordJson {
       case "RemoveScramCredential" -> in.fields(RemoveScramCredential.class);
       case "ScramSeed" -> in.fields(ScramSeed.class);
       case "EndSessions" -> in.fields(EndSessions.class);
+      case "RegisteredSchema" -> in.fields(MetadataRecord.RegisteredSchemaRecord.class);
+      case "SubjectVersion" -> in.fields(MetadataRecord.SubjectVersionRecord.class);
+      case "DeleteSubjectVersions" -> in.fields(MetadataRecord.DeleteSubjectVersions.class);
+      case "RegistrySettings" -> in.fields(MetadataRecord.RegistrySettingsRecord.class);
+      case "NextSchemaId" -> in.fields(MetadataRecord.NextSchemaId.class);
       default -> throw new MetadataReplayException("unknown type " + type);
     };
   }

@@ -64,6 +64,9 @@ final class SnapshotReader {
       }
       case "PartitionState" -> add(in.fields(PartitionLine.class));
       case "ProducerIdsState" -> image.producerIds(in.fields(ImageSnapshot.ProducerIdsLine.class).nextProducerId());
+      case RegistryLines.REGISTRY -> RegistryLines.add(in.fields(RegistryLines.RegistryLine.class), image);
+      case RegistryLines.SCHEMA -> RegistryLines.add(in.fields(RegistryLines.SchemaLine.class), image);
+      case RegistryLines.SUBJECT -> RegistryLines.add(in.fields(RegistryLines.SubjectLine.class), image);
       default -> image.add(RecordJson.read(type, in));
     }
   }

@@ -66,6 +66,7 @@ final class SnapshotWriter {
     for (QueueDefinition queue : image.queues().values()) {
       line(RecordJson.stored(new MetadataRecord.QueueRecord(queue)));
     }
+    RegistryLines.write(image.registry(), this::line);
     line(new Typed("End", new ImageSnapshot.Footer(lines, image.digest())));
   }
 

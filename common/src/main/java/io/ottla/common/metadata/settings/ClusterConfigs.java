@@ -47,9 +47,15 @@ public final class ClusterConfigs {
       "The replica that serves a Kafka consumer with client.rack: an in-sync replica in its rack, or the leader.",
       "rack", "leader").since(MetadataLevel.RELEASE_0_3);
 
+  public static final ConfigKey SCHEMA_REGISTRY_MAX_BYTES = ConfigKey.number("schema.registry.max.bytes",
+      "schema.registry.max.bytes", 32 * 1024 * 1024, 0, Long.MAX_VALUE, "bytes",
+      "The size of the schema registry, which every node holds on its heap. A schema counts as its text plus about "
+          + "800 bytes.")
+      .since(MetadataLevel.RELEASE_0_3);
+
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
-      ThrottleConfigs.RATE,
+      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES,
       ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")
           .since(MetadataLevel.KAFKA_PROTOCOL)))
       .toList();

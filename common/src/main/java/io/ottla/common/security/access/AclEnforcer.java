@@ -25,6 +25,8 @@ import io.ottla.common.security.SecurityImage;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
+import io.ottla.common.wire.admin.AlterRegistryModeRequest;
 import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
@@ -34,8 +36,11 @@ import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
+import io.ottla.common.wire.admin.DeleteSubjectRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.EndSessionsRequest;
+import io.ottla.common.wire.admin.RegisterSchemaRequest;
+import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import java.util.List;
 import java.util.Locale;
@@ -129,6 +134,7 @@ public final class AclEnforcer {
       case AlterTopicConfigsRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterTopicSchemaRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterQueueRequest alter -> requireOnQueue(image, client, alter);
+      case RegistryRequest<?> change -> requireOnRegistry(image, client, change);
       case AlterResourceConfigsRequest alter when alter.type() == ConfigResource.Type.GROUP ->
           require(image, client, ALTER_CONFIGS, ResourceType.GROUP, alter.name());
       case AlterClusterConfigsRequest _,AlterResourceConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
@@ -202,6 +208,25 @@ public final class AclEnforcer {
     // A new secret lets its holder forge requests to the receiver, so a rotation needs the same permission as PUT.
     if (queue.webhook() != null && (put || request.action() == AlterQueueRequest.Action.ROTATE_SECRET)) {
       requireOnCluster(image, client, ALTER);
+    }
+  }
+
+  private void requireOnRegistry(SecurityImage image, Caller client, RegistryRequest<?> request) {
+    String subject = request.subject();
+    // An import chooses an id, which all subjects share.
+    if (subject == null || (request instanceof RegisterSchemaRequest register && register.id() != null)) {
+      requireOnCluster(image, client, ALTER_CONFIGS);
+      return;
+    }
+    switch (request) {
+      case RegisterSchemaRequest register -> {
+        require(image, client, AclOperation.WRITE, ResourceType.SUBJECT, subject);
+        register.content().references()
+            .forEach(reference -> require(image, client, DESCRIBE, ResourceType.SUBJECT, reference.subject()));
+      }
+      case DeleteSubjectRequest _ -> require(image, client, DELETE, ResourceType.SUBJECT, subject);
+      case AlterRegistryConfigRequest _,AlterRegistryModeRequest _ ->
+          require(image, client, ALTER_CONFIGS, ResourceType.SUBJECT, subject);
     }
   }
 

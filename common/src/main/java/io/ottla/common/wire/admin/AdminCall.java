@@ -25,6 +25,11 @@ public enum AdminCall {
   ALTER_QUEUE("/cluster/v1/queues", AlterQueueRequest.class, AlterTopicConfigsResponse.class),
   ALTER_SECURITY("/cluster/v1/security", AlterSecurityRequest.class, AlterTopicConfigsResponse.class),
   END_SESSIONS("/cluster/v1/sessions/end", EndSessionsRequest.class, AlterTopicConfigsResponse.class),
+  REGISTER_SCHEMA("/cluster/v1/registry/schemas", RegisterSchemaRequest.class, RegisterSchemaResponse.class),
+  DELETE_SUBJECT("/cluster/v1/registry/delete", DeleteSubjectRequest.class, DeleteSubjectResponse.class),
+  ALTER_REGISTRY_CONFIG("/cluster/v1/registry/config", AlterRegistryConfigRequest.class,
+      AlterTopicConfigsResponse.class),
+  ALTER_REGISTRY_MODE("/cluster/v1/registry/mode", AlterRegistryModeRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
 
   private final String path;

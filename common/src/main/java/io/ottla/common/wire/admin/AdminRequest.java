@@ -11,5 +11,5 @@ public sealed interface AdminRequest<R extends AdminResponse>
     AlterTopicConfigsRequest, AlterTopicSchemaRequest, BalanceRequest,
     CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, CreateTransactionTopicRequest,
     DecommissionBrokerRequest,
-    DeleteTopicRequest, ElectLeadersRequest, EndSessionsRequest, ReassignPartitionsRequest, UnregisterBrokerRequest,
-    UpdateFeaturesRequest {}
+    DeleteTopicRequest, ElectLeadersRequest, EndSessionsRequest, ReassignPartitionsRequest, RegistryRequest,
+    UnregisterBrokerRequest, UpdateFeaturesRequest {}

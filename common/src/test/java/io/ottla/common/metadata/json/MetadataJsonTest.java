@@ -37,6 +37,7 @@ class MetadataJsonTest {
     assertThat(records.stream().map(Object::getClass).distinct())
         .hasSize(MetadataRecord.class.getPermittedSubclasses().length - 1
             + MetadataRecord.SecurityRecord.class.getPermittedSubclasses().length - 1
+            + MetadataRecord.RegistryRecord.class.getPermittedSubclasses().length - 1
             + MetadataRecord.ScramRecord.class.getPermittedSubclasses().length);
   }
 
@@ -104,7 +105,9 @@ class MetadataJsonTest {
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
         PartitionChange.removing PartitionChange.replicas Queue.deadLetterSecret Queue.generations Queue.owner \
         Queue.webhook Quota.clientId Quota.ip \
-        Quota.user Quota.value RegisterBroker.rack Schema.document ScramCredential.keyId""");
+        Quota.user Quota.value RegisterBroker.rack RegisteredSchema.metadata \
+        RegistrySettings.compatibility RegistrySettings.mode RegistrySettings.normalize RegistrySettings.policy \
+        Schema.document ScramCredential.keyId""");
   }
 
   private static List<String> goldenEntries() throws IOException {

@@ -71,7 +71,7 @@ public final class AclApis implements KafkaApi.Family {
   }
 
   private static List<Acl> matching(Function<AclFilter, List<Acl>> acls, AclBindingFilter filter) {
-    return KafkaAcls.fromKafka(filter).map(acls).orElse(List.of());
+    return KafkaAcls.fromKafka(filter).map(acls).orElse(List.of()).stream().filter(KafkaAcls::isRepresentable).toList();
   }
 
   /** Creates all ACLs in one change. If one of them is invalid, creates them separately to report which ones are. */

@@ -9,6 +9,7 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 /** Converts between Ottla's ACLs and Kafka's ACL bindings, whose constants have the same names. */
 final class KafkaAcls {
   private KafkaAcls() {
+  }
+
+  /** Returns whether Kafka has the ACL's resource type. Kafka clients can neither list nor delete other ACLs. */
+  static boolean isRepresentable(Acl acl) {
+    return acl.type() != ResourceType.SUBJECT;
   }
 
   static AclBinding toKafka(Acl acl) {
@@ -69,8 +75,8 @@ final class KafkaAcls {
     try {
       return Enum.valueOf(type, value.name());
     } catch (IllegalArgumentException e) {
-      throw ErrorCode.INVALID_REQUEST
-          .exception("An ACL cannot contain " + value + "; use one of " + EnumSet.allOf(type) + ".");
+      List<E> valid = EnumSet.allOf(type).stream().filter(one -> !one.equals(ResourceType.SUBJECT)).toList();
+      throw ErrorCode.INVALID_REQUEST.exception("An ACL cannot contain " + value + "; use one of " + valid + ".");
     }
   }
 }

@@ -26,7 +26,7 @@ final class AclQuery {
   @Retention(RetentionPolicy.RUNTIME)
   @Parameter(in = QUERY, name = "resource_type", description = "A resource type, or `ANY`.", example = "TOPIC",
       schema = @Schema(type = "string",
-          allowableValues = {"ANY", "TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "USER"}))
+          allowableValues = {"ANY", "TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "USER", "SUBJECT"}))
   @Parameter(in = QUERY, name = "resource_name", description = "The name in the ACL.",
       schema = @Schema(type = "string"))
   @Parameter(in = QUERY, name = "pattern_type", example = "ANY",
