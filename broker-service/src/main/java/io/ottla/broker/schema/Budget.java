@@ -12,7 +12,7 @@ import io.ottla.common.memory.HeldMemory;
  * any request. A request may use the allowances of its values, plus the reserve once. A request that needs more is too
  * large, which is no statement about any of its values. Not thread-safe.
  */
-final class Budget {
+public final class Budget {
   static final long RESERVE_STEPS = 1_000_000;
   static final long STEPS_PER_VALUE = 2_000;
   static final long STEPS_PER_BYTE = 50;
@@ -35,18 +35,18 @@ final class Budget {
   private long usedBytes;
   private long heldBytes;
 
-  Budget(HeldMemory memory) {
+  public Budget(HeldMemory memory) {
     this.memory = memory;
   }
 
   /** Starts a part of the request that the client can retry without the earlier parts. */
-  void startBatch() {
+  public void startBatch() {
     spentBeforeBatch = spent;
     grantedBeforeBatch = granted;
   }
 
   /** Starts the next value. The memory of the previous value is reused. */
-  void startValue(int bytes) {
+  public void startValue(int bytes) {
     long allowance = Math.min(MAX_STEPS_PER_VALUE, STEPS_PER_VALUE + STEPS_PER_BYTE * bytes);
     granted += allowance;
     valueLimit = spent + allowance + RESERVE_STEPS;
@@ -61,7 +61,7 @@ final class Budget {
    * @throws OttlaException REQUEST_TOO_LARGE if the request or batch exceeds its limit; BUSY if a batch exceeds it only
    *     together with the earlier batches
    */
-  void spend(long steps) {
+  public void spend(long steps) {
     if (spent + steps > valueLimit) {
       throw new UnusableInputException("validation exceeds the work limit; simplify the schema or the value");
     }
@@ -88,7 +88,7 @@ final class Budget {
   }
 
   /** Accounts for memory before it is used. Fails like {@link #spend}, or with BUSY if other requests hold it. */
-  void allocate(long bytes) {
+  public void allocate(long bytes) {
     usedBytes += bytes;
     if (usedBytes > MAX_BYTES_PER_VALUE) {
       throw valueTooLarge();
@@ -108,12 +108,12 @@ final class Budget {
     return new UnusableInputException("validation exceeds the memory limit; send a smaller value");
   }
 
-  void free(long bytes) {
+  public void free(long bytes) {
     usedBytes -= bytes;
   }
 
   /** Returns the memory to the broker's budget. */
-  void releaseMemory() {
+  public void releaseMemory() {
     memory.add(-heldBytes);
     heldBytes = 0;
   }

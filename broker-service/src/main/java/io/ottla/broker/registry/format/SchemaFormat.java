@@ -1,0 +1,15 @@
+package io.ottla.broker.registry.format;
+
+import java.util.SequencedMap;
+
+/** The parser of one schema language. Implementations are stateless. */
+public interface SchemaFormat {
+  /**
+   * Parses a schema.
+   *
+   * @param references the canonical text of each direct or transitive reference by name, dependencies first
+   * @param strict whether to apply the checks for new schemas, which imported and stored schemas need not pass
+   * @throws InvalidSchemaException if the schema is invalid or too large
+   */
+  ParsedSchema parse(String text, SequencedMap<String, String> references, boolean strict);
+}

@@ -1,0 +1,26 @@
+package io.ottla.broker.registry.format.provider;
+
+import io.ottla.broker.registry.format.InvalidSchemaException;
+import io.ottla.broker.registry.format.SchemaFormat;
+import io.ottla.common.metadata.registry.SchemaType;
+
+/** The factory of schema formats. A format loads its libraries when it parses its first schema. */
+public final class SchemaFormats {
+  private SchemaFormats() {
+  }
+
+  public static SchemaFormat of(SchemaType type) {
+    return switch (type) {
+      // Avro
+      case AVRO -> unsupported(type);
+      // Protobuf
+      case PROTOBUF -> unsupported(type);
+      // JSON Schema
+      case JSON -> unsupported(type);
+    };
+  }
+
+  private static SchemaFormat unsupported(SchemaType type) {
+    throw new InvalidSchemaException(type + " schemas are not supported.");
+  }
+}
