@@ -75,6 +75,14 @@ public final class OttlaCluster implements AutoCloseable {
     return brokers.stream().map(Broker::httpUrl).toList();
   }
 
+  /**
+   * Returns the value for a serializer's {@code schema.registry.url}. It is the first broker's URL, because some
+   * clients accept only one. Every URL of {@link #httpUrls} serves the same registry.
+   */
+  public String schemaRegistryUrl() {
+    return httpUrl();
+  }
+
   /** Returns the ids of all brokers, including stopped brokers. Kafka clients see the same ids. */
   public List<Integer> brokerIds() {
     return brokers.stream().map(Broker::id).toList();

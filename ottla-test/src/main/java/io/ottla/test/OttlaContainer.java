@@ -60,6 +60,11 @@ public class OttlaContainer extends GenericContainer<OttlaContainer> {
     return "http://" + address(HTTP_PORT);
   }
 
+  /** Returns the value for {@code schema.registry.url} of a serializer in the test's JVM. */
+  public String getSchemaRegistryUrl() {
+    return getHttpUrl();
+  }
+
   @Override
   protected void containerIsStarting(InspectContainerResponse container) {
     copyFileToContainer(Transferable.of(getBootstrapServers()), ADDRESS_FILE);

@@ -95,6 +95,11 @@ public final class OttlaExtension
     return cluster().httpUrl();
   }
 
+  /** Returns the value for a serializer's {@code schema.registry.url}. */
+  public String schemaRegistryUrl() {
+    return cluster().schemaRegistryUrl();
+  }
+
   /** Returns the base URLs of all brokers. */
   public List<String> httpUrls() {
     return cluster().httpUrls();

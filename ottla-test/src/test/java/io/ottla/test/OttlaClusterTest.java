@@ -35,6 +35,7 @@ class OttlaClusterTest {
     try (OttlaCluster cluster = launcher.builder().start()) {
       assertThat(cluster.brokerIds()).containsExactly(101, 102);
       assertThat(cluster.bootstrapServers()).isEqualTo("127.0.0.1:2,127.0.0.1:4");
+      assertThat(cluster.schemaRegistryUrl()).isEqualTo("http://127.0.0.1:1");
       assertThat(cluster.httpUrls()).containsExactly(cluster.httpUrl(), cluster.httpUrl(102))
           .containsExactly("http://127.0.0.1:1", "http://127.0.0.1:3");
       assertThatThrownBy(() -> cluster.killBroker(1))
