@@ -22,6 +22,8 @@ final class AclOptions {
   private boolean cluster;
   @Option(names = "--transactional-id", paramLabel = "ID", description = "The transactional ID, or * for all IDs.")
   private List<String> transactionalIds = new ArrayList<>();
+  @Option(names = "--subject", paramLabel = "NAME", description = "The schema registry subject, or * for all subjects.")
+  private List<String> subjects = new ArrayList<>();
   @Option(names = "--user-principal", paramLabel = "NAME", description = "The user resource, or * for all users.")
   private List<String> users = new ArrayList<>();
   @Option(names = "--resource-pattern-type", paramLabel = "TYPE",
@@ -62,8 +64,8 @@ final class AclOptions {
   /** Returns the ACLs to create. An unspecified host or operation means all hosts or operations. */
   List<ObjectNode> toCreate() {
     if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
-      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster, --transactional-id) and a "
-          + "principal (--allow-principal)");
+      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster, --transactional-id, "
+          + "--subject) and a principal (--allow-principal)");
     }
     return combined(resources(), principals(), "*", orElse(operations, "ALL"), LITERAL);
   }
@@ -107,6 +109,7 @@ final class AclOptions {
       all.add(new Resource("CLUSTER", "kafka-cluster"));
     }
     transactionalIds.forEach(name -> all.add(new Resource("TRANSACTIONAL_ID", name)));
+    subjects.forEach(name -> all.add(new Resource("SUBJECT", name)));
     users.forEach(name -> all.add(new Resource("USER", name)));
     return all;
   }
