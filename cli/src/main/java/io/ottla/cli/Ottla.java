@@ -29,6 +29,7 @@ import io.ottla.cli.queues.SubscriptionsCommand;
 import io.ottla.cli.quorum.FeaturesCommand;
 import io.ottla.cli.quorum.MetadataCommand;
 import io.ottla.cli.quorum.QuorumCommand;
+import io.ottla.cli.schemas.SchemasCommand;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -54,7 +55,7 @@ import picocli.CommandLine.ParameterException;
     versionProvider = Ottla.Version.class,
     subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
         DownCommand.class, ServerCommand.class, TrainCommand.class,
-        TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class,
+        TopicsCommand.class, SchemasCommand.class, PartitionsCommand.class, BrokersCommand.class,
         ProduceCommand.class, ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class,
         SubscriptionsCommand.class, GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class,
         UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class, FeaturesCommand.class,

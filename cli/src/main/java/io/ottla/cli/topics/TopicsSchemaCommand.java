@@ -1,7 +1,5 @@
 package io.ottla.cli.topics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.ottla.cli.client.Schemas;
@@ -9,12 +7,7 @@ import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
-import io.ottla.formats.text.TextEncoding;
-import io.ottla.formats.text.UnreadableText;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.ottla.cli.terminal.TextFile;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,7 +37,7 @@ final class TopicsSchemaCommand extends ClientCommand {
     }
     ObjectNode result = Json.object().put("topic", topic);
     if (file != null) {
-      String document = read(file);
+      String document = TextFile.read(console(), file, MAX_FILE_BYTES, "a schema may have 64 KiB");
       int version = new Schemas(client()).set(topic, document);
       print(result.put("version", version), "the schema of " + topic + " is at version " + version);
     } else if (delete) {
@@ -63,21 +56,5 @@ final class TopicsSchemaCommand extends ClientCommand {
 
   private void print(ObjectNode result, String text) {
     console().print(json ? Json.compact(result) : text);
-  }
-
-  private String read(Path source) {
-    try (InputStream in = source.toString().equals("-") ? console().in() : Files.newInputStream(source)) {
-      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-      if (bytes.length > MAX_FILE_BYTES) {
-        throw new CommandFailure(ExitCode.USAGE, source + " is too large; a schema may have 64 KiB");
-      }
-      return new String(TextEncoding.utf8(bytes, null), UTF_8).replace("\r\n", "\n");
-    } catch (UnreadableText e) {
-      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": " + e.text(), "save the file as UTF-8");
-    } catch (NoSuchFileException e) {
-      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": the file does not exist");
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": " + e.getMessage());
-    }
   }
 }

@@ -1,0 +1,57 @@
+package io.ottla.cli.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.terminal.Json;
+import java.util.List;
+
+/**
+ * One version of a subject.
+ *
+ * @param body the schema's type, text, references, metadata and rule set, without the fields that are empty
+ * @param guid an empty string if the registry has none
+ */
+public record SchemaVersion(VersionKey key, int id, String guid, boolean deleted, ObjectNode body) {
+  /** The subject and number of a version. */
+  public record VersionKey(String subject, int version) {
+    @Override
+    public String toString() {
+      return "version " + version + " of " + subject;
+    }
+  }
+
+  /** Converts a version object of the registry's API, or the result of {@link #toJson}. */
+  static SchemaVersion of(String subject, JsonNode json, boolean deleted) {
+    ObjectNode body = Json.object().put("schemaType", json.path("schemaType").asText("AVRO"))
+        .put("schema", json.path("schema").asText());
+    for (JsonNode reference : json.path("references")) {
+      body.withArrayProperty("references").addObject().put("name", reference.path("name").asText())
+          .put("subject", reference.path("subject").asText()).put("version", reference.path("version").asInt());
+    }
+    for (String name : List.of("metadata", "ruleSet")) {
+      if (!json.path(name).isEmpty()) {
+        body.set(name, json.path(name));
+      }
+    }
+    return new SchemaVersion(new VersionKey(subject, json.path("version").asInt()), json.path("id").asInt(),
+        json.path("guid").asText(""), deleted, body);
+  }
+
+  List<VersionKey> references() {
+    return body.path("references").valueStream()
+        .map(one -> new VersionKey(one.path("subject").asText(), one.path("version").asInt())).toList();
+  }
+
+  /** Returns the body of the request that imports this version. */
+  ObjectNode toImport() {
+    ObjectNode json = Json.object().put("version", key.version()).put("id", id);
+    if (!guid.isEmpty()) {
+      json.put("guid", guid);
+    }
+    return json.setAll(body);
+  }
+
+  ObjectNode toJson() {
+    return toImport().put("deleted", deleted);
+  }
+}
