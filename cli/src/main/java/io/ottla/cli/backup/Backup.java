@@ -9,6 +9,7 @@ import io.ottla.cli.client.Schemas;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.consume.ConsumeRun;
+import io.ottla.cli.consume.ReadFormat;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Console.Terminals;
@@ -96,6 +97,8 @@ public final class Backup {
         console.printErr("topic " + topic.name() + " was deleted during the backup");
       }
     }
+    // The schemas are copied after the records, so that they include the schema of every record.
+    StoredRegistry.Saved registry = StoredRegistry.save(console, client, cluster);
     List<StoredQueue> storedQueues = queues.addTo(cluster);
     directory.complete(cluster);
     console.print("backed up " + described.size() + " topics and " + cluster.path("groups").size() + " groups");
@@ -106,7 +109,10 @@ public final class Backup {
     if (!storedQueues.isEmpty()) {
       console.print("the backup contains " + StoredQueue.count(storedQueues));
     }
-    return queues.isComplete() && stable ? exitCode : ExitCode.PARTLY_DONE;
+    if (!registry.summary().isEmpty()) {
+      console.print("the backup contains " + registry.summary());
+    }
+    return queues.isComplete() && stable && registry.complete() ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   /**
@@ -155,7 +161,8 @@ public final class Backup {
     try (file) {
       Console out = new Console(InputStream.nullInputStream(), file, console.err(), Terminals.NONE, false);
       new ConsumeRun(out, client,
-          new ConsumeRun.Request(topic.name(), partitions, true, null, false, -1, false, false, false))
+          new ConsumeRun.Request(topic.name(), partitions, true, null, false, -1, false, false, false,
+              ReadFormat.BINARY))
           .run();
     }
     if (file.checkError()) { // also detects a failure to write the last bytes on close

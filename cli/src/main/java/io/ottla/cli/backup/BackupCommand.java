@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "backup",
-    description = "Back up topics, records, settings, schemas, consumer groups, queues, subscriptions, users "
-        + "and ACLs to a directory. The cluster can stay in use.",
+    description = "Back up topics, records, settings, the schema registry, consumer groups, queues, subscriptions, "
+        + "users and ACLs to a directory. The cluster can stay in use.",
     footer = {"", "Examples:", "  ottla backup /backups/monday",
         "  ottla backup /backups/tuesday --server http://broker:8082", "",
         "Each partition is copied up to the end offset that it has when its copy starts.", "",

@@ -61,12 +61,13 @@ public final class Restore {
    * @param only the names of the topics to restore; if empty, the whole backup is restored
    * @param replicationFactor if present, overrides the original replication factor of every topic
    * @param withUsers whether a full restore includes users, API keys, ACLs and quotas
+   * @param withSchemas whether the restore includes the schema registry
    * @param applyRetention whether topics get their original retention limits even if these delete restored records
    *     immediately
    * @param adoptBlocked whether to restore the queues that were blocked because their owner lacked a permission
    */
-  public record Options(List<String> only, OptionalInt replicationFactor, boolean withUsers, boolean applyRetention,
-      boolean adoptBlocked) {}
+  public record Options(List<String> only, OptionalInt replicationFactor, boolean withUsers, boolean withSchemas,
+      boolean applyRetention, boolean adoptBlocked) {}
 
   /**
    * Restores the whole backup, or only the selected topics with their group offsets, queues and subscriptions. Returns
@@ -90,8 +91,10 @@ public final class Restore {
     }
     Map<String, TopicContents> queueTopics = queueTopics(directory, cluster, queues, contents);
     boolean whole = options.only().isEmpty();
+    StoredRegistry registry = StoredRegistry.check(console, client, directory, cluster, wanted, options);
     boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
     ObjectNode missing = users ? restoreAcls(cluster) : Json.object();
+    registry.restore();
     if (whole) {
       restoreDefaults(configs(cluster.path("configs")), options.replicationFactor(),
           existing.stream().anyMatch(topic -> !topic.internal()));

@@ -21,6 +21,9 @@ import picocli.CommandLine.Parameters;
             + "defaults. ACLs are restored first and users last. Those that already exist are reported and left "
             + "unchanged.",
         "",
+        "Schemas are imported with their ids before the topics. With --topic, these are the topic's subjects and the "
+            + "schemas that its records use. If an id belongs to another schema, nothing is restored.",
+        "",
         "Queues and subscriptions deliver only the records that were unsettled. Each subscription is paused and gets a "
             + "new secret, which is printed once. Do not produce to its topic until the restore has finished."})
 public final class RestoreCommand extends ClientCommand {
@@ -38,6 +41,9 @@ public final class RestoreCommand extends ClientCommand {
   private boolean applyRetention;
   @Option(names = "--without-users", description = "Exclude users, API keys, ACLs and quotas.")
   private boolean withoutUsers;
+  @Option(names = "--without-schemas",
+      description = "Exclude the schema registry. Restored records are then decoded with this cluster's schemas.")
+  private boolean withoutSchemas;
   @Option(names = "--only-users", description = "Restore only users, API keys, ACLs and quotas.")
   private boolean onlyUsers;
   @Option(names = "--only-queues",
@@ -65,7 +71,7 @@ public final class RestoreCommand extends ClientCommand {
       }
       Restore.Options options = new Restore.Options(topics,
           replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
-          applyRetention, adoptBlocked);
+          !withoutSchemas, applyRetention, adoptBlocked);
       return onlyQueues ? restore.readQueues(directory, options) : restore.read(directory, options);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the restore failed: " + e.getMessage());

@@ -29,6 +29,9 @@ final class RestoredSettings {
       RETENTION_BYTES, "-1", "max.message.bytes", Integer.toString(Integer.MAX_VALUE), "message.timestamp.type",
       "CreateTime", "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE), "message.timestamp.after.max.ms",
       Long.toString(Long.MAX_VALUE));
+  /** These settings make a topic typed. Older records need not pass the validation, so it starts after the load. */
+  static final List<String> VALIDATING = List.of("key.schema.validation", "value.schema.validation",
+      "confluent.key.schema.validation", "confluent.value.schema.validation");
   private static final List<String> DELETING = List.of(CLEANUP_POLICY, RETENTION_MS, RETENTION_BYTES);
   /**
    * The {@code retention.ms} of a topic that waits for its queues. It is over 300 years, and lets a later run
@@ -75,6 +78,7 @@ final class RestoredSettings {
   Map<String, String> atCreation(boolean paused) {
     Map<String, String> settings = new TreeMap<>(own);
     settings.remove(BALANCE_ENABLE);
+    VALIDATING.forEach(settings::remove);
     settings.putAll(WHILE_LOADING);
     if (paused) {
       settings.put(RETENTION_MS, PAUSED_MS);
@@ -170,7 +174,11 @@ final class RestoredSettings {
 
   /** Returns the change that replaces the temporary settings used during loading with the final settings. */
   Changes afterLoading(boolean paused) {
-    return toFinal(name -> !paused || !DELETING.contains(name));
+    Changes changes = toFinal(name -> !paused || !DELETING.contains(name));
+    Map<String, String> set = new LinkedHashMap<>(own);
+    set.keySet().retainAll(VALIDATING);
+    set.putAll(changes.set());
+    return new Changes(set, changes.reset(), false);
   }
 
   /** Returns the change that ends a pause. A setting that no longer has its temporary value stays as it is. */

@@ -4,6 +4,7 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Offsets;
 import io.ottla.cli.consume.ConsumeRun;
+import io.ottla.cli.consume.ReadFormat;
 import io.ottla.cli.produce.RecordLineParser;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
@@ -147,7 +148,9 @@ final class TopicMatcher {
     Console capture = new Console(InputStream.nullInputStream(), new PrintStream(line, false, StandardCharsets.UTF_8),
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8), Terminals.NONE, false);
     new ConsumeRun(capture, client,
-        new ConsumeRun.Request(name, List.of(partition), false, offset, false, 1, false, false, false)).run();
+        new ConsumeRun.Request(name, List.of(partition), false, offset, false, 1, false, false, false,
+            ReadFormat.BINARY))
+        .run();
     return line.toByteArray();
   }
 }

@@ -7,6 +7,7 @@ import io.ottla.cli.client.Maintenance.Changes;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
 import io.ottla.cli.client.Topics.Offsets;
+import io.ottla.cli.produce.Encoding;
 import io.ottla.cli.produce.InputOptions;
 import io.ottla.cli.produce.ProduceRun;
 import io.ottla.cli.terminal.CommandFailure;
@@ -122,7 +123,7 @@ final class TopicRestore {
     try (InputStream records = directory.readRecords(topic)) {
       Console in = new Console(records, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
           console.err(), Terminals.NONE, false);
-      int result = new ProduceRun(in, client, request, topics.produceTarget(topic)).run();
+      int result = new ProduceRun(in, client, request, topics.produceTarget(topic), Encoding.NONE).run();
       if (result != ExitCode.OK) {
         throw new CommandFailure(result, "topic " + topic + " is incomplete, and the topics after it are missing",
             START_AGAIN);

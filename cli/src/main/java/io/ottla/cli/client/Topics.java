@@ -45,13 +45,24 @@ public final class Topics {
     return description(name).json();
   }
 
+  /** A topic as {@link #describe} returns it, and its typed parts. */
+  public record Description(JsonNode json, TypedParts typed) {}
+
+  /** Describes a topic for a consumer, with one request that the ACL to read permits. Fails if it does not exist. */
+  public Description consumeSource(String name) {
+    Reply reply = description(name);
+    return new Description(reply.json(), TypedParts.of(reply));
+  }
+
   /**
    * The properties of a topic that a producer needs.
    *
    * @param keyWindow how long the topic remembers an idempotency key, or zero if the cluster does not support keys
    * @param maxKeys how many idempotency keys each partition remembers
+   * @param hasRegistry whether every broker can encode JSON with a registered schema
    */
-  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys) {
+  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys, TypedParts typed,
+      boolean hasRegistry) {
     public boolean supportsKeys() {
       return keyWindow.isPositive();
     }
@@ -68,7 +79,8 @@ public final class Topics {
     long windowMs = topic.path("configs").path("idempotency.window.ms").asLong(DEFAULT_KEY_WINDOW.toMillis());
     return new ProduceTarget(topic.path("partitions").size(),
         level < IDEMPOTENCY_LEVEL ? Duration.ZERO : Duration.ofMillis(windowMs),
-        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS));
+        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS), TypedParts.of(reply),
+        level >= Registry.REQUIRED_LEVEL);
   }
 
   private Reply description(String name) {

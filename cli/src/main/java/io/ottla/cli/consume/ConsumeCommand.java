@@ -46,8 +46,10 @@ public final class ConsumeCommand extends ClientCommand {
   private List<Integer> partitions = new ArrayList<>();
   @Option(names = "--offset", paramLabel = "N", description = "Start at this offset. Requires --partition.")
   private @Nullable Long offset;
-  @Option(names = "--values", description = "Print only the raw values.")
+  @Option(names = "--values", description = "Print only the values.")
   private boolean values;
+  @Option(names = "--raw", description = "On a typed topic, print the stored bytes instead of decoding them to JSON.")
+  private boolean raw;
   @Mixin
   private IsolationOption isolation = new IsolationOption();
   @Mixin
@@ -66,7 +68,9 @@ public final class ConsumeCommand extends ClientCommand {
       HttpTransport.useLargeBuffers();
     ClusterClient client = client();
     Topics topics = new Topics(client);
-    List<JsonNode> described = topicNames.stream().map(topics::describe).toList();
+    List<Topics.Description> described = topicNames.stream().map(topics::consumeSource).toList();
+    ReadFormat format =
+        !raw && described.stream().anyMatch(topic -> topic.typed().any()) ? ReadFormat.AUTO : ReadFormat.BINARY;
     String shared = group;
     if (shared != null) {
       if (atEnd) {
@@ -74,7 +78,8 @@ public final class ConsumeCommand extends ClientCommand {
             + "the end (with --from-beginning: at the first record)");
       }
       return new GroupRun(console(), client,
-          new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values, uncommitted, nearest))
+          new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values, uncommitted, nearest,
+              format))
           .run();
     }
     if (atEnd) {
@@ -82,8 +87,9 @@ public final class ConsumeCommand extends ClientCommand {
     }
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
-        new Request(topic, chosen(topic, described.getFirst()), fromBeginning, offset, follow || atEnd, max, values,
-            uncommitted, nearest))
+        new Request(topic, chosen(topic, described.getFirst().json()), fromBeginning, offset, follow || atEnd, max,
+            values,
+            uncommitted, nearest, format))
         .run();
   }
 

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * retried.
  */
 public final class ConsumeRun {
-  private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final int PAGE_BYTES = 1 << 20;
   /**
    * The maximum number of concurrent fetches, which matters for topics with many partitions. The limit does not apply
@@ -60,7 +59,7 @@ public final class ConsumeRun {
    * @param nearest whether the broker may read its own followers
    */
   public record Request(String topic, List<Integer> partitions, boolean fromBeginning, @Nullable Long offset,
-      boolean follow, long max, boolean values, boolean uncommitted, boolean nearest) {}
+      boolean follow, long max, boolean values, boolean uncommitted, boolean nearest, ReadFormat format) {}
 
   public ConsumeRun(Console console, ClusterClient client, Request request) {
     this.console = console;
@@ -148,7 +147,7 @@ public final class ConsumeRun {
         + (topicId.isEmpty() ? "" : "&topic_id=" + topicId);
     Reply reply;
     try {
-      reply = client.read(path, BINARY, MARGIN.plusMillis(wait));
+      reply = client.read(path, request.format().mediaType(), MARGIN.plusMillis(wait));
     } catch (ServerUnreachable e) {
       if (!request.follow())
         throw e;
@@ -187,7 +186,7 @@ public final class ConsumeRun {
   private long print(Span span, long offset, Reply reply) {
     long next = offset;
     synchronized (output) {
-      for (FetchedRecord entry : FetchedRecord.listOf(reply)) {
+      for (FetchedRecord entry : request.format().records(reply)) {
         next = entry.offset() + 1;
         if (next > span.end() || !output.print(entry))
           break;

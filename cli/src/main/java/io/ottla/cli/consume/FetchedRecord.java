@@ -9,19 +9,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record in the REST API's binary format, with its key and value decoded.
+ * A record in the REST API's binary format, with its key and value as bytes.
  *
  * @param headers the headers as compact JSON, or null if the record has none
+ * @param keyDecoding the result of decoding the key with a schema, or null if the broker made no attempt
+ * @param valueDecoding the same for the value
  */
 @SuppressWarnings("ArrayRecordComponent") // The arrays are never compared or modified.
 record FetchedRecord(String topic, int partition, long offset, @Nullable Long timestamp, byte @Nullable [] key,
-    byte @Nullable [] value, @Nullable String headers) {
+    byte @Nullable [] value, @Nullable String headers, @Nullable Decoding keyDecoding,
+    @Nullable Decoding valueDecoding) {
   /** Converts an element of a page, or a record event of a live tail. */
   static FetchedRecord of(JsonNode json) {
     JsonNode headers = json.path("headers");
     return new FetchedRecord(json.path("topic").asText(), json.path("partition").asInt(),
         json.path("offset").asLong(), json.has("timestamp") ? json.path("timestamp").asLong() : null,
-        decode(json.path("key")), decode(json.path("value")), headers.isEmpty() ? null : Json.compact(headers));
+        decode(json.path("key")), decode(json.path("value")), headers.isEmpty() ? null : Json.compact(headers),
+        Decoding.of(json, "key"), Decoding.of(json, "value"));
   }
 
   private static byte @Nullable [] decode(JsonNode base64) {

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe, except that only one thread may poll.
  */
 final class GroupConsumer {
-  private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final Duration MARGIN = Duration.ofSeconds(10);
   private static final long PAUSE_MS = 50;
   private static final long LONGEST_PAUSE_MS = 1000;
@@ -64,7 +63,7 @@ final class GroupConsumer {
    * @param retryTimeout how long a request is retried before it fails
    */
   record Settings(String group, List<String> topics, boolean fromBeginning, boolean uncommitted, boolean nearest,
-      Duration retryTimeout) {}
+      ReadFormat format, Duration retryTimeout) {}
 
   /**
    * @param retryReasons receives the reason for each retry
@@ -81,7 +80,7 @@ final class GroupConsumer {
   void join() throws InterruptedException {
     leave(settings.retryTimeout());
     lastPollId = null;
-    Reply created = post(group, Json.object().put("name", name).put("format", "binary")
+    Reply created = post(group, Json.object().put("name", name).put("format", settings.format().label())
         .put("auto.offset.reset", settings.fromBeginning() ? "earliest" : "latest")
         .put("isolation.level", settings.uncommitted() ? "read_uncommitted" : "read_committed")
         .put("trimmed.offset.reset", "earliest").put("auto.commit.enable", false));
@@ -98,7 +97,7 @@ final class GroupConsumer {
   Page poll(int maxBytes, long waitMs) throws InterruptedException {
     String receipt = lastPollId == null ? "" : "&last_poll_id=" + lastPollId;
     Call call = Call.get(instance + "/records?timeout=" + waitMs + "&max_bytes=" + maxBytes + receipt
-        + ReplicaOption.query(settings.nearest()), BINARY).once();
+        + ReplicaOption.query(settings.nearest()), settings.format().mediaType()).once();
     Optional<Reply> reply = call(call, MARGIN.plusMillis(waitMs), settings.retryTimeout(), false);
     boolean retried = reply.isEmpty() && lastPollId != null;
     if (retried) {
@@ -110,7 +109,7 @@ final class GroupConsumer {
       // A retry without a poll id came from an older broker, which skipped the lost records; rejoin in that case.
       if (id.isPresent() || !retried) {
         lastPollId = id.orElse(null);
-        return new Page(FetchedRecord.listOf(page), OffsetReset.of(page), skippedTo(page), true);
+        return new Page(settings.format().records(page), OffsetReset.of(page), skippedTo(page), true);
       }
     } else {
       reply.ifPresent(error -> retryReasons.accept(error.errorMessage()));

@@ -76,7 +76,7 @@ public final class GroupRun {
    * @param nearest whether the broker may read its own followers
    */
   public record Request(String group, List<String> topics, boolean fromBeginning, boolean follow, long max,
-      boolean values, boolean uncommitted, boolean nearest) {}
+      boolean values, boolean uncommitted, boolean nearest, ReadFormat format) {}
 
   public GroupRun(Console console, ClusterClient client, Request request) {
     this.console = console;
@@ -86,7 +86,8 @@ public final class GroupRun {
     this.output = new RecordOutput(console, request.max(), request.values());
     this.retryTimeout = request.follow() ? FOREVER : client.timeout();
     this.consumer = new GroupConsumer(client, new GroupConsumer.Settings(request.group(), request.topics(),
-        request.fromBeginning(), request.uncommitted(), request.nearest(), retryTimeout), this::reportRetryOnce);
+        request.fromBeginning(), request.uncommitted(), request.nearest(), request.format(), retryTimeout),
+        this::reportRetryOnce);
   }
 
   private void reportRetryOnce(String reason) {

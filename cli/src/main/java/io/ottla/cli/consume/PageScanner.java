@@ -57,7 +57,7 @@ final class PageScanner {
     long timestamp = number();
     String headers = skip(",\"headers\":") ? headers() : null;
     expect("}");
-    return new FetchedRecord(topic, partition, offset, timestamp, key, value, headers);
+    return new FetchedRecord(topic, partition, offset, timestamp, key, value, headers, null, null);
   }
 
   private String headers() {

@@ -30,9 +30,19 @@ final class RecordLine {
     start.append("\",\"partition\":").append(record.partition()).append(",\"offset\":").append(record.offset());
     if (timestamp != null)
       start.append(",\"timestamp\":").append(timestamp.longValue());
-    return concat(utf8(start.append(",\"key\":").toString()), json("key", record.key()), VALUE,
-        json("value", record.value()),
+    return concat(utf8(start.append(",\"key\":").toString()), json("key", record.key(), record.keyDecoding()), VALUE,
+        json("value", record.value(), record.valueDecoding()),
         headers == null ? END : utf8(",\"headers\":" + headers + "}\n"));
+  }
+
+  private static byte[] json(String field, byte @Nullable [] bytes, @Nullable Decoding decoding) {
+    if (decoding == null)
+      return json(field, bytes);
+    return switch (decoding) {
+      case Decoding.Decoded(int id) -> concat(bytes == null ? NULL : bytes, utf8(",\"" + field + "_schema_id\":" + id));
+      case Decoding.Failed(String error) ->
+          concat(json(field, bytes), utf8(",\"" + field + "_decode_error\":" + quoted(error)));
+    };
   }
 
   /** Returns a key or value as JSON, followed by the member that names its encoding if it needs one. */

@@ -34,6 +34,9 @@ final class RecordOutput {
     if (left.decrementAndGet() <= 0)
       end();
     if (values) {
+      if (fetched.valueDecoding() instanceof Decoding.Failed)
+        console.warnOnce("some values of " + fetched.topic() + " cannot be decoded and are printed as stored; without "
+            + "--values, value_decode_error has the reason");
       byte[] value = fetched.value();
       if (value != null)
         console.out().writeBytes(value);

@@ -34,8 +34,10 @@ public final class TailCommand extends ClientCommand {
   @Option(names = {"-n",
       "--max"}, paramLabel = "N", defaultValue = "-1", description = "Stop after N records in total.")
   private long max;
-  @Option(names = "--values", description = "Print only the raw values.")
+  @Option(names = "--values", description = "Print only the values.")
   private boolean values;
+  @Option(names = "--raw", description = "On a typed topic, print the stored bytes instead of decoding them to JSON.")
+  private boolean raw;
   @Mixin
   private IsolationOption isolation = new IsolationOption();
   @Mixin
@@ -53,7 +55,8 @@ public final class TailCommand extends ClientCommand {
     if (max == 0)
       return ExitCode.OK;
     ClusterClient client = client();
-    int partitions = new Topics(client).describe(topic).path("partitions").size();
+    Topics.Description described = new Topics(client).consumeSource(topic);
+    int partitions = described.json().path("partitions").size();
     if (partition != null && (partition < 0 || partition >= partitions))
       throw new CommandFailure(ExitCode.NOT_FOUND, topic + " has no partition " + partition);
     String path = topicPath() + (partition == null ? "" : "/partitions/" + partition) + "/records?offset="
@@ -64,7 +67,8 @@ public final class TailCommand extends ClientCommand {
     RecordOutput output = new RecordOutput(console(), max, values);
     TailEvents events = new TailEvents(back > 0 ? beforeEnd(client, partitions, back) : "",
         event -> output.print(FetchedRecord.of(event)), console()::printErr);
-    return new TailRun(console(), client, path, events, output, greeting).run();
+    ReadFormat format = !raw && described.typed().any() ? ReadFormat.AUTO : ReadFormat.BINARY;
+    return new TailRun(console(), client, path, format, events, output, greeting).run();
   }
 
   private String topicPath() {

@@ -1,6 +1,7 @@
 package io.ottla.cli.consume;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.AutoFormat;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.LineStream;
@@ -32,6 +33,7 @@ final class TailRun {
   private final Console console;
   private final ClusterClient client;
   private final Call call;
+  private final ReadFormat format;
   private final Duration silenceLimit;
   private final TailEvents events;
   private final RecordOutput output;
@@ -47,13 +49,14 @@ final class TailRun {
    * @param path the path of the records, with the start position as its query
    * @param greeting a message to print as soon as the start position is fixed, or an empty string
    */
-  TailRun(Console console, ClusterClient client, String path, TailEvents events, RecordOutput output,
+  TailRun(Console console, ClusterClient client, String path, ReadFormat format, TailEvents events, RecordOutput output,
       String greeting) {
     long keepaliveMs = Math.clamp(client.timeout().toMillis() / MISSED_KEEPALIVES, SHORTEST_KEEPALIVE_MS,
         LONGEST_KEEPALIVE_MS);
     this.console = console;
     this.client = client;
-    this.call = Call.get(path + "&format=binary&control=true&keepalive=" + keepaliveMs, NDJSON);
+    this.call = Call.get(path + "&format=" + format.label() + "&control=true&keepalive=" + keepaliveMs, NDJSON);
+    this.format = format;
     this.silenceLimit = Duration.ofMillis(MISSED_KEEPALIVES * keepaliveMs);
     this.events = events;
     this.output = output;
@@ -165,9 +168,9 @@ final class TailRun {
     events.accept(event);
   }
 
-  private static JsonNode parse(LineStream stream, byte[] line) {
+  private JsonNode parse(LineStream stream, byte[] line) {
     try {
-      return Json.parse(line);
+      return format == ReadFormat.AUTO ? AutoFormat.event(line) : Json.parse(line);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, stream.server() + " sent a line that is not JSON",
           "check that the URL is the client port of an Ottla broker");

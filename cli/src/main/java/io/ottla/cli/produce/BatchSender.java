@@ -71,7 +71,9 @@ final class BatchSender {
 
   /** Sends a batch and returns when each of its records has a final outcome. */
   void send(List<InputRecord> batch) throws InterruptedException {
-    deliverUnlessFailed(batch);
+    for (List<InputRecord> run : client.runs(batch)) {
+      deliverUnlessFailed(run);
+    }
     batch.forEach(maybeWritten::remove);
   }
 

@@ -16,11 +16,13 @@ import java.util.Set;
 final class FormatDetector {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
   private static final Set<String> OF_EVERY_RECORD = Set.of("topic", "partition", "offset", "key", "value");
-  private static final Set<String> OF_SOME_RECORDS = Set.of("timestamp", "headers", "key_encoding", "value_encoding");
+  private static final Set<String> OF_SOME_RECORDS = Set.of("timestamp", "headers", "key_encoding", "value_encoding",
+      "key_schema_id", "value_schema_id", "key_decode_error", "value_decode_error");
   private final byte[] head;
   private final boolean whole;
   private final int start;
   private final int lineEnd;
+  private boolean decoded;
 
   /**
    * @param whole whether {@code head}, the first bytes of the input, is the entire input
@@ -44,6 +46,11 @@ final class FormatDetector {
       case STARTED -> overSeveralLines();
       case NONE -> InputFormat.TEXT;
     };
+  }
+
+  /** Returns whether {@link #format} has found a first record that {@code consume} decoded with a schema. */
+  boolean isDecoded() {
+    return decoded;
   }
 
   /** Returns whether the input is one line with an array of objects, which the user may have meant as many records. */
@@ -99,6 +106,7 @@ final class FormatDetector {
         parser.skipChildren();
       }
     }
+    decoded = names.contains("key_schema_id") || names.contains("value_schema_id");
     boolean all = names.containsAll(OF_EVERY_RECORD);
     names.removeAll(OF_EVERY_RECORD);
     return all && OF_SOME_RECORDS.containsAll(names);

@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -42,16 +44,18 @@ final class ProduceClient {
   private final String path;
   private final Duration delay;
   private final boolean usesKeys;
+  private final Encoding encoding;
   private final AtomicLong requests = new AtomicLong();
   private volatile @Nullable Duration statedWindow;
 
   /** @param usesKeys whether every request has an {@code Idempotency-Key} */
-  ProduceClient(ClusterClient client, String topic, String acks, Duration delay, boolean usesKeys) {
+  ProduceClient(ClusterClient client, String topic, String acks, Duration delay, boolean usesKeys, Encoding encoding) {
     this.client = client;
     this.path = "/topics/" + ClusterClient.segment(topic) + "?acks=" + ClusterClient.segment(acks) + "&timeout="
         + client.timeout().toMillis();
     this.delay = delay;
     this.usesKeys = usesKeys;
+    this.encoding = encoding;
   }
 
   /**
@@ -76,9 +80,14 @@ final class ProduceClient {
     return usesKeys;
   }
 
-  /** Encodes a request, with a new idempotency key if keys are in use. */
+  /** Splits a batch into runs of consecutive records that can share a request. */
+  List<List<InputRecord>> runs(List<InputRecord> batch) {
+    return encoding.runs(batch);
+  }
+
+  /** Encodes a request for records of one run, with a new idempotency key if keys are in use. */
   Request request(List<InputRecord> records) {
-    Call call = new Call("POST", path, ClusterClient.V2, BINARY, body(records));
+    Call call = new Call("POST", path + encoding.query(records.getFirst()), ClusterClient.V2, BINARY, body(records));
     return new Request(records, usesKeys ? call.with("Idempotency-Key", UUID.randomUUID().toString()) : call,
         requests.incrementAndGet());
   }
@@ -144,16 +153,20 @@ final class ProduceClient {
 
   private static SortedMap<Integer, String> violations(Reply reply, int count) {
     SortedMap<Integer, String> found = new TreeMap<>();
+    Map<Integer, String> parts = new HashMap<>();
     for (JsonNode error : reply.json().path("errors")) {
       int index = error.path("record").asInt(-1);
       String pointer = error.path("path").asText();
       String text = (pointer.isEmpty() ? "" : pointer + ": ") + error.path("message").asText();
       // Both parts can quote the record's value, whose control characters must not reach a terminal.
-      if (index >= 0 && index < count)
+      if (index >= 0 && index < count) {
         found.merge(index, text.replaceAll("\\p{Cc}", "?"), (first, next) -> first + "; " + next);
+        parts.merge(index, error.path("part").asText().equals("key") ? "key" : "value",
+            (first, next) -> first.equals(next) ? first : "record");
+      }
     }
-    found.replaceAll(
-        (_, text) -> "the value violates the topic's schema: " + text + " (error_code " + reply.errorCode() + ")");
+    found.replaceAll((index, text) -> "the " + parts.get(index) + " violates the topic's schema: " + text
+        + " (error_code " + reply.errorCode() + ")");
     return found;
   }
 

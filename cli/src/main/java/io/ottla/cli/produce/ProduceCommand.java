@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,6 +30,9 @@ import picocli.CommandLine.Parameters;
         "--key-field and the REST API's JSON format keep the quotes of a string key; --key-separator and the text "
             + "format do not. The two forms are different keys and can go to different partitions. Use --keys json or "
             + "--keys text to make them match.",
+        "",
+        "On a typed topic, the broker encodes JSON with the latest schema of the topic's subject. A key or value "
+            + "that already has a schema id is sent unchanged, and so is all input with --raw.",
         "",
         "If the start of the input is invalid or ambiguous, the command fails before it writes anything. Every "
             + "request has an Idempotency-Key, so the command retries it at any broker without writing a record twice.",
@@ -112,6 +116,9 @@ public final class ProduceCommand extends ClientCommand {
   @Option(names = "--json", description = "Print the summary as JSON.")
   private boolean json;
 
+  @Mixin
+  private EncodingOptions schemas = new EncodingOptions();
+
   @Override
   public Integer call() throws InterruptedException {
     boolean binary = "binary".equalsIgnoreCase(encoding);
@@ -121,11 +128,12 @@ public final class ProduceCommand extends ClientCommand {
     Request request = new Request(topic, input, partition, delay, acks, inFlight, batchRecords, batchBytes,
         Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
     ProduceRun.check(request);
+    schemas.check();
     ClusterClient client = client();
     Topics.ProduceTarget target = new Topics(client).produceTarget(topic);
     if (delay.isPositive())
       requireDelays(client, target);
-    return new ProduceRun(console(), client, request, target).run();
+    return new ProduceRun(console(), client, request, target, schemas.encoding(target)).run();
   }
 
   /** Fails unless every broker supports delays, because an older broker would write the records without them. */

@@ -87,7 +87,10 @@ final class ProduceInput {
       return InputFormat.JSON;
     FormatDetector recognition = new FormatDetector(head, whole);
     InputFormat format = recognition.format();
-    if (format == InputFormat.RECORD) {
+    if (format == InputFormat.RECORD && recognition.isDecoded()) {
+      notices.accept("the input is the decoded output of `ottla consume`: a typed topic encodes its JSON again, and "
+          + "another topic stores the JSON; `ottla consume --raw` preserves the bytes");
+    } else if (format == InputFormat.RECORD) {
       notices.accept(
           "the input is the output of `ottla consume`: keys, values, headers and timestamps are preserved");
     } else if (format == InputFormat.JSON && recognition.isOnlyAnArrayOfObjects()) {

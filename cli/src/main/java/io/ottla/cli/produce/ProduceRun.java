@@ -25,6 +25,7 @@ public final class ProduceRun {
   private static final Duration MAX_DELAY = Duration.ofDays(7);
   private final Console console;
   private final Request request;
+  private final Encoding encoding;
   private final boolean usesKeys;
   private final Tally tally = new Tally();
   private final Producer producer;
@@ -44,9 +45,10 @@ public final class ProduceRun {
       int batchRecords, int batchBytes, Duration retryFor, boolean retryUnknown, boolean skipRejected,
       boolean printOffsets, boolean json) {}
 
-  public ProduceRun(Console console, ClusterClient client, Request request, ProduceTarget target) {
+  public ProduceRun(Console console, ClusterClient client, Request request, ProduceTarget target, Encoding encoding) {
     this.console = console;
     this.request = request;
+    this.encoding = encoding;
     // A key would raise the acknowledgment level to all, which the user has not asked for.
     this.usesKeys = target.supportsKeys() && (request.acks().equals("all") || request.acks().equals("-1"));
     if (usesKeys)
@@ -56,8 +58,8 @@ public final class ProduceRun {
     Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
         new BatchSender.Policy(request.retryFor(), target.keyWindow(), target.maxKeys(), request.retryUnknown(),
             request.skipRejected()));
-    this.producer = new Producer(new ProduceClient(client, request.topic(), request.acks(), request.delay(), usesKeys),
-        options, tally,
+    this.producer = new Producer(
+        new ProduceClient(client, request.topic(), request.acks(), request.delay(), usesKeys, encoding), options, tally,
         this::acknowledged);
   }
 
@@ -120,7 +122,7 @@ public final class ProduceRun {
     while (true) {
       try {
         InputRecord input = source.next();
-        if (input == null || !producer.put(withPartition(input)))
+        if (input == null || !producer.put(withPartition(encoding.prepare(input))))
           return;
       } catch (BadLine e) {
         tally.rejected(e.line(), e.reason());

@@ -21,6 +21,9 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +87,38 @@ public final class RecordLineParser {
     }
   }
 
+  /**
+   * Reports the schemas that one line of a backup may use: the ids in the prefixes of its key and value, and the guids
+   * in its headers.
+   */
+  public static void findSchemas(byte[] text, IntConsumer ids, Consumer<UUID> guids) throws IOException {
+    InputRecord parsed;
+    try {
+      parsed = new RecordLineParser(1, text, true, true).parse();
+    } catch (BadLine e) {
+      throw new IOException("a record is invalid: " + e.reason(), e);
+    }
+    findId(parsed.key(), ids);
+    findId(parsed.value(), ids);
+    for (Header header : parsed.headers()) {
+      byte[] id = header.value();
+      if (!header.key().equals(Encoding.idHeader("key")) && !header.key().equals(Encoding.idHeader("value"))) {
+        continue;
+      }
+      findId(id, ids);
+      if (id != null && id.length > 2 * Long.BYTES && id[0] == 1) {
+        ByteBuffer guid = ByteBuffer.wrap(id, 1, 2 * Long.BYTES);
+        guids.accept(new UUID(guid.getLong(), guid.getLong()));
+      }
+    }
+  }
+
+  private static void findId(byte @Nullable [] bytes, IntConsumer ids) {
+    if (bytes != null && bytes.length > Integer.BYTES && bytes[0] == 0) {
+      ids.accept(ByteBuffer.wrap(bytes).getInt(1));
+    }
+  }
+
   /** Returns a SHA-256 digest of the key, the value and the headers in one line of a backup. */
   public static String digest(byte[] text) throws IOException {
     try {
@@ -134,6 +169,8 @@ public final class RecordLineParser {
     Integer partition = null;
     Long timestamp = null;
     List<Header> headers = List.of();
+    boolean keyDecoded = false;
+    boolean valueDecoded = false;
     for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
       if (!seen.add(name)) {
         throw new BadLine(line, "the field " + name + " occurs twice");
@@ -148,7 +185,9 @@ public final class RecordLineParser {
         case "headers" -> headers = headers(json);
         case "partition" -> partition = keepPartition ? partition(json) : null;
         case "offset" -> offset = fromBackup && token == JsonToken.VALUE_NUMBER_INT ? json.getLongValue() : -1;
-        case "topic" -> {
+        case "key_schema_id" -> keyDecoded = scalar(json, name) != null;
+        case "value_schema_id" -> valueDecoded = scalar(json, name) != null;
+        case "topic", "key_decode_error", "value_decode_error" -> {
         }
         case "payload", "ts" -> throw new BadLine(line, "it has the unknown field " + name, FROM_KCAT);
         default -> throw new BadLine(line, "it has the unknown field " + name, FIELDS);
@@ -158,8 +197,19 @@ public final class RecordLineParser {
     if (!seen.contains("key") && !seen.contains("value")) {
       throw new BadLine(line, "it has neither a key nor a value", FIELDS);
     }
-    return new InputRecord(line, bytes("key", key, keyEncoding), bytes("value", value, valueEncoding), partition,
-        timestamp, headers);
+    // A decoded null is a value and not a tombstone, and the header with the schema id describes only encoded bytes.
+    return new InputRecord(line, keyDecoded && key == null ? jsonNull() : bytes("key", key, keyEncoding),
+        valueDecoded && value == null ? jsonNull() : bytes("value", value, valueEncoding), partition, timestamp,
+        withoutId(withoutId(headers, "key", keyDecoded), "value", valueDecoded));
+  }
+
+  static byte[] jsonNull() {
+    return "null".getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static List<Header> withoutId(List<Header> headers, String part, boolean decoded) {
+    return decoded ? headers.stream().filter(header -> !header.key().equals(Encoding.idHeader(part))).toList()
+        : headers;
   }
 
   private static @Nullable Field field(JsonParser json) throws IOException {

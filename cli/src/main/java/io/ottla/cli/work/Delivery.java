@@ -1,6 +1,7 @@
 package io.ottla.cli.work;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.AutoFormat;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,17 @@ record Delivery(JsonNode json) {
   /** Returns the value, which is empty for a tombstone. */
   byte[] value() {
     return Base64.getDecoder().decode(json.path("value").asText(""));
+  }
+
+  /** Returns the id of the schema with which the {@code key} or the {@code value} was decoded, if it was. */
+  @Nullable
+  String schemaId(String part) {
+    return AutoFormat.isDecoded(json, part) ? json.path(part + "_schema_id").asText() : null;
+  }
+
+  /** Returns why the {@code key} or the {@code value} could not be decoded, or an empty string. */
+  String decodeError(String part) {
+    return json.path(part + "_decode_error").asText("").replaceAll("\\p{Cc}", "?");
   }
 
   @Override

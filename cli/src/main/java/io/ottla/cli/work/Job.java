@@ -4,6 +4,7 @@ import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.work.LeaseClient.Settlement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -56,6 +57,10 @@ final class Job {
 
   /** @param onFailure receives the failure to start the command, before the record is returned */
   Outcome run(Program program, Consumer<CommandFailure> onFailure) throws InterruptedException {
+    for (String part : List.of("key", "value")) {
+      if (!delivery.decodeError(part).isEmpty())
+        report("the command gets the stored " + part + ", which cannot be decoded: " + delivery.decodeError(part));
+    }
     Thread extender = Thread.ofVirtual().name("extender").start(this::extendLease);
     Ending ending;
     try {

@@ -2,12 +2,14 @@ package io.ottla.cli.work;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.AutoFormat;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.client.Reply;
+import io.ottla.cli.client.TypedParts;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -37,6 +39,7 @@ final class LeaseClient {
   private final Consumer<String> warnings;
   private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile @Nullable Policy policy;
+  private volatile boolean decodes;
   /** Guarded by this object's monitor. */
   private long policyReadNs;
 
@@ -82,6 +85,14 @@ final class LeaseClient {
     return policy();
   }
 
+  /** Makes {@link #receive} return decoded JSON if the queue's topic is typed. Requires {@link #readPolicy}. */
+  void decodeIfTyped() throws InterruptedException {
+    Call call = Call.get("/topics/" + ClusterClient.segment(policy().topic()), ClusterClient.V2);
+    Reply reply = send(call, client.timeout(), retryFor).reply();
+    // If the topic is missing, the first receive request reports the queue's state.
+    decodes = reply.status() != 404 && TypedParts.of(ClusterClient.checked(reply)).any();
+  }
+
   /** Returns the queue's settings, and reads them again at most once a second. A failure keeps the earlier ones. */
   synchronized Policy refreshPolicy() throws InterruptedException {
     if (System.nanoTime() - policyReadNs >= POLICY_MAX_AGE.toNanos()) {
@@ -115,9 +126,10 @@ final class LeaseClient {
   /** @param retryLimit how long to retry after the first failure */
   List<Delivery> receive(int max, Duration lease, Duration wait, Duration retryLimit) throws InterruptedException {
     client.refreshBrokers();
-    Call call = post("receive?format=binary&max_records=" + max + "&lease_ms=" + lease.toMillis() + "&timeout="
-        + wait.toMillis(), "");
-    return checked(send(call, wait.plus(client.timeout()), retryLimit).reply()).valueStream().map(Delivery::new)
+    Call call = post("receive?format=" + (decodes ? "auto" : "binary") + "&max_records=" + max + "&lease_ms="
+        + lease.toMillis() + "&timeout=" + wait.toMillis(), "");
+    Reply reply = send(call, wait.plus(client.timeout()), retryLimit).reply();
+    return (decodes && reply.ok() ? AutoFormat.records(reply) : checked(reply)).valueStream().map(Delivery::new)
         .toList();
   }
 

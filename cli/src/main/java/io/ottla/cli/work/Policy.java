@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasDelay whether the queue itself delays a released record
  */
-record Policy(Duration lease, int maxDeliveries, boolean hasDelay, boolean hasDeadLetterTopic) {
+record Policy(String topic, Duration lease, int maxDeliveries, boolean hasDelay, boolean hasDeadLetterTopic) {
   static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
   /** With the default of five deliveries, the waits add up to 85 s, which outlasts an outage of a minute. */
   private static final int BACKOFF_FACTOR = 4;
 
   static Policy of(JsonNode description) {
-    return new Policy(Duration.ofMillis(description.path("lease_ms").asLong()),
+    return new Policy(description.path("topic").asText(), Duration.ofMillis(description.path("lease_ms").asLong()),
         description.path("max_deliveries").asInt(Integer.MAX_VALUE),
         description.path("retry_delay_ms").asLong() > 0 || !description.path("retry_ms").isEmpty(),
         description.hasNonNull("dead_letter_topic"));

@@ -106,6 +106,8 @@ final class Program {
     environment.put("OTTLA_PARTITION", Integer.toString(delivery.partition()));
     environment.put("OTTLA_OFFSET", Long.toString(delivery.offset()));
     environment.put("OTTLA_DELIVERY_COUNT", Integer.toString(delivery.count()));
+    environment.compute("OTTLA_KEY_SCHEMA_ID", (_, _) -> delivery.schemaId("key"));
+    environment.compute("OTTLA_VALUE_SCHEMA_ID", (_, _) -> delivery.schemaId("value"));
     environment.remove("OTTLA_KEY");
     environment.remove("OTTLA_KEY_BASE64");
     byte[] key = delivery.key();

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
         "",
         "The command runs without a shell. Its environment contains OTTLA_QUEUE, OTTLA_TOPIC, OTTLA_PARTITION, "
             + "OTTLA_OFFSET and OTTLA_DELIVERY_COUNT. A key of up to 32 KiB is in OTTLA_KEY_BASE64 and, if it is text, "
-            + "in OTTLA_KEY.",
+            + "in OTTLA_KEY. If the key or the value was decoded to JSON, OTTLA_KEY_SCHEMA_ID or OTTLA_VALUE_SCHEMA_ID "
+            + "is set.",
         "", "Ctrl-C waits for the running commands. A second Ctrl-C terminates them and releases their records "
             + "without using a delivery."})
 public final class WorkCommand extends ClientCommand {
@@ -46,12 +47,15 @@ public final class WorkCommand extends ClientCommand {
       description = "The wait after a record's first failed delivery, instead of the queue's. It quadruples with "
           + "each further failure, up to 5m. Default: 1s if the queue has no retry delay.")
   private @Nullable Duration backoff;
+  @Option(names = "--raw", description = "On a typed topic, pass the stored bytes instead of decoding them to JSON.")
+  private boolean raw;
 
   @Override
   public Integer call() throws InterruptedException {
     check();
     return new WorkRun(console(), client(),
-        new WorkRun.Request(queue, command, concurrency, max, untilEmpty, Duration.ofSeconds(retrySeconds), backoff))
+        new WorkRun.Request(queue, command, concurrency, max, untilEmpty, Duration.ofSeconds(retrySeconds), backoff,
+            raw))
         .run();
   }
 

@@ -49,9 +49,10 @@ final class WorkRun {
   /**
    * @param max the number of deliveries after which the run ends, or null for no limit
    * @param backoff the first wait after a failed delivery, or null for the default
+   * @param raw whether commands get the stored bytes even if the topic is typed
    */
   record Request(String queue, List<String> command, int concurrency, @Nullable Long max, boolean untilEmpty,
-      Duration retryFor, @Nullable Duration backoff) {}
+      Duration retryFor, @Nullable Duration backoff, boolean raw) {}
 
   private interface Task {
     void run() throws InterruptedException;
@@ -68,6 +69,8 @@ final class WorkRun {
   int run() throws InterruptedException {
     program.check();
     Duration lease = leases.readPolicy().lease();
+    if (!request.raw())
+      leases.decodeIfTyped();
     Signals signals = new Signals(this::onSignal);
     try (signals) {
       Thread receiver = start("receiver", () -> receive(lease), this::stop);

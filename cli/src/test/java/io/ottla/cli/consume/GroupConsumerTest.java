@@ -18,7 +18,8 @@ class GroupConsumerTest {
   void aLongQuotaDelayPostponesTheEndOfRetries() throws InterruptedException {
     ClusterClient client = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
     SERVER.throttleOnce("/consumers/g/offsets", 70, "{\"offsets\":[{}]}");
-    GroupConsumer.Settings settings = new GroupConsumer.Settings("g", List.of("t"), true, false, false, Duration.ZERO);
+    GroupConsumer.Settings settings = new GroupConsumer.Settings("g", List.of("t"), true, false, false,
+        ReadFormat.BINARY, Duration.ZERO);
     assertThat(new GroupConsumer(client, settings, _ -> {}).committed()).hasSize(1);
   }
 }

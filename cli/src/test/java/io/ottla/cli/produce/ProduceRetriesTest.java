@@ -94,7 +94,7 @@ class ProduceRetriesTest {
     Tally tally = new Tally();
     StringBuilder acknowledged = new StringBuilder();
     ClusterClient client = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
-    BatchSender sender = new BatchSender(new ProduceClient(client, "t", "all", Duration.ZERO, usesKeys),
+    BatchSender sender = new BatchSender(new ProduceClient(client, "t", "all", Duration.ZERO, usesKeys, Encoding.NONE),
         new BatchSender.Policy(Duration.ofMinutes(1), Duration.ofDays(1), 100_000, false, skipRejected), tally,
         (input, entry) -> acknowledged.append(input.line() + "@" + entry.offset() + "\n"), () -> {});
     sender.send(IntStream.rangeClosed(1, records)
@@ -271,7 +271,7 @@ class ProduceRetriesTest {
     responses(results(at(0), TIMED_OUT));
     ClusterClient cluster = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
     ProduceTarget target = new Topics(cluster).produceTarget("t");
-    ProduceClient client = new ProduceClient(cluster, "t", "all", Duration.ZERO, true);
+    ProduceClient client = new ProduceClient(cluster, "t", "all", Duration.ZERO, true, Encoding.NONE);
     Tally tally = new Tally();
     // The acknowledgment of the first record creates a request, as another send queue could at that time.
     BatchSender sender = new BatchSender(client,

@@ -1,0 +1,61 @@
+package io.ottla.cli.produce;
+
+import io.ottla.cli.client.Topics.ProduceTarget;
+import io.ottla.cli.produce.Encoding.Schema;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The options of {@code produce} that control how JSON is encoded with a registered schema. */
+final class EncodingOptions {
+  @Option(names = "--raw", description = "On a typed topic, send the input's bytes instead of encoding its JSON.")
+  private boolean raw;
+  @Option(names = "--value-schema-id", paramLabel = "ID|latest", defaultValue = "",
+      description = "Encode values with this schema, on any topic. Default on a typed topic: latest.")
+  private String valueId = "";
+  @Option(names = "--value-message", paramLabel = "NAME", defaultValue = "",
+      description = "The Protobuf message of the values, or their record name under a record name strategy.")
+  private String valueMessage = "";
+  @Option(names = "--key-schema-id", paramLabel = "ID|latest", defaultValue = "",
+      description = "Like --value-schema-id, for keys.")
+  private String keyId = "";
+  @Option(names = "--key-message", paramLabel = "NAME", defaultValue = "",
+      description = "Like --value-message, for keys.")
+  private String keyMessage = "";
+
+  /** Validates the options, without contacting the cluster. */
+  void check() {
+    if (raw && selectsSchema()) {
+      throw new CommandFailure(ExitCode.USAGE, "--raw encodes nothing, so it cannot be combined with a schema id or a "
+          + "message");
+    }
+    for (String id : List.of(keyId, valueId)) {
+      if (!id.matches("|latest|[1-9][0-9]{0,9}"))
+        throw new CommandFailure(ExitCode.USAGE, "a schema id must be a positive number or latest, not " + id);
+    }
+  }
+
+  Encoding encoding(ProduceTarget target) {
+    // An older broker would ignore the parameters and store the JSON.
+    if (selectsSchema() && !target.hasRegistry()) {
+      throw new CommandFailure(ExitCode.CONFLICT, "encoding with a schema requires metadata level 4; nothing was "
+          + "written", "upgrade all nodes, then run `ottla features upgrade`");
+    }
+    return raw ? Encoding.NONE
+        : new Encoding(target.typed().key() || key().isSpecified() ? key() : null,
+            target.typed().value() || value().isSpecified() ? value() : null);
+  }
+
+  private boolean selectsSchema() {
+    return key().isSpecified() || value().isSpecified();
+  }
+
+  private Schema key() {
+    return new Schema(keyId, keyMessage);
+  }
+
+  private Schema value() {
+    return new Schema(valueId, valueMessage);
+  }
+}

@@ -1,0 +1,133 @@
+package io.ottla.cli;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.any;
+import static com.github.tomakehurst.wiremock.client.WireMock.containing;
+import static com.github.tomakehurst.wiremock.client.WireMock.get;
+import static com.github.tomakehurst.wiremock.client.WireMock.notContaining;
+import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlMatching;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up a typed topic whose only record has a schema of another subject, and restores it into another cluster. */
+@Tag("extended")
+class BackupRegistryTest {
+  private static final String C = StubbedServer.CLUSTER;
+  /** The prefix of the id 9, and a byte that is not UTF-8. */
+  private static final String STORED = "AAAAAAn/";
+
+  @RegisterExtension
+  private static final StubbedServer SERVER = new StubbedServer();
+  private final FakeRegistry source;
+  private final FakeRegistry target;
+  @TempDir
+  private Path home;
+
+  BackupRegistryTest() throws IOException {
+    source = new FakeRegistry();
+    target = new FakeRegistry();
+  }
+
+  private static void serve(FakeRegistry registry) {
+    SERVER.stubFor(any(urlMatching("/(subjects|schemas|config|mode).*"))
+        .willReturn(aResponse().proxiedFrom(registry.url())));
+  }
+
+  @BeforeEach
+  void backUp() {
+    source.add("money", 1, 1, "m");
+    source.add("t-value", 1, 2, "t", "money").put("deleted", true);
+    source.add("shop.Order", 1, 9, "o");
+    source.add("unrelated", 1, 4, "u");
+    source.levels.putAll(Map.of("", "FULL", "money", "NONE"));
+    source.modes.putAll(Map.of("", "READONLY", "money", "READONLY"));
+    serve(source);
+    SERVER.answer(C + "/broker-configs", "{\"data\":[]}");
+    SERVER.answer(C + "/consumer-groups", "{\"data\":[]}");
+    SERVER.answer(C + "/features", "{\"data\":[{\"level\":4}]}");
+    SERVER.answer(C + "/topics", "{\"data\":[{\"topic_name\":\"t\",\"partitions_count\":1,\"replication_factor\":1}]}");
+    SERVER.answer(C + "/topics/t/configs",
+        "{\"data\":[{\"name\":\"value.schema.validation\",\"value\":\"full\",\"source\":\"DYNAMIC_TOPIC_CONFIG\"}]}");
+    SERVER.stubFor(get("/topics/t")
+        .willReturn(okJson("{\"partitions\":[{\"partition\":0}]}").withHeader("Typed-Parts", "value")));
+    SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":1}");
+    SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/records")).withHeader("Accept", containing("binary"))
+        .willReturn(okJson("[{\"topic\":\"t\",\"value\":\"" + STORED + "\",\"partition\":0,\"offset\":0}]")));
+    Outcome backup = run("backup");
+    assertThat(backup.out()).as(backup.err()).contains("the backup contains 4 schema versions in 4 subjects");
+
+    serve(target);
+    SERVER.answer(C + "/topics", "{\"data\":[]}");
+    SERVER.stubFor(post(C + "/topics").willReturn(okJson("{}")));
+    SERVER.stubFor(post(C + "/topics/t/configs:alter").willReturn(okJson("{}")));
+    SERVER.stubFor(
+        post(urlPathEqualTo("/topics/t")).willReturn(okJson("{\"offsets\":[{\"partition\":0,\"offset\":0}]}")));
+  }
+
+  @AfterEach
+  void stop() {
+    source.close();
+    target.close();
+  }
+
+  private Outcome run(String command, String... options) {
+    return SERVER.run(new Cli(home), Stream
+        .concat(Stream.of(command, home.resolve("backup").toString()), Stream.of(options)).toArray(String[]::new));
+  }
+
+  @Test
+  void aFullRestoreHasTheWholeRegistryAndValidatesOnlyLaterRecords() {
+    Outcome outcome = run("restore");
+    assertThat(outcome.lines()).as(outcome.err()).containsExactly("restored 4 schema versions", "restored 1 topics");
+    assertThat(target.contents()).isEqualTo(source.contents());
+    assertThat(target.levels).isEqualTo(source.levels);
+    assertThat(target.modes).isEqualTo(source.modes);
+    SERVER.verify(1, postRequestedFor(urlPathEqualTo(C + "/topics")).withRequestBody(notContaining("validation")));
+    SERVER.verify(1, postRequestedFor(urlMatching("/topics/t\\?(?!.*encode).*")).withRequestBody(containing(STORED)));
+    SERVER.verify(1, postRequestedFor(urlPathEqualTo(C + "/topics/t/configs:alter"))
+        .withRequestBody(containing("value.schema.validation")));
+  }
+
+  @Test
+  void oneTopicNeedsOnlyItsSubjectsTheirReferencesAndTheSchemasOfItsRecords() {
+    target.add("mine", 1, 4, "has the id of the unrelated schema");
+    target.add("money", 1, 1, "m");
+    Outcome outcome = run("restore", "--topic", "t");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(target.contents()).containsExactly("mine v1 id4", "money v1 id1", "shop.Order v1 id9",
+        "t-value v1 id2 deleted");
+    assertThat(target.levels).isEmpty();
+    assertThat(target.modes).isEmpty();
+  }
+
+  @Test
+  void nothingIsRestoredIfAnIdBelongsToAnotherSchemaOrTheLevelIsTooLow() {
+    target.add("mine", 1, 9, "x");
+    Outcome conflict = run("restore", "--topic", "t");
+    assertThat(conflict.exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(conflict.err()).contains("nothing was restored: id 9 of shop.Order", "--without-schemas");
+    SERVER.answer(C + "/features", "{\"data\":[{\"level\":3}]}");
+    assertThat(run("restore", "--without-schemas").err()).contains("requires metadata level 4");
+    SERVER.verify(0, postRequestedFor(urlPathEqualTo(C + "/topics")));
+
+    SERVER.answer(C + "/features", "{\"data\":[{\"level\":4}]}");
+    assertThat(run("restore", "--without-schemas").lines()).containsExactly("restored 1 topics");
+    assertThat(target.writes).isEmpty();
+  }
+}
