@@ -25,7 +25,7 @@ final class ArchitectureTest {
   static final ArchRule THE_APPLICATION_LAYER_DOES_NOT_DEPEND_ON_HTTP = noClasses().that()
       .resideInAnyPackage("io.ottla.broker.security..", "io.ottla.broker.coordinator..", "io.ottla.broker.records..",
           "io.ottla.broker.group..", "io.ottla.broker.transaction..", "io.ottla.broker.queue..",
-          "io.ottla.broker.schema..")
+          "io.ottla.broker.schema..", "io.ottla.broker.registry..")
       .and().haveNameNotMatching(".*[.](CoordinatorClient|WebhookClient)([$].*)?") // the clients that call out
       .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", "org.springframework.web.servlet..",
           "org.springframework.web.context..", "io.ottla.common.http..");

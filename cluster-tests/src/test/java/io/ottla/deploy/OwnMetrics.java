@@ -41,6 +41,7 @@ import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.tail.TailMetrics;
+import io.ottla.broker.registry.RegistryMetrics;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.ThrottleStats;
 import io.ottla.broker.schema.SchemaMetrics;
@@ -118,6 +119,7 @@ final class OwnMetrics {
     new HeapMetrics(new HeapLedger(new HeapPlan(1L << 30))).bindTo(registry);
     new ErrorCounters(registry);
     new SchemaMetrics(registry, _ -> true);
+    new RegistryMetrics(registry, unasked(BrokerView.class));
     new TailMetrics(registry, new TailLimits(1));
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), unasked(GroupCalls.class), () -> 0,

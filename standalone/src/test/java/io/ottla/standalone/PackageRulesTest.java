@@ -34,7 +34,8 @@ class PackageRulesTest {
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| ((?:`[a-z.]+`(?:, )?)+)( \\(pure\\))? \\|([^|\\n]*)\\|(.*\\|)?$");
   private static final Pattern NAME = Pattern.compile("[a-z.]+");
-  private static final List<String> FEATURES = List.of("records", "group", "transaction", "queue", "schema", "admin");
+  private static final List<String> FEATURES =
+      List.of("records", "group", "transaction", "queue", "registry", "schema", "admin");
   private static final Pattern IMPURE_TYPE = Pattern.compile("java\\.lang\\.(Thread|ThreadLocal|Process\\w*|Runtime)"
       + "|java\\.util\\.(Timer|Random|SplittableRandom)|java\\.util\\.concurrent\\.(\\w*Executor\\w*|ThreadLocalRandom)"
       + "|java\\.io\\.(File|File(In|Out)putStream|RandomAccessFile)|java\\.nio\\.file\\.Files|java\\.time\\.Clock"

@@ -45,6 +45,10 @@ import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.registry.AuthorizedRegistry;
+import io.ottla.broker.registry.RegistryAdmin;
+import io.ottla.broker.registry.RegistryFacade;
+import io.ottla.broker.registry.SubjectQueries;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaAdmin;
 import io.ottla.broker.security.RequestContext;
@@ -92,7 +96,8 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final BodyReader bodies;
 
   AdminApiWiring(AdminFacade adminFacade, RecordFacade recordFacade, GroupFacade groupFacade, QueueFacade queueFacade,
-      QueueAdmin.Shared queueAdministration, BrokerView view, NodeConfig config, NodeQueries nodes) {
+      QueueAdmin.Shared queueAdministration, BrokerView view, NodeConfig config, NodeQueries nodes,
+      RegistryFacade registry) {
     bodies = new BodyReader(config.http().maxBodyBytes());
     Function<HttpServletRequest, RequestContext> context = AuthenticationFilter::context;
     Function<HttpServletRequest, AuthorizedAdmin> admin = context.andThen(adminFacade::forClient);
@@ -102,6 +107,9 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
     arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
     arguments.put(SchemaAdmin.class, admin.andThen(SchemaAdmin::new));
+    arguments.put(AuthorizedRegistry.class, context.andThen(registry::forClient));
+    arguments.put(SubjectQueries.class, context.andThen(registry::queries));
+    arguments.put(RegistryAdmin.class, context.andThen(registry::admin));
     arguments.put(BrokerAdmin.class, admin.andThen(BrokerAdmin::new));
     arguments.put(BalanceAdmin.class, admin.andThen(BalanceAdmin::new));
     arguments.put(MoveMonitor.class, admin.andThen(cluster -> new MoveMonitor(cluster, nodes)));

@@ -5,12 +5,17 @@ import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.group.GroupFacade;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.SessionCookies;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.tail.TailFacade;
+import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.registry.RegistryAccess;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessTokens;
@@ -45,7 +50,8 @@ import org.springframework.core.env.Environment;
  * only through the facades, which enforce ACLs.
  */
 @Configuration(proxyBeanMethods = false)
-@Import({AdminFacade.class, RecordFacade.class, TailFacade.class, GroupFacade.class, TransactionFacade.class})
+@Import({AdminFacade.class, RecordFacade.class, TailFacade.class, GroupFacade.class, TransactionFacade.class,
+    RegistryFacade.class, RegistryAccess.class})
 class ClientAccessWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAccessWiring.class);
   private static final int MAX_SILENCE_MS = 60_000;
@@ -66,6 +72,11 @@ class ClientAccessWiring {
               + "controllers. Retry the request.");
     }
     return view.image().security();
+  }
+
+  @Bean
+  RegisteredSchemas registeredSchemas(BrokerView view, HeapLedger heap, MeterRegistry meters) {
+    return new RegisteredSchemas(view, heap.account(HeapShare.REGISTRY), meters);
   }
 
   @Bean

@@ -10,6 +10,7 @@ import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.options.FieldsFromQuery;
 import io.ottla.broker.http.api.options.OptionCheck;
 import io.ottla.broker.http.api.options.ParametersFromBody;
+import io.ottla.broker.http.api.registry.RegistryInterceptor;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import jakarta.servlet.http.HttpServletRequest;
@@ -39,6 +40,8 @@ class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",
       "/admin/**", "/queues/**", "/subscriptions/**", "/transactions/**",
       "/v3/**", "/ottla/**");
+  private static final List<String> REGISTRY =
+      List.of("/subjects/**", "/schemas/**", "/compatibility/**", "/config/**", "/mode/**", "/contexts");
   private final StartedInterceptor started;
   private final BrokerView view;
   private final OptionCheck options;
@@ -65,11 +68,13 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(crossSite);
-    registry.addInterceptor(options).addPathPatterns(API);
-    registry.addInterceptor(started).addPathPatterns(API);
-    registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
+    registry.addInterceptor(options).addPathPatterns(API).addPathPatterns(REGISTRY);
+    registry.addInterceptor(new RegistryInterceptor()).addPathPatterns(REGISTRY);
+    registry.addInterceptor(started).addPathPatterns(API).addPathPatterns(REGISTRY);
+    registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)
-        .excludePathPatterns("/topics/*/partitions/*/records", "/topics/*/records", "/topics/*/partitions/*/records/*",
+        .excludePathPatterns("/", "/topics/*/partitions/*/records", "/topics/*/records",
+            "/topics/*/partitions/*/records/*",
             "/topics/*/schema", "/consumers/*/records", "/consumers/*/instances/*/records", "/ottla/v1/events",
             "/ottla/v1/topics/*/search");
     registry.addInterceptor(new ClusterInterceptor(view)).addPathPatterns("/v3/**");

@@ -13,6 +13,7 @@ public enum HeapShare {
   IDLE_TRANSACTIONS(1, 12, "Idle transactional ids, and the idempotency keys of atomic writes"),
   QUEUES(1, 8, "The unsettled records of queues"),
   SCHEMAS(1, 16, "Compiled schemas"),
+  REGISTRY(1, 16, "Parsed schemas of the schema registry"),
   COMPACTION(1, 16, "The key maps of the log cleaner");
 
   private final int numerator;

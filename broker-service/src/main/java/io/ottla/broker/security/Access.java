@@ -7,6 +7,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
@@ -49,7 +50,11 @@ public final class Access {
   }
 
   public boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name) {
-    return !enforcesAcls() || enforcer.allow(image.get(), context.caller(), operation, type, name);
+    return allows(context.caller(), operation, type, name);
+  }
+
+  public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
+    return !enforcesAcls() || enforcer.allow(image.get(), caller, operation, type, name);
   }
 
   /** Returns whether there is a resource name, existing or not, on which the ACLs allow the operation. */

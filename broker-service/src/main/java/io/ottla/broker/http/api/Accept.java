@@ -50,6 +50,41 @@ public final class Accept {
     }
   }
 
+  /** Returns the type of the schema registry that the client prefers. A named type wins over an equal wildcard. */
+  public static String registry(HttpServletRequest request) {
+    String header = header(request);
+    if (header == null) {
+      return MediaTypes.REGISTRY;
+    }
+    List<Range> ranges = ranges(header);
+    float wildcard = 0;
+    for (Range range : ranges) {
+      boolean any = range.isGeneric() || range.type().equals("application/octet-stream");
+      wildcard = any ? Math.max(wildcard, range.quality()) : wildcard;
+    }
+    String best = null;
+    float highest = 0;
+    for (String type : List.of(MediaTypes.REGISTRY, MediaTypes.REGISTRY_UNVERSIONED, MediaTypes.JSON)) {
+      float named = ranges.stream().anyMatch(range -> range.type().equals(type)) ? quality(type, ranges) : 0;
+      if (named > highest && named >= wildcard) {
+        best = type;
+        highest = named;
+      }
+    }
+    if (best == null && wildcard == 0) {
+      throw ErrorCode.NOT_ACCEPTABLE.exception("This endpoint returns " + MediaTypes.REGISTRY
+          + ", which the Accept header does not allow.");
+    }
+    return best == null ? MediaTypes.REGISTRY : best;
+  }
+
+  /** Returns whether the {@code Accept} header names a media type that only the schema registry has. */
+  public static boolean namesRegistry(HttpServletRequest request) {
+    String header = header(request);
+    return header != null && ranges(header).stream().anyMatch(range -> range.quality() > 0
+        && (range.type().equals(MediaTypes.REGISTRY) || range.type().equals(MediaTypes.REGISTRY_UNVERSIONED)));
+  }
+
   /**
    * Returns the record format that the client prefers, or {@code natural} if the client has no preference.
    *

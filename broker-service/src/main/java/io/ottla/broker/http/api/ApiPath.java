@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -9,7 +10,11 @@ final class ApiPath {
   private static final String MOUNT = "/kafka";
 
   private static final Pattern FREE_NAME_PATHS =
-      Pattern.compile("/consumers/|/transactions/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
+      Pattern.compile("/(consumers|transactions|subjects|compatibility|config|mode|associations)/"
+          + "|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
+  /** Confluent's serializers also request {@code /associations}, and expect the registry's 404. */
+  private static final List<String> REGISTRY =
+      List.of("/subjects", "/schemas", "/compatibility", "/config", "/mode", "/contexts", "/associations");
   private static final Pattern ENCODED_SLASH = Pattern.compile("%2f|%5c", Pattern.CASE_INSENSITIVE);
 
   /** Maps the paths that clients of other Kafka REST proxies use to the equivalent paths of this API. */
@@ -32,6 +37,16 @@ final class ApiPath {
     return startsWithSegment(path, "/transactions");
   }
 
+  /** Returns whether a path belongs to the schema registry's API. */
+  static boolean isRegistry(String path) {
+    for (String segment : REGISTRY) {
+      if (startsWithSegment(path, segment)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   static boolean isMounted(String path) {
     return path.startsWith(MOUNT) && startsWithSegment(path.substring(MOUNT.length()), V3);
   }
@@ -48,7 +63,7 @@ final class ApiPath {
 
   /**
    * Returns whether the path has an encoded slash or backslash, which could be a path traversal. Paths of consumers,
-   * consumer groups and transactional ids are exempt, because their names may contain slashes.
+   * consumer groups, transactional ids and subjects are exempt, because their names may contain slashes.
    */
   static boolean hasForbiddenSlash(String path) {
     return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !FREE_NAME_PATHS.matcher(path).lookingAt();

@@ -46,10 +46,10 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
     return named && dialect == Dialect.CONFLUENT;
   }
 
-  /** Returns the request's listener, or a default Confluent-style listener for the v3 API, which only Confluent has. */
+  /** Returns the request's listener, or a default one for the v3 API and the registry, which have no dialects. */
   public static ClientListener of(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener
-        && !ApiPath.isV3(request.getRequestURI()) ? listener : STANDARD;
+        && !ApiPath.isV3(request.getRequestURI()) && !ApiPath.isRegistry(request.getRequestURI()) ? listener : STANDARD;
   }
 
   /** Returns the {@code error_code} for a response body, which is the HTTP status when imitating Strimzi's bridge. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.admission.ThrottledException;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
@@ -59,7 +60,17 @@ public final class ErrorResponseWriter {
   /** Replaces the response with an error in the listener's format, unless the response is already committed. */
   public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
       throws IOException {
-    write(request, response, HttpError.of(failure.code(), ClientListener.of(request).dialect()), failure);
+    write(request, response, ApiPath.isRegistry(request.getRequestURI()) ? ofRegistry(failure.code())
+        : HttpError.of(failure.code(), ClientListener.of(request).dialect()), failure);
+  }
+
+  /** Replaces the numbers that the clients of a schema registry would misread, such as 40901 (incompatible schema). */
+  private static HttpError ofRegistry(ErrorCode code) {
+    return HttpError.of(switch (code) {
+      case UNSUPPORTED_LEVEL -> ErrorCode.NOT_PERMITTED_IN_MODE;
+      case INVALID_UPDATE_VERSION, INVALID_CLUSTER_ID, STALE_BROKER_EPOCH, UNKNOWN_BROKER -> ErrorCode.BUSY;
+      default -> code;
+    });
   }
 
   static void write(HttpServletRequest request, HttpServletResponse response, HttpError error, OttlaException failure)

@@ -11,6 +11,9 @@ public final class MediaTypes {
 
   /** The media type of record batches in their stored format. */
   public static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";
+  /** The default media type of the schema registry. */
+  public static final String REGISTRY = "application/vnd.schemaregistry.v1+json";
+  public static final String REGISTRY_UNVERSIONED = "application/vnd.schemaregistry+json";
 
   private MediaTypes() {
   }
@@ -39,6 +42,9 @@ public final class MediaTypes {
 
   /** Returns the default media type of the responses on a path, including errors. */
   public static String defaultFor(String path) {
+    if (ApiPath.isRegistry(path)) {
+      return REGISTRY;
+    }
     return ApiPath.isV3(path) || ApiPath.isQueue(path) || ApiPath.isTransaction(path) ? JSON : V2;
   }
 }

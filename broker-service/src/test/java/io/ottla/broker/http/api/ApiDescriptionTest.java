@@ -105,8 +105,8 @@ class ApiDescriptionTest {
   @Test
   void everyExampleWorksAsItIs() throws Exception {
     for (Operation operation : ApiServer.document().operations()) {
-      if (QueueDefinitionsApiTest.isAboutQueues(operation)) {
-        continue; // that test runs these examples
+      if (QueueDefinitionsApiTest.isAboutQueues(operation) || RegistryApiTest.isAboutRegistry(operation)) {
+        continue; // those tests run these examples
       }
       if (isSlowStream(operation)) {
         try (OpenTail events = OpenTail.sse(operation.example())) {

@@ -168,7 +168,11 @@ class SecurityCasesTest {
         // These lists contain only the resources that the caller may describe.
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
         "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions", "listGroups", "consoleOverview",
-        "consoleTopics", "consolePartitions",
+        "consoleTopics", "consolePartitions", "listSubjects", "listRegisteredSchemas",
+        // The registry's global settings are public. RegistryAccessApiTest covers the ids, which do not exist here.
+        "listSchemaTypes", "listSchemaContexts", "describeRegistryConfig", "describeRegistryMode",
+        "describeRegisteredSchema", "registeredSchemaText", "describeSchemaByGuid", "listSchemaSubjects",
+        "listSchemaVersions",
         // Without the Accept header of a tail, the response is 406. TailAccessApiTest covers the ACLs of this route.
         "tailGroup");
     for (String undocumented : List.of("PUT configs/nope", "DELETE configs/node.id", "POST configs:alter")) {

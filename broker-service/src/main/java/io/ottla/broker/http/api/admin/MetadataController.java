@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.TopicAdmin;
+import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EntityTag;
 import io.ottla.broker.http.api.MediaTypes;
@@ -28,6 +29,7 @@ import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +58,12 @@ public final class MetadataController {
   @ApiResponse(responseCode = "302", description = "The redirect of a browser.", content = @Content,
       headers = @Header(name = "Location", schema = @Schema(implementation = String.class)))
   @GetMapping("/")
-  Map<String, String> root(ClientListener listener) {
+  Map<String, String> root(ClientListener listener, HttpServletRequest request, HttpServletResponse response) {
+    if (Accept.namesRegistry(request)) {
+      response.setContentType(Accept.registry(request));
+      return Map.of();
+    }
+    Accept.requireJson(request);
     return listener.reportsBridgeVersion() ? Map.of("bridge_version", MetadataLevel.VERSION) : Map.of();
   }
 

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springdoc.core.customizers.OpenApiCustomizer;
 import org.springdoc.core.customizers.OperationCustomizer;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -61,6 +62,8 @@ import org.springframework.web.method.HandlerMethod;
         @Tag(name = "Subscriptions", description = "The cluster posts each record of a topic to a URL."),
         @Tag(name = "Transactions",
             description = "Write to several topics atomically, and list and abort transactions."),
+        @Tag(name = "Schema registry",
+            description = "Confluent's Schema Registry API, for Avro, Protobuf and JSON Schema."),
         @Tag(name = "Partitions", description = "Describe the placement of a topic, reassign replicas, elect leaders."),
         @Tag(name = "Settings", description = "Retention, compaction and all other settings."),
         @Tag(name = "Topics", description = "List, describe, grow and delete topics."),
@@ -87,6 +90,10 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       listSubscriptions putSubscription pauseSubscription resumeSubscription subscriptionPositions redriveSubscription
       seekSubscription rotateSubscriptionSecret subscriptionCheckpoint restoreSubscriptionCheckpoint
       writeAtomically listTransactions describeTransaction abortTransaction
+      registerSchema listSubjects listRegisteredSchemas describeRegisteredSchema registeredSchemaText
+      describeSchemaByGuid listSchemaSubjects listSchemaVersions checkSchema checkSchemaWithVersion subjectVersionText
+      listSchemaReferrers describeSubjectVersion describeRegistryConfig describeSubjectConfig describeRegistryMode
+      describeSubjectMode lookUpSchema listSchemaTypes listSchemaContexts
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader
       electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs
@@ -139,6 +146,10 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       errors.addAll(List.of(doc.errors()));
       ErrorResponse.addAll(path, method, operation, errors, components);
     }));
+    // The root also responds to the clients of the schema registry, but its errors keep the types of the v2 API.
+    Content root = api.getPaths().get("/").getGet().getResponses().get("200").getContent();
+    Stream.of(MediaTypes.REGISTRY, MediaTypes.REGISTRY_UNVERSIONED, MediaTypes.JSON)
+        .forEach(type -> root.addMediaType(type, root.get(MediaTypes.V2)));
     components.getSchemas().values().forEach(Examples::removeFrom);
     api.setPaths(ordered);
   }

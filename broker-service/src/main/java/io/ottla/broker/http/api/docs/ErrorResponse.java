@@ -139,6 +139,17 @@ public enum ErrorResponse {
       "The record at offset 7 cannot be represented in the format json. Read it with format=auto."),
   UNDECODABLE_IN_POLL(undecodable("The consumer's position stays before it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("seek to offset 8"), ResponseHeader.OFFSET_RESET),
+  REGISTRY_NOT_FOUND("The subject (40401), the version (40402) or the schema (40403) does not exist. The subject "
+      + "(40404) or the version (40406) is already soft-deleted, or is not yet soft-deleted (40405, 40407). The "
+      + "subject has no config (40408) or mode (40409) of its own.", ErrorCode.SUBJECT_NOT_FOUND,
+      "Subject 'orders-value' not found."),
+  INCOMPATIBLE_SCHEMA("The schema is incompatible with a version of the subject (40901).",
+      ErrorCode.INCOMPATIBLE_SCHEMA,
+      "The schema is incompatible with subject 'orders-value' at the compatibility level BACKWARD."),
+  REGISTRY_INVALID("The schema (42201), the version (42202), the config (42203), the mode (42204) or the subject "
+      + "(42208) is invalid. Or the mode or the metadata level does not permit the change (42205), a schema refers to "
+      + "the version (42206), the ID does not match (42207), a limit is exceeded (42209), or the request has a rule "
+      + "set (42210).", ErrorCode.INVALID_REGISTRY_SCHEMA, "The field 'references' must be an array."),
   THROTTLED("A quota is exceeded or too many authentications have failed (42901), the broker receives more "
       + "produce requests than it can serve (42902), or it has no memory for a new idempotency key or producer "
       + "session (42903).", ErrorCode.THROTTLED,
@@ -181,6 +192,12 @@ public enum ErrorResponse {
     if (operation.getRequestBody() != null) {
       errors.addAll(List.of(TOO_SLOW, TOO_LARGE, UNSUPPORTED_TYPE, INCOMPLETE));
     }
+    boolean registry = MediaTypes.defaultFor(path).equals(MediaTypes.REGISTRY);
+    if (registry) {
+      errors.removeAll(List.of(NOT_FOUND, INCOMPLETE));
+      errors.addAll(path.contains("{") ? List.of(REGISTRY_NOT_FOUND) : List.of());
+      errors.addAll(path.contains("{") || method != HttpMethod.GET ? List.of(REGISTRY_INVALID) : List.of());
+    }
     errors.addAll(specific);
     errors.sort(Comparator.comparingInt(error -> HttpError.of(error.code).status()));
 
@@ -198,7 +215,7 @@ public enum ErrorResponse {
             && path.startsWith("/topics")
                 ? "Produce" : "";
     for (ErrorResponse error : errors) {
-      String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource"
+      String name = ApiDescription.capitalized(error, "") + (registry ? "OfRegistry" : v3 ? "Resource"
           : types.contains(MediaTypes.JSON) ? produce + "Json" : types.size() > 1 ? "Records" : produce);
       ApiResponse response = error.response(types, produce + "Error");
       if (!produce.isEmpty()) {

@@ -1,0 +1,209 @@
+package io.ottla.broker.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admin.AdminFacade;
+import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.heap.HeapAccount;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
+import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.ClientTransport;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.RequestUsage;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.config.NodeSettings;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.registry.CompatibilityLevel;
+import io.ottla.common.metadata.registry.RegistryConfig;
+import io.ottla.common.metadata.registry.RegistryMode;
+import io.ottla.common.metadata.registry.SchemaReference;
+import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.registry.RegistryChange;
+import io.ottla.common.registry.RegistryRules;
+import io.ottla.common.security.Caller;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AdminResponse;
+import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
+import io.ottla.common.wire.admin.RegisterSchemaRequest;
+import io.ottla.common.wire.admin.RegistryRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A broker whose image lags behind the controller's until it catches up. */
+class AuthorizedRegistryTest {
+  private final Cluster cluster = new Cluster();
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final HeapAccount account = HeapAccount.fixed(20_000);
+  private final RegisteredSchemas schemas = new RegisteredSchemas(cluster, account, meters);
+  private final RegistryFacade facade = facade();
+  private final RequestContext context =
+      new RequestContext(new Authentication(Caller.anonymous("127.0.0.1"), true, () -> true), "CLIENT",
+          mock(ClientTransport.class), mock(RequestUsage.class));
+  private final AuthorizedRegistry registry = facade.forClient(context);
+
+  private static final class Cluster implements BrokerView, AdminGateway {
+    private MetadataImage committed = MetadataDelta.of(MetadataImage.EMPTY, 1, 1,
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3))).image();
+    private MetadataImage applied = committed;
+    private boolean reachable = true;
+
+    <R extends AdminResponse> R commit(RegistryRequest<R> request) {
+      RegistryChange<R> change = RegistryRules.decide(committed, request);
+      committed = MetadataDelta.of(committed, committed.index() + 1, 1, change.records()).image();
+      return change.response();
+    }
+
+    /** Registers a text through another broker, exactly as it is. */
+    void registerElsewhere(String subject, String text) {
+      commit(new RegisterSchemaRequest(subject, Submission.of(SchemaType.AVRO, text).content(),
+          committed.registry().revisions(subject, List.of())));
+    }
+
+    @Override
+    public <R extends AdminResponse> R administer(AdminRequest<R> request) {
+      R response = commit((RegistryRequest<R>) request);
+      applied = committed;
+      return response;
+    }
+
+    @Override
+    public boolean catchUp(Duration timeout) {
+      applied = reachable ? committed : applied;
+      return reachable;
+    }
+
+    @Override
+    public MetadataImage image() {
+      return applied;
+    }
+
+    @Override
+    public boolean awaitIndex(long index, Duration timeout) {
+      return index <= applied.index();
+    }
+
+    @Override
+    public int brokerId() {
+      return 1;
+    }
+
+    @Override
+    public long brokerEpoch() {
+      return 1;
+    }
+
+    @Override
+    public String clusterId() {
+      return "c1";
+    }
+  }
+
+  private RegistryFacade facade() {
+    NodeConfig config = NodeSettings.read(
+        Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers", "127.0.0.1:1"));
+    Access access = new Access(config.security(), () -> cluster.image().security(), meters);
+    return new RegistryFacade(new AdminFacade(_ -> cluster, cluster, access), schemas,
+        new RegistryAccess(access, cluster));
+  }
+
+  private static void assertFails(ErrorCode code, Runnable call) {
+    assertThatThrownBy(call::run).isInstanceOfSatisfying(OttlaException.class,
+        failure -> assertThat(failure.code()).isEqualTo(code));
+  }
+
+  private SubjectSchema register(String subject, String text) {
+    return registry.registerText(subject, SchemaType.AVRO, text);
+  }
+
+  @Test
+  void afterAConflictTheSchemaIsCheckedAgainstTheNewVersion() {
+    cluster.registerElsewhere("s", "\"int\"");
+    assertThat(register("s", "\"long\"").version()).isEqualTo(2);
+
+    cluster.registerElsewhere("s", "\"double\"");
+    assertFails(ErrorCode.INCOMPATIBLE_SCHEMA, () -> register("s", "\"float\""));
+    assertThat(meters.get("ottla.registry.conflicts").counter().count()).isEqualTo(2);
+  }
+
+  @Test
+  void anOutdatedConfigRejectsNoSchema() {
+    register("s", "\"int\"");
+    cluster.commit(new AlterRegistryConfigRequest("s", new RegistryConfig(CompatibilityLevel.NONE, null, null)));
+
+    assertThat(register("s", "\"string\"").version()).isEqualTo(2);
+  }
+
+  @Test
+  void anIdIsUnknownOnlyAfterCatchingUp() {
+    cluster.registerElsewhere("s", "\"int\"");
+    assertThat(schemas.known(1)).isNull();
+
+    cluster.reachable = false;
+    assertFails(ErrorCode.CONTROLLER_NOT_AVAILABLE, () -> schemas.find(1));
+    cluster.reachable = true;
+    assertThat(schemas.find(1)).isNotNull().isSameAs(schemas.cached(1));
+    assertThat(schemas.find(2)).isNull();
+
+    cluster.reachable = false;
+    assertThat(register("s", "{\"type\":\"int\"}").schema().id()).isEqualTo(1);
+  }
+
+  @Test
+  void aTextThatAnotherReleasePrintedIsFoundAndKeepsItsId() {
+    cluster.registerElsewhere("s", "{\"type\": \"int\"}");
+
+    assertThat(registry.lookUp("s", Submission.of(SchemaType.AVRO, "\"int\""), false).version().id()).isEqualTo(1);
+    facade.admin(context).delete("s", null, false);
+    assertThat(register("s", "\"int\"").schema().id()).isEqualTo(1);
+  }
+
+  @Test
+  void anIdThatAnImportReusesIsParsedAgain() {
+    register("s", "\"int\"");
+    RegistryAdmin admin = facade.admin(context);
+    admin.delete("s", null, false);
+    admin.delete("s", null, true);
+    admin.setMode(null, RegistryMode.IMPORT, false);
+    registry.register("s", new Submission(Submission.of(SchemaType.AVRO, "\"string\"").content(), null, 1, 1, null));
+
+    assertThat(registry.resolve(1).parsed().canonicalText()).isEqualTo("\"string\"");
+  }
+
+  @Test
+  void theCacheStaysWithinItsShareOfTheHeap() {
+    for (int size = 1; size <= 200; size++) {
+      register("s" + size, "{\"type\":\"fixed\",\"name\":\"F\",\"size\":" + size + "}");
+    }
+
+    assertThat(account.used()).isBetween(1L, account.limit());
+    assertThat(schemas.cached(1)).isNull();
+    assertThat(schemas.known(1)).isNotNull();
+  }
+
+  @Test
+  void aDirectReferenceWinsOverATransitiveOneWithTheSameName() {
+    String inner = "{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[\"A\"]}";
+    register("e", inner);
+    register("e", inner.replace("\"A\"", "\"A\",\"B\""));
+    registry.register("r", Submission.of(SchemaType.AVRO,
+        "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"e\",\"type\":\"E\"}]}",
+        new SchemaReference("E", "e", 1)));
+
+    SchemaSource source = SchemaSource.of(schemas.image(), Submission.of(SchemaType.AVRO, "[\"R\",\"E\"]",
+        new SchemaReference("R", "r", 1), new SchemaReference("E", "e", 2)).content());
+    assertThat(source.references().keySet()).containsExactly("E", "R");
+    assertThat(source.references().get("E")).contains("\"B\"");
+  }
+}
