@@ -47,7 +47,11 @@ final class SchemaPattern implements RegularExpression {
 
   @Override
   public boolean matches(String value) {
-    return new PatternSearch(states, value, Evaluation.current().budget()).find(lookarounds, main);
+    return matches(value, Evaluation.current().budget());
+  }
+
+  boolean matches(String value, Budget budget) {
+    return new PatternSearch(states, value, budget).find(lookarounds, main);
   }
 
   private Automaton automaton(PatternNode node, boolean forward) {

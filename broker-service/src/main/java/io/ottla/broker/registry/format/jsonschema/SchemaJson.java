@@ -1,0 +1,139 @@
+package io.ottla.broker.registry.format.jsonschema;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.registry.format.InvalidSchemaException;
+import io.ottla.broker.registry.format.SchemaText;
+import io.ottla.broker.registry.format.compatibility.jsonschema.Constant;
+import io.ottla.broker.registry.format.compatibility.jsonschema.JsonType;
+import io.ottla.broker.registry.format.compatibility.jsonschema.SchemaPrinter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.util.Map;
+
+/** Reads and prints the JSON of a schema and its references, within one limit on their total size. */
+final class SchemaJson {
+  /** Bounds the trees and the model, which are far larger than a text such as {@code [{},{},{}]}. */
+  private static final int MAX_VALUES = 200_000;
+  private static final int MAX_CHARACTERS = 4 * SchemaText.MAX_BYTES;
+  private static final int MAX_DIGITS = 400;
+  private static final int MAX_EXPONENT = 1_000;
+  private static final ObjectMapper MAPPER = JsonMapper
+      .builder(JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build())
+      .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+      .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
+
+  private int values;
+  private long characters;
+
+  /** @param strict whether to reject an object that has a name twice; otherwise its last value counts */
+  JsonNode read(String text, boolean strict) {
+    characters += text.length();
+    if (characters > MAX_CHARACTERS) {
+      throw tooLarge(MAX_CHARACTERS + " characters");
+    }
+    try {
+      scan(text, strict);
+      return MAPPER.readTree(text);
+    } catch (StreamConstraintsException | NumberFormatException e) {
+      throw InvalidSchemaException.tooLarge("The JSON Schema has a number or a name that is too large.");
+    } catch (JsonProcessingException e) {
+      JsonLocation at = e.getLocation();
+      throw new InvalidSchemaException("The JSON Schema is not valid JSON"
+          + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
+          + e.getOriginalMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Checks the limits before the tree is built. */
+  private void scan(String text, boolean strict) throws IOException {
+    try (JsonParser parser = MAPPER.createParser(text)) {
+      parser.configure(JsonParser.Feature.STRICT_DUPLICATE_DETECTION, strict);
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (parser.getParsingContext().getNestingDepth() > SchemaText.MAX_DEPTH) {
+          throw InvalidSchemaException
+              .tooLarge("The JSON Schema is nested more than " + SchemaText.MAX_DEPTH + " levels deep.");
+        }
+        if ((token.isStructStart() || token.isScalarValue()) && ++values > MAX_VALUES) {
+          throw tooLarge(MAX_VALUES + " JSON values");
+        }
+        if (token.isNumeric() && isTooLarge(parser.getDecimalValue())) {
+          throw InvalidSchemaException.tooLarge("The JSON Schema has a number with more than " + MAX_DIGITS
+              + " digits, or with an exponent beyond " + MAX_EXPONENT + ".");
+        }
+      }
+    }
+  }
+
+  private static boolean isTooLarge(BigDecimal number) {
+    return number.precision() > MAX_DIGITS || Math.abs((long) number.scale()) > MAX_EXPONENT;
+  }
+
+  private static InvalidSchemaException tooLarge(String limit) {
+    return InvalidSchemaException.tooLarge("The JSON Schema and its references have more than " + limit + ".");
+  }
+
+  /** Returns a copy in which the members of all objects are sorted by name. */
+  static JsonNode sorted(JsonNode value) {
+    if (value.isObject()) {
+      ObjectNode copy = JsonNodeFactory.instance.objectNode();
+      value.properties().stream().sorted(Map.Entry.comparingByKey())
+          .forEach(member -> copy.set(member.getKey(), sorted(member.getValue())));
+      return copy;
+    } else if (value.isArray()) {
+      ArrayNode copy = JsonNodeFactory.instance.arrayNode(value.size());
+      value.forEach(element -> copy.add(sorted(element)));
+      return copy;
+    }
+    return value;
+  }
+
+  static Constant constant(JsonNode value) {
+    String json = append(value, new StringBuilder()).toString();
+    return switch (value.getNodeType()) {
+      case NUMBER -> new Constant(isInteger(value) ? JsonType.INTEGER : JsonType.FRACTION, json, value.decimalValue());
+      case STRING -> new Constant(JsonType.STRING, json, value.textValue());
+      case BOOLEAN -> new Constant(JsonType.BOOLEAN, json, null);
+      case ARRAY -> new Constant(JsonType.ARRAY, json, null);
+      case OBJECT -> new Constant(JsonType.OBJECT, json, null);
+      default -> new Constant(JsonType.NULL, json, null);
+    };
+  }
+
+  static boolean isInteger(JsonNode value) {
+    return value.isNumber() && value.decimalValue().stripTrailingZeros().scale() <= 0;
+  }
+
+  /** Prints a value so that the order of members and the notation of numbers do not matter. */
+  private static StringBuilder append(JsonNode value, StringBuilder text) {
+    if (value.isNumber()) {
+      return text.append(SchemaPrinter.number(value.decimalValue()));
+    } else if (!value.isContainerNode()) {
+      return text.append(value.isTextual() ? SchemaPrinter.quote(value.textValue()) : value.asText());
+    }
+    text.append(value.isArray() ? '[' : '{');
+    if (value.isArray()) {
+      value.forEach(element -> append(element, text).append(','));
+    } else {
+      value.properties().stream().sorted(Map.Entry.comparingByKey()).forEach(member -> append(member.getValue(),
+          text.append(SchemaPrinter.quote(member.getKey())).append(':')).append(','));
+    }
+    text.setLength(text.length() - (value.isEmpty() ? 0 : 1));
+    return text.append(value.isArray() ? ']' : '}');
+  }
+}
