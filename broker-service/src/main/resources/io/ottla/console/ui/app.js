@@ -24,6 +24,7 @@ const SECTIONS = [
       ['Consumer groups', 'groups', 'groups'],
       ['Queues', 'queues', 'queues'],
       ['Subscriptions', 'subscriptions', 'subscriptions'],
+      ['Schemas', 'schemas', 'schemas'],
     ],
   ],
   [
@@ -43,6 +44,12 @@ const SECTIONS = [
     ],
   ],
 ];
+
+/** The sections of the pages that have an object's name in their query. */
+const PARENT_SECTIONS = new Map([
+  ['group', 'groups'],
+  ['subject', 'schemas'],
+]);
 
 /** The application shell: navigation, status and the current page. */
 class App extends PlainElement {
@@ -184,7 +191,7 @@ class App extends PlainElement {
 
   #navigation() {
     const first = currentPath().split('/')[0];
-    const section = first === 'group' ? 'groups' : first;
+    const section = PARENT_SECTIONS.get(first) ?? first;
     return html`<nav id="sections" class=${this.#menuOpen ? 'open' : ''} aria-label="Sections">
       ${SECTIONS.map(
         ([title, links]) => html`${title ? html`<p>${title}</p>` : nothing}
