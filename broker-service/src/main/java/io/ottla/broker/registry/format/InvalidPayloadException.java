@@ -50,6 +50,11 @@ public final class InvalidPayloadException extends RuntimeException {
     return within(Integer.toString(index));
   }
 
+  /** Returns the number of members and indexes that have been prepended. */
+  public int depth() {
+    return enclosing.size();
+  }
+
   public String jsonPointer() {
     StringBuilder pointer = new StringBuilder();
     enclosing.reversed().forEach(segment -> pointer.append('/').append(segment.replace("~", "~0").replace("/", "~1")));

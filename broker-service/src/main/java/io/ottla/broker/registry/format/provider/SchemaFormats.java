@@ -2,6 +2,7 @@ package io.ottla.broker.registry.format.provider;
 
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaFormat;
+import io.ottla.broker.registry.format.avro.AvroFormat;
 import io.ottla.common.metadata.registry.SchemaType;
 
 /** The factory of schema formats. A format loads its libraries when it parses its first schema. */
@@ -12,7 +13,7 @@ public final class SchemaFormats {
   public static SchemaFormat of(SchemaType type) {
     return switch (type) {
       // Avro
-      case AVRO -> unsupported(type);
+      case AVRO -> new AvroFormat();
       // Protobuf
       case PROTOBUF -> unsupported(type);
       // JSON Schema

@@ -1,0 +1,109 @@
+package io.ottla.broker.registry.format.avro;
+
+import io.ottla.broker.registry.format.SchemaText;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node in the type graph of an Avro schema, with only what payloads and compatibility checks need. It is much smaller
+ * than the library's {@code Schema}. Only {@link TypeGraph} modifies it, before the graph is published.
+ */
+final class AvroType {
+  /** The kinds have the names of the library's {@code Schema.Type}. */
+  enum Kind {
+    NULL,
+    BOOLEAN,
+    INT,
+    LONG,
+    FLOAT,
+    DOUBLE,
+    BYTES,
+    STRING,
+    FIXED,
+    ENUM,
+    ARRAY,
+    MAP,
+    RECORD,
+    UNION
+  }
+
+  /** A field of a record. */
+  static final class Field {
+    final String name;
+    final byte[] quotedName;
+    final List<String> aliases;
+    final AvroType type;
+    /** The encoded default, or null if the field has no valid default. */
+    byte @Nullable [] defaultValue;
+
+    Field(String name, List<String> aliases, AvroType type) {
+      this.name = name;
+      this.quotedName = JsonText.quoted(name);
+      this.aliases = aliases;
+      this.type = type;
+    }
+  }
+
+  private static final Field[] NO_FIELDS = {};
+  private static final AvroType[] NO_TYPES = {};
+
+  final Kind kind;
+  /** The full name of a named type, and otherwise the name of the kind. It identifies a branch of a union. */
+  final String name;
+  /** The full names under which a reader also accepts this type. */
+  Set<String> aliases = Set.of();
+  Field[] fields = NO_FIELDS;
+  /** The branches of a union, or the one element type of an array or map. */
+  AvroType[] children = NO_TYPES;
+  List<String> symbols = List.of();
+  boolean hasDefaultSymbol;
+  /** The index of each field, symbol or branch by name. */
+  Map<String, Integer> indexes = Map.of();
+  int fixedSize;
+  @Nullable
+  Decimal decimal;
+  @Nullable
+  TimeType time;
+  /** The {@link JsonTape} kinds that the plain form of this type can have, as a bit mask. */
+  int jsonKinds;
+  /** For a union, the JSON kinds for which a bare value does not identify the branch by its kind alone. */
+  int contestedKinds;
+
+  AvroType(Kind kind, String name) {
+    this.kind = kind;
+    this.name = name;
+  }
+
+  AvroType element() {
+    return children[0];
+  }
+
+  boolean isNamed() {
+    return kind == Kind.RECORD || kind == Kind.ENUM || kind == Kind.FIXED;
+  }
+
+  String simpleName() {
+    return name.substring(name.lastIndexOf('.') + 1);
+  }
+
+  /** Returns whether this union has at most one branch other than null. */
+  boolean isOptional() {
+    return children.length < 2
+        || (children.length == 2 && (children[0].kind == Kind.NULL || children[1].kind == Kind.NULL));
+  }
+
+  /** Returns a short description for messages. */
+  String describe() {
+    if (kind == Kind.UNION) {
+      return Arrays.stream(children).limit(10).map(AvroType::describe)
+          .collect(Collectors.joining(", ", "[", children.length > 10 ? ", ...]" : "]"));
+    }
+    String base = isNamed() ? kind.name().toLowerCase(Locale.ROOT) + " " + SchemaText.shorten(name, 100) : name;
+    return decimal != null ? base + " (decimal)" : time != null ? base + " (" + time.logicalName + ")" : base;
+  }
+}

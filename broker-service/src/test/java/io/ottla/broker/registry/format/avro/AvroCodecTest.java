@@ -1,0 +1,180 @@
+package io.ottla.broker.registry.format.avro;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.JsonMapping;
+import io.ottla.broker.registry.format.ParsedSchema;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AvroCodecTest {
+  private static final Map<String, String> TYPES = Map.of(
+      "PRICE", "{'type':'bytes','logicalType':'decimal','precision':5,'scale':2}",
+      "WIDE", "{'type':'fixed','name':'W','size':16,'logicalType':'decimal','precision':38,'scale':0}",
+      "DATE", "{'type':'int','logicalType':'date'}",
+      "CLOCK", "{'type':'int','logicalType':'time-millis'}",
+      "INSTANT", "{'type':'long','logicalType':'timestamp-millis'}",
+      "COUNTS", "{'type':'map','values':'int'}",
+      "NULLS", "{'type':'array','items':'null'}",
+      "ORDER", Avro.record("shop.Order", Avro.field("id", "'long'"), Avro.field("note", "['null','string']", "null")),
+      "REFUND", Avro.record("Refund", Avro.field("id", "'long'"), Avro.field("amount", "'int'")),
+      "LIST", Avro.record("Node", Avro.field("next", "['null','Node']")));
+
+  private static ParsedSchema schema(String row) {
+    String text = row;
+    for (Map.Entry<String, String> type : TYPES.entrySet()) {
+      text = text.replace(type.getKey(), type.getValue());
+    }
+    return Avro.parse(text);
+  }
+
+  /** A row has the schema, the input, the payload, and the output if it differs from the input. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      ORDER | {'note':'é', 'id':7} | 0e0202c3a9 | {'id':7,'note':'é'}
+      ORDER | {'\\u0069d':7} | 0e00 | {'id':7,'note':null}
+      ORDER | {'id':7,'note':{'string':''}} | 0e0200 | {'id':7,'note':''}
+      'long' | 9007199254740993 | 8280808080808020 |
+      'long' | -9223372036854775808 | ffffffffffffffffff01 |
+      'int' | 1.0e1 | 14 | 10
+      'string' | '\\n\\u0001\\ud83d\\ude00' | 0c0a01f09f9880 | '\\n\\u0001😀'
+      'bytes' | '/wA=' | ff00 |
+      'float' | 'NaN' | 0000c07f |
+      'double' | -0.0 | 0000000000000080 |
+      [PRICE] | 1.1 | 00026e | '1.10'
+      WIDE | '-1' | ffffffffffffffffffffffffffffffff |
+      DATE | 1 | 02 | '1970-01-02'
+      CLOCK | '00:00:00.001' | 02 |
+      CLOCK | -1 | 01 |
+      INSTANT | '1970-01-01T00:59:59.999+01:00' | 01 | '1969-12-31T23:59:59.999Z'
+      ['int','long'] | {'long':1} | 0202 |
+      ['int','long'] | 4294967296 | 028080808020 |
+      ['string','double'] | 'a' | 000261 |
+      [ORDER,REFUND] | {'id':1,'amount':2} | 020204 |
+      [ORDER,REFUND] | {'id':1} | 000200 | {'id':1,'note':null}
+      ['int',COUNTS] | {'int':1} | 0002 | 1
+      ['int',COUNTS] | {'map':{'int':1}} | 020206696e740200 |
+      ['null',COUNTS] | {'map':1} | 0202066d61700200 |
+      """)
+  void plainJsonIsConvertedExactly(String type, String input, String payload, @Nullable String output) {
+    ParsedSchema schema = schema(type);
+    byte[] encoded = Avro.encode(schema, JsonMapping.PLAIN, Avro.json(input));
+    assertThat(HexFormat.of().formatHex(encoded)).isEqualTo(payload);
+    assertThat(Avro.decode(schema, JsonMapping.PLAIN, encoded)).isEqualTo(Avro.json(output == null ? input : output));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      ORDER | {'id':7,'n/te':1} | /n~1te | no such field
+      ORDER | {'note':null} | /id | missing
+      ORDER | {'id':1,'id':2} | /id | twice
+      ORDER | {'id':1,'note':2} | /note | expected one of [null, string]
+      ORDER | {'id':1} x | `` | not JSON
+      ORDER | {'id':1,} | `` | not JSON
+      ORDER | {'id':01} | `` | not JSON
+      ORDER | `` | `` | not JSON
+      [ORDER,REFUND] | {'id':1,'amount':'2'} | /amount | expected int
+      {'type':'array','items':COUNTS} | [{},{'a':2147483648}] | /1/a | outside the range of int
+      'long' | 9223372036854775808 | `` | outside the range
+      'long' | 1e999999999 | `` | outside the range
+      'long' | 1.5 | `` | fraction
+      'float' | 1e39 | `` | outside the range
+      'string' | '\\ud800' | `` | surrogate
+      'bytes' | '*' | `` | base64
+      PRICE | 1.001 | `` | after the point
+      PRICE | 1e-999999999 | `` | after the point
+      PRICE | '1000' | `` | more than 5 digits
+      PRICE | 1e999999999 | `` | more than 5 digits
+      INSTANT | '2026-01-01T00:00:00.0001Z' | `` | too precise
+      INSTANT | '2026-01-01T00:00:00' | `` | such as
+      ['int','long'] | 1 | `` | select one
+      """)
+  void anInvalidValueIsRejectedWithItsLocation(String type, String input, String pointer, String message) {
+    InvalidPayloadException failure = catchThrowableOfType(InvalidPayloadException.class,
+        () -> Avro.encode(schema(type), JsonMapping.PLAIN, Avro.json(input)));
+    assertThat(failure).hasMessageContaining(message);
+    assertThat(failure.jsonPointer()).isEqualTo(pointer);
+  }
+
+  @Test
+  void theProxyMappingIsAvrosJsonEncoding() {
+    ParsedSchema schema = schema("{'type':'array','items':['null',ORDER,PRICE,DATE]}");
+    String json = Avro.json("[null,{'shop.Order':{'id':1,'note':{'string':'x'}}},{'bytes':'ÿ'},{'int':3}]");
+    byte[] payload = Avro.encode(schema, JsonMapping.PROXY, json);
+    assertThat(Avro.decode(schema, JsonMapping.PROXY, payload)).isEqualTo(json);
+    assertThat(Avro.decode(schema, JsonMapping.PLAIN, payload))
+        .isEqualTo(Avro.json("[null,{'id':1,'note':'x'},'-0.01','1970-01-04']"));
+    assertThatThrownBy(() -> Avro.encode(schema, JsonMapping.PROXY, "[3]")).hasMessageContaining("BRANCH");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      ORDER | 0e | ends too early
+      ORDER | 0e0000 | 1 byte follows
+      ORDER | 0e04 | no branch 2
+      ORDER | 0e0202ff | not UTF-8
+      ORDER | 0e02feffffff0f | does not fit in the remaining
+      ORDER | 0e0201 | does not fit in the remaining
+      'boolean' | 02 | not a boolean
+      'int' | 8080808010 | does not fit in an int
+      'long' | ffffffffffffffffff02 | does not fit in a long
+      PRICE | 0186a0 | more than 5 digits
+      WIDE | 7fffffffffffffffffffffffffffffff | more than 38 digits
+      COUNTS | 010202610200 | declared size
+      NULLS | 80dac40900 | work limit
+      NULLS | ffffffffffffffffff0100 | block of
+      """)
+  void aMalformedPayloadIsRejected(String type, String hex, String message) {
+    byte[] payload = HexFormat.of().parseHex(hex);
+    assertThatThrownBy(() -> Avro.validate(schema(type), payload)).isInstanceOf(InvalidPayloadException.class)
+        .hasMessageContaining(message);
+    assertThatThrownBy(() -> Avro.decode(schema(type), JsonMapping.PLAIN, payload)).hasMessageContaining(message);
+  }
+
+  @Test
+  void aBlockMayDeclareItsSize() {
+    assertThat(Avro.decode(schema("COUNTS"), JsonMapping.PLAIN, HexFormat.of().parseHex("01060261020202620400")))
+        .isEqualTo(Avro.json("{'a':1,'b':2}"));
+  }
+
+  @Test
+  void aRecursiveValueMayHave250Levels() {
+    ParsedSchema list = schema("LIST");
+    String json = "{\"next\":".repeat(250) + "null" + "}".repeat(250);
+    byte[] payload = Avro.encode(list, JsonMapping.PLAIN, json);
+    assertThat(Avro.decode(list, JsonMapping.PLAIN, payload)).isEqualTo(json);
+    assertThat(Avro.encode(list, JsonMapping.PROXY, Avro.decode(list, JsonMapping.PROXY, payload))).isEqualTo(payload);
+
+    byte[] endless = new byte[100_000];
+    Arrays.fill(endless, (byte) 2);
+    assertThatThrownBy(() -> Avro.validate(list, endless)).hasMessageContaining("250 levels");
+    assertThatThrownBy(() -> Avro.decode(list, JsonMapping.PLAIN, endless)).hasMessageContaining("250 levels");
+    assertThatThrownBy(() -> Avro.encode(list, JsonMapping.PLAIN, "{\"next\":" + json + "}"))
+        .hasMessageContaining("250 levels");
+    assertThatThrownBy(() -> Avro.encode(list, JsonMapping.PLAIN, "[".repeat(100_000)))
+        .hasMessageContaining("250 levels");
+  }
+
+  @Test
+  void exponentialWorkEndsAtTheLimit() {
+    String type = Avro.record("R0");
+    for (int i = 1; i < 60; i++) {
+      type = Avro.record("R" + i, Avro.field("a", type), Avro.field("b", "'R" + (i - 1) + "'"));
+    }
+    ParsedSchema emptyRecords = Avro.parse(type);
+    assertThatThrownBy(() -> Avro.validate(emptyRecords, new byte[0])).hasMessageContaining("work limit");
+
+    String next = Avro.field("next", "['null','A','B']");
+    ParsedSchema twins = Avro.parse("[" + Avro.record("A", next) + "," + Avro.record("B", next) + "]");
+    assertThatThrownBy(() -> Avro.encode(twins, JsonMapping.PLAIN, "{\"next\":".repeat(60) + "1" + "}".repeat(60)))
+        .hasMessageContaining("work limit");
+  }
+}

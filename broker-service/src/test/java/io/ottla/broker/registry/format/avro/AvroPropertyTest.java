@@ -1,0 +1,139 @@
+package io.ottla.broker.registry.format.avro;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.registry.format.Incompatibility;
+import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.JsonMapping;
+import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.seeds.SeedRange;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Random;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.io.DecoderFactory;
+import org.apache.avro.io.EncoderFactory;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks random schemas and values, with Apache Avro's writer, reader and compatibility check as oracles. */
+class AvroPropertyTest {
+  private static final SeedRange SEEDS = SeedRange.configured().times(10);
+  private static final int VALUES = 10;
+
+  @Tag("simulation")
+  @Test
+  void decodingAndEncodingAgainPreservesAValue() {
+    SEEDS.forEach(seed -> checkRoundTrips(RandomSchemas.schema(seed, 0), RandomSchemas.random(seed)));
+  }
+
+  static void checkRoundTrips(String text, Random random) throws IOException {
+    ParsedSchema schema = new AvroFormat().parse(text, new LinkedHashMap<>(), true);
+    Schema library = new Schema.Parser().parse(schema.canonicalText());
+    assertThat(library.toString()).isEqualTo(schema.canonicalText());
+    for (int i = 0; i < VALUES; i++) {
+      byte[] payload = write(library, RandomSchemas.value(library, random));
+      Avro.validate(schema, payload);
+      for (JsonMapping mapping : JsonMapping.values()) {
+        String json = Avro.decode(schema, mapping, payload);
+        assertThat(SchemaPrecheck.JSON.readTree(json)).isNotNull();
+        assertThat(Avro.encode(schema, mapping, json)).as("%s as %s", json, text).isEqualTo(payload);
+      }
+      String proxy = Avro.decode(schema, JsonMapping.PROXY, payload);
+      assertThat(new GenericDatumReader<>(library).read(null, DecoderFactory.get().jsonDecoder(library, proxy)))
+          .isEqualTo(read(library, library, payload));
+    }
+  }
+
+  @Tag("simulation")
+  @Test
+  void dataOfACompatibleSchemaCanBeRead() {
+    int[] verdicts = new int[2];
+    SEEDS.forEach(seed -> {
+      String writerText = RandomSchemas.schema(seed, 1);
+      String readerText = RandomSchemas.schema(seed, 2);
+      Schema writer = new Schema.Parser().parse(writerText);
+      Schema reader = new Schema.Parser().parse(readerText);
+      List<Incompatibility> problems = Avro.parse(readerText).canRead(Avro.parse(writerText), false);
+      verdicts[problems.isEmpty() ? 0 : 1]++;
+      if (problems.stream().anyMatch(problem -> !problem.rule().equals("TIME_UNIT_CHANGED"))) {
+        assertThat(SchemaCompatibility.checkReaderWriterCompatibility(reader, writer).getType()).as("%s", problems)
+            .isEqualTo(SchemaCompatibility.SchemaCompatibilityType.INCOMPATIBLE);
+      }
+      Random random = RandomSchemas.random(seed);
+      for (int i = 0; problems.isEmpty() && i < VALUES; i++) {
+        Object value = read(writer, reader, write(writer, RandomSchemas.value(writer, random)));
+        assertThat(GenericData.get().validate(reader, value)).isTrue();
+      }
+    });
+    if (SEEDS.checksCoverage()) {
+      assertThat(Math.min(verdicts[0], verdicts[1])).isGreaterThan(SEEDS.count() / 10);
+    }
+  }
+
+  @Tag("simulation")
+  @Test
+  void aCorruptedPayloadIsEitherRejectedOrReadable() {
+    SEEDS.forEach(seed -> {
+      ParsedSchema schema = Avro.parse(RandomSchemas.schema(seed, 0));
+      Schema library = new Schema.Parser().parse(schema.canonicalText());
+      Random random = RandomSchemas.random(seed);
+      for (int i = 0; i < VALUES; i++) {
+        byte[] valid = write(library, RandomSchemas.value(library, random));
+        byte[] payload = corrupted(valid, random);
+        if (succeeds(() -> Avro.validate(schema, payload))) {
+          assertThat(read(library, library, payload)).isNotNull();
+          String json = Avro.decode(schema, JsonMapping.PLAIN, payload);
+          assertThat(Avro.decode(schema, JsonMapping.PLAIN, Avro.encode(schema, JsonMapping.PLAIN, json)))
+              .isEqualTo(json);
+        } else {
+          assertThat(succeeds(() -> Avro.decode(schema, JsonMapping.PLAIN, payload))).isFalse();
+        }
+        byte[] validJson = Avro.decode(schema, JsonMapping.PLAIN, valid).getBytes(UTF_8);
+        String json = new String(corrupted(validJson, random), UTF_8);
+        if (succeeds(() -> Avro.encode(schema, JsonMapping.PLAIN, json))) {
+          assertThat(SchemaPrecheck.JSON.readTree(json).isObject()).isTrue();
+          Avro.validate(schema, Avro.encode(schema, JsonMapping.PLAIN, json));
+        }
+      }
+    });
+  }
+
+  private static byte[] corrupted(byte[] valid, Random random) {
+    byte[] bytes = Arrays.copyOf(valid, random.nextInt(4) == 0 ? random.nextInt(valid.length + 2) : valid.length);
+    if (bytes.length > 0) {
+      int index = random.nextInt(bytes.length);
+      bytes[index] = (byte) (bytes[index] ^ (1 << random.nextInt(Byte.SIZE)));
+    }
+    return bytes;
+  }
+
+  private static boolean succeeds(Runnable conversion) {
+    try {
+      conversion.run();
+      return true;
+    } catch (InvalidPayloadException e) {
+      return false;
+    }
+  }
+
+  private static byte[] write(Schema schema, @Nullable Object value) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new GenericDatumWriter<>(schema).write(value, EncoderFactory.get().directBinaryEncoder(out, null));
+    return out.toByteArray();
+  }
+
+  private static Object read(Schema writer, Schema reader, byte[] payload) throws IOException {
+    GenericData data = new GenericData().setFastReaderEnabled(false);
+    return new GenericDatumReader<>(writer, reader, data).read(null, DecoderFactory.get().binaryDecoder(payload, null));
+  }
+}
