@@ -53,7 +53,7 @@ need_node() {
 
 # Installs the programs that the integration tests run. The variables make a test fail instead of being skipped.
 need_test_programs() {
-  local program clients=(kafka java-2.1 java-2.8 mirror-maker spring kafkajs python kcat sarama)
+  local program clients=(kafka java-2.1 java-2.8 mirror-maker spring kafkajs registry-js python kcat sarama)
   need_maven
   for program in prometheus jq python3 npm chromium; do need $program; done
   cluster-tests/kafka-clients/install.sh "${clients[@]}"

@@ -3,7 +3,7 @@
 #   cluster-tests/kafka-clients/install.sh [PACKAGE...]
 # Without arguments, it installs every package:
 #   kafka, java-2.1, java-2.8, mirror-maker, spring   need Maven
-#   kafkajs                                           needs npm
+#   kafkajs, registry-js                              need npm; the second has two schema registry clients
 #   python                                            needs micromamba; contains confluent-kafka and kafka-python
 #   kcat, sarama                                      install Debian packages system-wide if they are missing
 # A package is installed again only if the files that define it have changed. If a package fails, the script continues
@@ -39,10 +39,16 @@ install_package() {
       need npm
       npm install --silent --no-save --no-audit --no-fund --ignore-scripts --prefix "$2" kafkajs@2.2.4
       ;;
+    registry-js)
+      need npm
+      npm install --silent --no-save --no-audit --no-fund --ignore-scripts --prefix "$2" kafkajs@2.2.4 \
+        @confluentinc/schemaregistry@1.10.1 @kafkajs/confluent-schema-registry@4.1.0
+      ;;
     python)
       need micromamba
       micromamba create -q -y -p "$2/env" -c conda-forge python-confluent-kafka=2.14.0 kafka-python=2.3.0 \
-        python-snappy lz4 zstandard
+        python-snappy lz4 zstandard \
+        fastavro protobuf googleapis-common-protos jsonschema httpx attrs cachetools authlib orjson requests
       ;;
     kcat)
       command -v kcat >/dev/null || apt_install kcat
@@ -61,12 +67,12 @@ fingerprint() {
   case $1 in
     kafka | java-2.1 | java-2.8 | mirror-maker | spring) cksum <"$sources/pom.xml" ;;
     sarama) cksum <"$sources/sarama_client.go" ;;
-    kafkajs | python | kcat) cksum <"$script" ;;
+    kafkajs | registry-js | python | kcat) cksum <"$script" ;;
     *) say "there is no package named $1; the top of $script lists the packages" && return 2 ;;
   esac
 }
 
-if [ $# -eq 0 ]; then set -- kafka java-2.1 java-2.8 mirror-maker spring kafkajs python kcat sarama; fi
+if [ $# -eq 0 ]; then set -- kafka java-2.1 java-2.8 mirror-maker spring kafkajs registry-js python kcat sarama; fi
 status=0
 for package; do
   expected=$(fingerprint "$package")

@@ -25,6 +25,7 @@ enum ClientPackage {
   MIRROR_MAKER("mirror-maker"),
   SPRING("spring"),
   KAFKAJS("kafkajs"),
+  REGISTRY_JS("registry-js"),
   PYTHON("python"),
   KCAT("kcat"),
   SARAMA("sarama");

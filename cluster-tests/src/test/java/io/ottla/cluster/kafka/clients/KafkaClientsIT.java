@@ -37,6 +37,13 @@ class KafkaClientsIT {
     ClientScenario.run(client, cluster);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
+  void aSchemaRegistryClientExchangesRecordsWithPlainHttp(RegistryScenario.Client client) throws Exception {
+    RegistryScenario.run(client, cluster, TARGET.restUrl());
+  }
+
   @Test
   void kafkasCommandLineToolsAdministerTheCluster(@TempDir Path directory) throws Exception {
     ToolsScenario.run(cluster, directory);
