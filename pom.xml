@@ -64,6 +64,7 @@
     <wire.version>7.2.2</wire.version>
     <kotlin.version>2.4.21</kotlin.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <google-common-protos.version>2.63.2</google-common-protos.version>
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.2.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

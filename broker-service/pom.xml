@@ -38,7 +38,7 @@
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
     <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
     <!-- The libraries of the web console. -->
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit</artifactId></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId></dependency>
@@ -54,6 +54,30 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <!-- Protobuf schemas can import google/type without a reference. The broker needs only these definitions. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>google-types</id>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.api.grpc</groupId>
+                  <artifactId>proto-google-common-protos</artifactId>
+                  <version>${google-common-protos.version}</version>
+                  <includes>google/type/*.proto</includes>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- The test jar provides the in-memory disk for whole-cluster simulations. -->
         <groupId>org.apache.maven.plugins</groupId>
