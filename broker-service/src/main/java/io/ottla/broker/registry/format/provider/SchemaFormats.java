@@ -3,6 +3,7 @@ package io.ottla.broker.registry.format.provider;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaFormat;
 import io.ottla.broker.registry.format.avro.AvroFormat;
+import io.ottla.broker.registry.format.protobuf.ProtobufFormat;
 import io.ottla.common.metadata.registry.SchemaType;
 
 /** The factory of schema formats. A format loads its libraries when it parses its first schema. */
@@ -15,7 +16,7 @@ public final class SchemaFormats {
       // Avro
       case AVRO -> new AvroFormat();
       // Protobuf
-      case PROTOBUF -> unsupported(type);
+      case PROTOBUF -> new ProtobufFormat();
       // JSON Schema
       case JSON -> unsupported(type);
     };
