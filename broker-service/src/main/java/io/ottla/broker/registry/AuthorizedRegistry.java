@@ -58,7 +58,8 @@ public final class AuthorizedRegistry {
     }
     RegistryAdmin.requireLevel(cluster);
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      RegistryImage image = imageWithReferences(submission);
+      RegistryImage image =
+          submission.id() == null ? imageWithReadableReferences(submission) : imageWithReferences(submission);
       try {
         Optional<RegisteredVersion> registered = submission.id() == null ? tryRegister(image, subject, submission)
             : Optional.of(importSchema(image, subject, submission, submission.id()));
@@ -93,7 +94,7 @@ public final class AuthorizedRegistry {
       if (!SubjectQueries.exists(image, subject, includeDeleted)) {
         return Optional.empty();
       }
-      RegistryImage current = imageWithReferences(submission);
+      RegistryImage current = imageWithReadableReferences(submission);
       return matcher.find(current, subject, candidate(current, subject, submission), includeDeleted);
     });
     access.requireReadable(context, subject, found.map(RegisteredVersion::version).stream().toList());
@@ -105,7 +106,7 @@ public final class AuthorizedRegistry {
   /** Returns the conflicts for which a registration would be rejected, or an empty list. */
   public List<String> check(String subject, Submission submission) {
     requireReadable(subject);
-    RegistryImage image = imageWithReferences(submission);
+    RegistryImage image = imageWithReadableReferences(submission);
     Candidate candidate = candidate(image, subject, submission);
     if (matcher.find(image, subject, candidate, false).isPresent()
         || image.effectiveMode(subject) == RegistryMode.IMPORT) {
@@ -122,7 +123,7 @@ public final class AuthorizedRegistry {
         ? SubjectQueries.find(schemas.image(), subject, version, false)
         : Optional.of(schemas.query(image -> SubjectQueries.find(image, subject, version, false))
             .orElseThrow(() -> RegistryErrors.noVersion(version)));
-    RegistryImage image = imageWithReferences(submission);
+    RegistryImage image = imageWithReadableReferences(submission);
     Candidate candidate = candidate(image, subject, submission);
     candidate.parsedStrictly();
     return other.map(new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject))::with)
@@ -197,15 +198,16 @@ public final class AuthorizedRegistry {
         stored);
   }
 
-  /** Authorizes the references, because errors reveal their content. Catches up if a reference is unknown. */
+  /** Also authorizes the references, because errors and conflicts reveal their content. */
+  private RegistryImage imageWithReadableReferences(Submission submission) {
+    references(submission)
+        .forEach(one -> requireReadable(one.subject(), image -> target(image, one).stream().toList()));
+    return imageWithReferences(submission);
+  }
+
+  /** Returns the current image, after catching up if a reference is unknown. */
   private RegistryImage imageWithReferences(Submission submission) {
-    List<SchemaReference> references = submission.content().references();
-    if (references.size() > RegistryLimits.MAX_REFERENCES) {
-      throw Candidate.tooManyReferences();
-    }
-    if (submission.id() == null) {
-      references.forEach(one -> requireReadable(one.subject(), image -> target(image, one).stream().toList()));
-    }
+    List<SchemaReference> references = references(submission);
     return schemas.query(image -> references.stream().allMatch(one -> target(image, one).isPresent())
         ? Optional.of(image) : Optional.<RegistryImage>empty()).orElseGet(schemas::image);
   }
@@ -226,6 +228,14 @@ public final class AuthorizedRegistry {
   private void requireReadable(String subject, Function<RegistryImage, Collection<SubjectVersion>> versions) {
     access.requireReadable(context, subject,
         access.mayDescribe(context.caller(), subject) ? List.of() : versions.apply(schemas.image()));
+  }
+
+  private static List<SchemaReference> references(Submission submission) {
+    List<SchemaReference> references = submission.content().references();
+    if (references.size() > RegistryLimits.MAX_REFERENCES) {
+      throw Candidate.tooManyReferences();
+    }
+    return references;
   }
 
   private static Optional<SubjectVersion> target(RegistryImage image, SchemaReference reference) {

@@ -72,8 +72,10 @@ class RegistryAccessApiTest {
       assertThat(server.get("alice", path).body()).as(path).contains(DENIED).doesNotContain("b1", "money");
     }
     assertThat(call("alice", "GET /schemas", "")).isEqualTo("[]");
-    assertThat(call("alice", "POST /compatibility/subjects/a-1-value/versions", body(PRICED, REFERENCE)))
-        .isEqualTo(DENIED);
+    for (String fields : List.of(REFERENCE, REFERENCE + ",'id':9")) {
+      assertThat(call("alice", "POST /compatibility/subjects/a-1-value/versions", body(PRICED, fields)))
+          .isEqualTo(DENIED);
+    }
     assertThat(call("alice", "GET /associations/resources/-/b1", "")).isEqualTo("404");
   }
 
