@@ -5,11 +5,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A key or value whose schema identifier has been read. The layout of the rest depends on the schema's type. */
 public final class Frame {
   private static final List<Integer> FIRST_MESSAGE = List.of(0);
+  /** The lowest first byte of a Protobuf message. As the start of a path, it means four levels of nesting. */
+  private static final int LOWEST_TAG = 8;
 
   private final int id;
   private final @Nullable UUID guid;
@@ -48,6 +51,27 @@ public final class Frame {
     ByteBuffer rest = afterIdentifier.duplicate();
     List<Integer> path = readPath(rest);
     return new Body(path, separatePayload != null ? separatePayload : rest.slice());
+  }
+
+  /**
+   * Like {@link #body(SchemaType)}, but also accepts the first message of a Protobuf schema without a path, as
+   * {@code @kafkajs/confluent-schema-registry} writes it. Bytes that could start either a path or a message are a path
+   * if the schema has a message there.
+   *
+   * @param requireMessage throws {@link InvalidPayloadException} for a path that the schema does not have
+   */
+  public Body body(SchemaType type, Consumer<List<Integer>> requireMessage) {
+    if (type != SchemaType.PROTOBUF || inHeader()
+        || (afterIdentifier.hasRemaining() && (afterIdentifier.get(0) & 0xFF) < LOWEST_TAG)) {
+      return body(type);
+    }
+    try {
+      Body body = body(type);
+      requireMessage.accept(body.messagePath());
+      return body;
+    } catch (InvalidPayloadException e) {
+      return new Body(FIRST_MESSAGE, afterIdentifier);
+    }
   }
 
   private static List<Integer> readPath(ByteBuffer in) {

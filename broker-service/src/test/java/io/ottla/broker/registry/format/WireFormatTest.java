@@ -62,6 +62,21 @@ class WireFormatTest {
         .isInstanceOf(InvalidPayloadException.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0807", "080812047275", "0d00000000"})
+  void aProtobufMessageWithoutAPathIsTheFirstMessage(String message) {
+    Frame frame = WireFormat.read(bytes("0000000001" + message), List.of(), false);
+    assertThat(frame.body(PROTOBUF, path -> {
+      throw new InvalidPayloadException("", "no message " + path);
+    })).isEqualTo(new Frame.Body(List.of(0), bytes(message)));
+  }
+
+  @Test
+  void aDeepPathThatTheSchemaHasIsNotTakenForAMessage() {
+    Frame frame = WireFormat.read(bytes("00000000010800000002aa"), List.of(), false);
+    assertThat(frame.body(PROTOBUF, _ -> {})).isEqualTo(new Frame.Body(List.of(0, 0, 0, 1), bytes("aa")));
+  }
+
   @Test
   void anOutputChargesItsCapacityAndHasAMaximumSize() {
     HeldMemory memory = HeldMemory.unlimited();
