@@ -85,7 +85,7 @@ final class ControllerLoop implements RaftListener {
     this.elections = new UncleanElectionReporter(control, observer);
     this.pending = new PendingWrites(observer);
     this.commitIndex = control.committed().index();
-    recent.add(control.committed());
+    recent.reset(control.committed());
   }
 
   /** Posts work to the Raft thread, so that this loop can process the results of other threads. */
@@ -244,7 +244,7 @@ final class ControllerLoop implements RaftListener {
 
   private void snapshotLoaded(RaftAccess raft) {
     MetadataImage image = control.committed();
-    recent.add(image);
+    recent.reset(image);
     pending.applied(image.index());
     reads.applied(image);
     activateWhenApplied(raft);
@@ -337,7 +337,7 @@ final class ControllerLoop implements RaftListener {
         publisher.publish(new MetadataPublisher.Entry(entry.index(), entry.term(),
             data ? entry.payload() : NO_RECORDS));
         decisions.committed(delta);
-        recent.add(control.committed());
+        recent.add(control.committed(), entry.sizeInBytes());
         snapshots.applied(entry.sizeInBytes());
       }
       pending.applied(control.committed().index());

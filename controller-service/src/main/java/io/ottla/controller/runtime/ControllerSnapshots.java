@@ -94,6 +94,7 @@ final class ControllerSnapshots {
     observer.snapshotWritten(written.millis());
     raft.snapshotWritten(written.snapshot());
     publisher.dropBefore(Math.min(lastIndex, raft.report().firstIndex()));
+    publisher.limitCoveredBy(lastIndex);
     callers.forEach(caller -> caller.complete(written));
     callers.clear();
   }

@@ -16,6 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class MetadataPublisher {
   private static final int MAX_ENTRIES = 10_000;
+  /** The limit for the entries that a snapshot covers. One entry with a schema can have more than a megabyte. */
+  static final long MAX_COVERED_BYTES = 8 * 1024 * 1024;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition grown = lock.newCondition();
@@ -75,6 +77,23 @@ public final class MetadataPublisher {
       if (first > startIndex) {
         entries.subList(0, (int) (first - startIndex)).clear();
         startIndex = first;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Drops the oldest entries up to a snapshot's index, until the rest of them fit {@link #MAX_COVERED_BYTES}. */
+  void limitCoveredBy(long snapshotIndex) {
+    lock.lock();
+    try {
+      long bytes = 0;
+      for (long index = Math.min(snapshotIndex, end()); index >= startIndex; index--) {
+        bytes += entries.get((int) (index - startIndex)).json().length;
+        if (bytes > MAX_COVERED_BYTES) {
+          dropBefore(index + 1);
+          return;
+        }
       }
     } finally {
       lock.unlock();

@@ -34,6 +34,18 @@ final class MetadataPublisherTest {
   }
 
   @Test
+  void largeEntriesAreDroppedOnlyIfASnapshotCoversThem() throws Exception {
+    MetadataPublisher publisher = new MetadataPublisher();
+    byte[] half = new byte[(int) MetadataPublisher.MAX_COVERED_BYTES / 2];
+    for (int index = 1; index <= 9; index++) {
+      publisher.publish(new MetadataPublisher.Entry(index, 1, half));
+    }
+    publisher.limitCoveredBy(5);
+    assertThat(publisher.read(3, 1, 0).snapshotRequired()).isTrue();
+    assertThat(indexes(publisher.read(4, Integer.MAX_VALUE, 0))).containsExactly(4L, 5L, 6L, 7L, 8L, 9L);
+  }
+
+  @Test
   void waitingReaderIsWokenByTheEntryItWaitsFor() throws Exception {
     MetadataPublisher publisher = new MetadataPublisher();
     CompletableFuture<List<Long>> read = new CompletableFuture<>();
