@@ -4,10 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -190,8 +188,7 @@ public final class RegistryImage {
 
   /** Returns the revisions of everything on which the registration of a schema with these references depends. */
   public Revisions revisions(String subject, List<SchemaReference> references) {
-    Map<String, Long> referenced = new HashMap<>();
-    references.forEach(reference -> referenced.put(reference.subject(), scope(reference.subject()).revision()));
+    List<Long> referenced = references.stream().map(reference -> scope(reference.subject()).revision()).toList();
     return new Revisions(scope(subject).revision(), global.revision(), referenced);
   }
 }

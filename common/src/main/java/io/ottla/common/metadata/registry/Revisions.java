@@ -1,16 +1,16 @@
 package io.ottla.common.metadata.registry;
 
-import java.util.Map;
+import java.util.List;
 
 /**
  * The revisions of the state against which a broker has checked a schema, for optimistic concurrency control. A
  * revision is the index of the metadata log entry with the last change, or 0 if nothing is stored.
  *
  * @param settings the revision of the global config and mode
- * @param references the revisions of the subjects to which the schema refers directly
+ * @param references for each direct reference of the schema, the revision of its subject
  */
-public record Revisions(long subject, long settings, Map<String, Long> references) {
+public record Revisions(long subject, long settings, List<Long> references) {
   public Revisions {
-    references = Map.copyOf(references);
+    references = List.copyOf(references);
   }
 }
