@@ -21,6 +21,7 @@ export const RESOURCE_TYPES = {
   CLUSTER: 'Cluster',
   TRANSACTIONAL_ID: 'Transactional ID',
   USER: 'User',
+  SUBJECT: 'Subject',
 };
 
 /**
