@@ -19,6 +19,8 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.PatternType;
+import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import java.time.Duration;
 import java.util.HashSet;
@@ -333,6 +335,19 @@ class AdminApisTest {
         DeleteAclsResponseData.class).filterResults())
         .extracting(result -> result.matchingAcls().size()).containsExactly(0, 2, 2);
     assertThat(cluster.image().security().acls()).isEmpty();
+  }
+
+  @Test
+  void aclsOnSubjectsAreNeitherListedNorDeleted() {
+    Acl acl = new Acl(ResourceType.SUBJECT, "orders", PatternType.LITERAL, "User:bob", Acl.ANY, AclOperation.WRITE,
+        Permission.ALLOW);
+    new SecurityAdmin(cluster.admin.forClient(cluster.context())).createAcls(List.of(acl));
+
+    assertThat(cluster.send(Requests.describeAcls("orders")
+        .setResourceTypeFilter(org.apache.kafka.common.resource.ResourceType.ANY.code()),
+        DescribeAclsResponseData.class).resources()).isEmpty();
+    assertThat(errors(Requests.deleteAcls(org.apache.kafka.common.resource.ResourceType.ANY))).isEmpty();
+    assertThat(cluster.image().security().acls()).containsExactly(acl);
   }
 
   @Test
