@@ -73,7 +73,12 @@ final class SchemaMatcher {
       return false;
     }
     ParsedSchema parsed = schemas.parsedOrNull(stored);
-    return parsed != null && printed(parsed, candidate.normalize(), stored.text().length()).equals(wanted);
+    if (parsed == null || !printed(parsed, candidate.normalize(), stored.text().length()).equals(wanted)) {
+      return false;
+    }
+    // A Protobuf descriptor lacks the custom options that no import defines, but a change to them is a new schema.
+    return candidate.normalize() || sent.text().equals(wanted) || printed(parsed, true, stored.text().length())
+        .equals(printed(candidate.parsed(), true, candidate.characters()));
   }
 
   private Hashes hashes(StoredSchema stored) {
