@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;
@@ -248,5 +249,18 @@ class RequestAccessApiTest {
     server.cluster.change(List.of(ClosedServer.allow("bob", AclOperation.WRITE, ResourceType.TOPIC, "a-1")));
     assertThat(server.get("bob", "/topics/a-1").headers().firstValue("Metadata-Level"))
         .hasValue(Integer.toString(server.cluster.image().level()));
+  }
+
+  @Test
+  void aUserWhoMayOnlyWriteToATopicLearnsItsTypedParts() throws Exception {
+    server.cluster.change(List.of(ClosedServer.allow("bob", AclOperation.WRITE, ResourceType.TOPIC, "a-1")));
+    assertThat(server.get("bob", "/topics/a-1").headers().firstValue("Typed-Parts")).isEmpty();
+    ConfigResource topic = ConfigResource.topic("a-1");
+    server.cluster.change(List.of(new MetadataRecord.ConfigRecord(topic, "value.schema.validation", "id")));
+    try {
+      assertThat(server.get("bob", "/topics/a-1").headers().firstValue("Typed-Parts")).hasValue("value");
+    } finally {
+      server.cluster.change(List.of(new MetadataRecord.ConfigRecord(topic, "value.schema.validation", null)));
+    }
   }
 }

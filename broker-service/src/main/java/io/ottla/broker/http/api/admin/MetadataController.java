@@ -21,6 +21,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.RecordPart;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.headers.Header;
@@ -36,6 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -85,11 +88,15 @@ public final class MetadataController {
 
   @Operation(operationId = "describeTopic", summary = "Describe a topic with its partitions and effective settings")
   @ApiResponse(responseCode = "200", description = "The topic.")
-  @ApiDoc(headers = ResponseHeader.METADATA_LEVEL)
+  @ApiDoc(headers = {ResponseHeader.METADATA_LEVEL, ResponseHeader.TYPED_PARTS})
   @GetMapping("/topics/{topic}")
   TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic, HttpServletResponse response) {
     TopicImage found = topics.find(topic).orElseThrow(PathParameters::unhosted);
     response.setIntHeader("Metadata-Level", topics.metadataLevel());
+    if (found.isTyped()) {
+      response.setHeader("Typed-Parts", Stream.of(RecordPart.values())
+          .filter(part -> found.typing().rule(part).isTyped()).map(RecordPart::label).collect(Collectors.joining(",")));
+    }
     return new TopicView(topic, configs.valuesIfAllowed(found), partitions(found));
   }
 

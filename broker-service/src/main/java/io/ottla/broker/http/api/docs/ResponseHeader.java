@@ -18,6 +18,8 @@ public enum ResponseHeader {
   TOPIC_ID("uuid", true, "The topic's ID. A topic that is deleted and re-created has a new ID and its own offsets."),
   METADATA_LEVEL("int32", false, "The cluster's metadata level. At level 3 or higher, every broker honors the header "
       + "`Idempotency-Key`."),
+  TYPED_PARTS("", false, "For a typed topic: `key`, `value` or `key,value`, the parts of a record that must have a "
+      + "registered schema."),
   CONSUMER_WARNING("", false, "A part of the request has no effect or matches nothing yet, or the session expired."),
   OFFSET_RESET("", false, "The positions that were outside their logs and that this poll has reset, such as "
       + "`orders-0;from=2;to=10`, separated by commas."),
