@@ -44,9 +44,12 @@ public final class SchemasController {
 
   @Operation(operationId = "registeredSchemaText", summary = "Get the text of a schema by its ID")
   @ApiResponse(responseCode = "200", description = "The bare text.",
-      content = {@Content(mediaType = MediaTypes.REGISTRY, schema = @Schema(implementation = Object.class)),
-          @Content(mediaType = MediaTypes.REGISTRY_UNVERSIONED, schema = @Schema(implementation = Object.class)),
-          @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = Object.class))})
+      content = {@Content(mediaType = MediaTypes.REGISTRY,
+          schema = @Schema(types = {"object", "array", "string", "boolean"})),
+          @Content(mediaType = MediaTypes.REGISTRY_UNVERSIONED,
+          schema = @Schema(types = {"object", "array", "string", "boolean"})),
+          @Content(mediaType = MediaTypes.JSON,
+          schema = @Schema(types = {"object", "array", "string", "boolean"}))})
   @RegistryQuery.SubjectHint
   @RegistryQuery.Format
   @GetMapping("/schemas/ids/{id}/schema")

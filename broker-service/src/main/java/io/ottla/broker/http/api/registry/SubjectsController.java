@@ -109,9 +109,12 @@ public final class SubjectsController {
 
   @Operation(operationId = "subjectVersionText", summary = "Get the text of a version's schema")
   @ApiResponse(responseCode = "200", description = "The bare text.",
-      content = {@Content(mediaType = MediaTypes.REGISTRY, schema = @Schema(implementation = Object.class)),
-          @Content(mediaType = MediaTypes.REGISTRY_UNVERSIONED, schema = @Schema(implementation = Object.class)),
-          @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = Object.class))})
+      content = {@Content(mediaType = MediaTypes.REGISTRY,
+          schema = @Schema(types = {"object", "array", "string", "boolean"})),
+          @Content(mediaType = MediaTypes.REGISTRY_UNVERSIONED,
+          schema = @Schema(types = {"object", "array", "string", "boolean"})),
+          @Content(mediaType = MediaTypes.JSON,
+          schema = @Schema(types = {"object", "array", "string", "boolean"}))})
   @RegistryQuery.Deleted
   @RegistryQuery.Format
   @GetMapping("/subjects/{subject}/versions/{version}/schema")
