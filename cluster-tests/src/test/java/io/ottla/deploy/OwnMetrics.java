@@ -40,7 +40,9 @@ import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.tail.TailMetrics;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.registry.RegistryMetrics;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.ThrottleStats;
@@ -152,7 +154,8 @@ final class OwnMetrics {
         MemoryBudget.unlimited(), () -> new Now(0, 0), unasked(RandomSource.class), Scheduler.THREADS, new LongAdder(),
         new AtomicInteger(), new QueueOwners(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
             "controller.quorum.bootstrap.servers", "127.0.0.1:1")).security()),
-        new Ed25519());
+        new Ed25519(),
+            new Decodings(unasked(BrokerView.class), RegisteredSchemas.of(unasked(BrokerView.class)), (_, _) -> true));
     new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0));
     var _ = QueueMetrics.attemptCounter(registry);
   }

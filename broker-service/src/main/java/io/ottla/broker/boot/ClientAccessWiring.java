@@ -12,6 +12,7 @@ import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.SessionCookies;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.records.RecordFacade;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.tail.TailFacade;
 import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.registry.RegistryAccess;
@@ -77,6 +78,11 @@ class ClientAccessWiring {
   @Bean
   RegisteredSchemas registeredSchemas(BrokerView view, HeapLedger heap, MeterRegistry meters) {
     return new RegisteredSchemas(view, heap.account(HeapShare.REGISTRY), meters);
+  }
+
+  @Bean
+  Decodings decodings(BrokerView view, RegisteredSchemas schemas, RegistryAccess access) {
+    return new Decodings(view, schemas, access::mayRead);
   }
 
   @Bean

@@ -25,6 +25,7 @@ import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.queue.webhook.WebhookClient;
 import io.ottla.broker.records.ClusterRecordGateway;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.common.memory.MemoryBudget;
@@ -49,14 +50,14 @@ class QueueWiring {
   @Bean
   QueueCoordinators queueCoordinators(BrokerNode node, BrokerView view, ClusterRecordGateway records,
       AdminGatewayFactory gateways, WebhookClient webhooks, MemoryBudget budget, RandomSource random,
-      QueueOwners owners) {
+      QueueOwners owners, Decodings decodings) {
     HeapAccount account = node.heap().account(HeapShare.QUEUES);
     QueueMemory memory = owners.areEnforced() ? new QueueMemory(account) : QueueMemory.ignoringOwners(account);
     HostedStateTopic topic = node.stateTopic(InternalTopic.QUEUES);
     QueueCoordinators coordinators = new QueueCoordinators(new QueueServices(view, records, gateways.admin(List.of()),
         webhooks, new QueueRules(), memory, budget, node::now, random,
-        Scheduler.THREADS, new LongAdder(), new AtomicInteger(), owners, new Ed25519()), topic, Scheduler.THREADS,
-        () -> node.now().monotonicMs());
+        Scheduler.THREADS, new LongAdder(), new AtomicInteger(), owners, new Ed25519(), decodings), topic,
+        Scheduler.THREADS, () -> node.now().monotonicMs());
     node.addCoordinators(topic, coordinators.runtime(), _ -> {});
     node.addRoutes(QueueCallCodec.routes(coordinators, node.endpointContext()));
     return coordinators;

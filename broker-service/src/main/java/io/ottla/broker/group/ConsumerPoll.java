@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -114,6 +115,11 @@ public final class ConsumerPoll implements AutoCloseable {
   /** Limits the heap size of the records that {@link #read} returns, which includes their headers. */
   public void limitHeap(long bytes) {
     cursor.limitHeap(bytes);
+  }
+
+  /** Names the topics of which the response may include fewer records than {@link #read} returns. */
+  public void expectTruncation(Predicate<String> topics) {
+    cursor.expectTruncation(topics);
   }
 
   /** Drops the records that {@link #read} has found at or after the given end offset of their partition. */

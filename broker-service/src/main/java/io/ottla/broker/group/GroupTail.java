@@ -165,6 +165,7 @@ public final class GroupTail {
         throw page.getFirst().problem();
       }
       if (!poll.deliver(count)) {
+        output.repeatPage();
         page = encode(poll.deliverable(), output);
       }
       int sent = page.isEmpty() ? 0 : send(page);
@@ -172,6 +173,8 @@ public final class GroupTail {
       recordsLeft -= sent;
       poll.confirmAndWait();
       return sent;
+    } finally {
+      output.endPage();
     }
   }
 
@@ -214,7 +217,7 @@ public final class GroupTail {
     return true;
   }
 
-  /** Encodes the records up to the first one that the client's format cannot represent. */
+  /** Encodes the records up to the first one that the client's format cannot represent, or that exceeds the page. */
   private static List<TailEvents.Records> encode(List<TopicRecords> topics, TailEvents events) {
     List<TailEvents.Records> page = new ArrayList<>();
     for (TopicRecords topic : topics) {

@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ final class PollCursor {
   private List<TopicRecords> found = List.of();
   private boolean incomplete;
   private long maxHeapBytes = Long.MAX_VALUE;
+  private Predicate<String> mayBeTruncated = _ -> false;
 
   /** The state of one partition: the last read started at offset {@code next} and stopped before {@code reached}. */
   private static final class PartitionCursor {
@@ -87,6 +89,10 @@ final class PollCursor {
 
   void limitHeap(long bytes) {
     maxHeapBytes = bytes;
+  }
+
+  void expectTruncation(Predicate<String> topics) {
+    mayBeTruncated = topics;
   }
 
   void endAt(ToLongFunction<TopicIdPartition> ends) {
@@ -203,10 +209,10 @@ final class PollCursor {
     return topics;
   }
 
-  /** Rotates the partitions if the record count is limited, so that a backlog in the first cannot starve the others. */
+  /** Rotates the partitions if a page can end early, so that a backlog in the first cannot starve the others. */
   private List<PartitionCursor> rotated(List<PartitionCursor> topic) {
     List<PartitionCursor> rotated = new ArrayList<>(topic);
-    if (maxRecords != Integer.MAX_VALUE) {
+    if (maxRecords != Integer.MAX_VALUE || mayBeTruncated.test(topic.getFirst().part.topic())) {
       Collections.rotate(rotated, (int) (rotation % topic.size()));
     }
     return rotated;

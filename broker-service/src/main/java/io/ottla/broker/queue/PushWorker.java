@@ -9,7 +9,12 @@ import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.webhook.RetrySchedule;
+import io.ottla.broker.queue.webhook.WebhookContent;
 import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.broker.records.decode.DecodeMode;
+import io.ottla.broker.records.decode.DecodedRecord;
+import io.ottla.broker.records.decode.Decoding;
+import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
@@ -43,6 +48,8 @@ final class PushWorker {
   private static final long RECEIVE_WAIT_MS = 60_000;
 
   private static final int GONE = 410;
+  /** Returns a record that cannot be decoded at present. Its delivery does not count, because nothing was sent. */
+  private static final Settlement DECODE_LATER = new Settlement(Settlement.Action.RETURN, 1_000, "");
 
   private final QueueStore store;
   private final Receivers receivers;
@@ -144,14 +151,20 @@ final class PushWorker {
       held.holdAnyway(bytes);
       QueueDefinition subscription = store.definition();
       Webhook webhook = Objects.requireNonNull(subscription.webhook());
-      Permit permit =
-          isActive(subscription) && message.lease().isCurrentIn(subscription) ? acquire(webhook) : null;
-      if (permit == null) {
+      WebhookContent content = content(subscription, webhook, message, held);
+      long decodedBytes = held.bytes() - bytes;
+      bytes += decodedBytes;
+      attemptBytes.addAndGet(decodedBytes);
+      Permit permit = content != null && isActive(subscription) && message.lease().isCurrentIn(subscription)
+          ? acquire(webhook) : null;
+      if (content == null) {
+        store.change((state, now) -> state.settle(message.lease(), DECODE_LATER, now));
+      } else if (permit == null) {
         store.change((state, now) -> state.settle(message.lease(), Settlement.RETURN, now));
       } else {
         try {
           settle(subscription, message, permit,
-              services.webhooks().send(subscription, webhook, services.topicOf(subscription).name(), message));
+              services.webhooks().send(subscription, webhook, content, message));
         } finally {
           release();
         }
@@ -164,6 +177,26 @@ final class PushWorker {
       attemptBytes.addAndGet(-bytes);
     }
     pump();
+  }
+
+  /** Decodes a record with the owner's ACLs. Returns null if that is not possible at present. */
+  private @Nullable WebhookContent content(QueueDefinition subscription, Webhook webhook, Message message,
+      HeldMemory held) {
+    String topic = services.topicOf(subscription).name();
+    Decoding decoding =
+        services.decodings().forReader(services.owners().readerOf(subscription), DecodeMode.of(webhook.decode()));
+    if (!decoding.appliesTo(topic)) {
+      return new WebhookContent(topic, DecodedRecord.UNCHANGED);
+    }
+    try {
+      List<DecodedRecord> decoded =
+          decoding.page(1, held).add(topic, new PartitionRecords(message.partition(), List.of(message.record())));
+      return new WebhookContent(topic, decoded == null ? DecodedRecord.UNCHANGED : decoded.getFirst());
+    } catch (OttlaException e) {
+      store.change((state, now) -> state.setLastFailure(new PushFailure(now.epochMs(), null,
+          "Cannot decode a record at present. " + e.getMessage())));
+      return null;
+    }
   }
 
   private void settle(QueueDefinition subscription, Message message, Permit permit, WebhookSender.Result result) {

@@ -61,8 +61,9 @@ public final class QueueAdmin {
    * The webhook that a client has specified.
    *
    * @param secret null to create a secret for a new subscription, and to keep the secret of an existing one
+   * @param decode see {@link Webhook#decode}
    */
-  public record Push(String url, int timeoutMs, @Nullable String secret) {}
+  public record Push(String url, int timeoutMs, @Nullable String secret, @Nullable Boolean decode) {}
 
   /**
    * A queue as the caller may see it.
@@ -194,6 +195,9 @@ public final class QueueAdmin {
     if (deadLetters != null && image.topic(deadLetters).orElseThrow().hasSchema()) {
       cluster.requireOnTopic(AclOperation.ALTER_CONFIGS, deadLetters); // dead letters bypass the schema
     }
+    if (push != null && push.decode() != null) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'decode'");
+    }
     if (push != null) {
       shared.destinations().resolve(WebhookUrl.parse(push.url()), DNS_TIMEOUT_MS);
     }
@@ -207,7 +211,8 @@ public final class QueueAdmin {
     }
     Webhook webhook = push == null ? null
         : new Webhook(push.url(), push.timeoutMs(), Webhook.State.ACTIVE,
-            Objects.requireNonNullElseGet(push.secret(), () -> WebhookSignature.newSecret(shared.random())), null, 0);
+            Objects.requireNonNullElseGet(push.secret(), () -> WebhookSignature.newSecret(shared.random())), null, 0)
+                .decoding(push.decode());
     String label =
         start instanceof QueueStart.AtTime(long time) ? Long.toString(time) : ((QueueStart.Named) start).name();
     if (start.equals(QueueStart.RESTORE)) {
@@ -233,7 +238,7 @@ public final class QueueAdmin {
     String secret = Objects.requireNonNullElse(push.secret(), old.secret());
     boolean kept = secret.equals(old.secret());
     return withWebhook(current, settings, new Webhook(push.url(), push.timeoutMs(), old.state(), secret,
-        kept ? old.oldSecret() : null, kept ? old.oldSecretUntilMs() : 0));
+        kept ? old.oldSecret() : null, kept ? old.oldSecretUntilMs() : 0).decoding(push.decode()));
   }
 
   private QueueDefinition withWebhook(QueueDefinition current, QueueSettings settings, Webhook next) {
@@ -347,7 +352,8 @@ public final class QueueAdmin {
     String secret = WebhookSignature.newSecret(shared.random());
     changeWebhook(AlterQueueRequest.Action.ROTATE_SECRET, name,
         old -> new Webhook(old.url(), old.timeoutMs(), old.state(),
-            secret, keepOldMs == 0 ? null : old.secret(), shared.wallClock().getAsLong() + keepOldMs));
+            secret, keepOldMs == 0 ? null : old.secret(), shared.wallClock().getAsLong() + keepOldMs)
+                .decoding(old.decode()));
     return secret;
   }
 

@@ -50,6 +50,13 @@ public class QueueOwners {
     return isAuthenticationEnabled && queue.owner() == null;
   }
 
+  /** Returns the principal whose ACLs apply to the schemas of a subscription's records, or null if none do. */
+  @Nullable
+  Caller readerOf(QueueDefinition subscription) {
+    QueueOwner owner = subscription.owner();
+    return owner == null || !isAuthenticationEnabled ? null : owner.caller();
+  }
+
   /** Returns whether a subscription may post records. */
   protected boolean mayPost(QueueDefinition subscription, MetadataImage image) {
     return hasCurrentOwner(subscription, image) && denial(subscription, image, null) == null;

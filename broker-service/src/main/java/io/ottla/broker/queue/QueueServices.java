@@ -8,6 +8,7 @@ import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.ReadResult;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public record QueueServices(BrokerView view, RecordGateway records, AdminGateway admin, WebhookSender webhooks,
     QueueRules rules, QueueMemory memory, MemoryBudget budget, Supplier<Now> time, RandomSource random,
     Scheduler scheduler, LongAdder lostRecords, AtomicInteger subscriptions, QueueOwners owners,
-    SignatureScheme signatures) {
+    SignatureScheme signatures, Decodings decodings) {
   /** Returns the topic of a queue, or throws QUEUE_NOT_FOUND. */
   TopicImage topicOf(QueueDefinition queue) {
     return view.image().topic(queue.topicId())

@@ -10,6 +10,8 @@ import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.Decodings;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
@@ -52,7 +54,8 @@ public final class FakeQueues implements AutoCloseable {
     coordinators = new QueueCoordinators(new QueueServices(view, records, admin,
         (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
         new QueueRules(), new QueueMemory(64 << 20), budget, this::now, random, Scheduler.THREADS,
-        new LongAdder(), new AtomicInteger(), new QueueOwners(OwnerFixtures.SECURED), new Ed25519()),
+        new LongAdder(), new AtomicInteger(), new QueueOwners(OwnerFixtures.SECURED), new Ed25519(),
+            new Decodings(view, RegisteredSchemas.of(view), (_, _) -> true)),
         new HostedStateTopic(InternalTopic.QUEUES, view, _ -> leadership), (_, task) -> task.run(),
         () -> now().monotonicMs());
   }

@@ -9,6 +9,8 @@ import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueueMemory;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.broker.records.decode.Decodings;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
@@ -24,6 +26,7 @@ import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.random.RandomSource;
+import io.ottla.common.security.Caller;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -62,6 +66,7 @@ public final class SimQueueBroker implements BrokerView {
   };
   final QueueMemory memory = new QueueMemory(64 << 20);
   boolean outdated;
+  BiPredicate<Caller, Integer> mayReadSchema = (_, _) -> true;
   private final QueueRules rules;
   private final QueueOwners owners;
   private final SignatureScheme signatures;
@@ -104,9 +109,10 @@ public final class SimQueueBroker implements BrokerView {
     Supplier<Now> time = () -> new Now(timeMs - originMs, timeMs + skewMs);
     Scheduler scheduler = (delayMs, action) -> tasks.add(new Task(timeMs + delayMs, action));
     QueueServices services = new QueueServices(this, topics, adminGateway(),
-        (subscription, webhook, topic, message) -> webhooks.send(subscription, webhook, topic, message),
+        (subscription, webhook, content, message) -> webhooks.send(subscription, webhook, content, message),
         rules, memory, MemoryBudget.unlimited(), time, randomSource(), scheduler, new LongAdder(),
-        new AtomicInteger(), owners, signatures);
+        new AtomicInteger(), owners, signatures,
+            new Decodings(this, RegisteredSchemas.of(this), (reader, id) -> mayReadSchema.test(reader, id)));
     return new QueueCoordinators(services, new HostedStateTopic(InternalTopic.QUEUES, this, _ -> log.lead()), scheduler,
         () -> time.get().monotonicMs());
   }

@@ -5,7 +5,8 @@ import java.util.List;
 
 /** Queues and push subscriptions, which share most of their REST API. */
 enum QueueKind {
-  SUBSCRIPTION("subscription", List.of("url", "dead_letter_topic", "retry_ms", "timeout_ms", "max_in_flight")),
+  SUBSCRIPTION("subscription",
+      List.of("url", "dead_letter_topic", "retry_ms", "timeout_ms", "max_in_flight", "decode")),
   QUEUE("queue",
       List.of("lease_ms", "max_deliveries", "retry_delay_ms", "retry_ms", "dead_letter_topic", "max_in_flight"));
 

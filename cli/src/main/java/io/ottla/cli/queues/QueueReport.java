@@ -115,6 +115,7 @@ final class QueueReport {
         case "start" -> table.row("start", value.isNumber() ? Instant.ofEpochMilli(value.asLong()) : value.asText());
         case "lease_ms" -> table.row("lease", duration(value));
         case "retry_delay_ms" -> table.row("retry-delay", duration(value));
+        case "decode" -> table.row("decode", value.asText());
         case "timeout_ms" -> table.row("attempt-timeout", duration(value));
         case "retry_ms" -> table.row("retry-delays", value.isEmpty() ? UNKNOWN
             : value.valueStream().map(QueueReport::duration).collect(Collectors.joining(",")));

@@ -161,7 +161,7 @@ final class SharedCommands {
       // The caller of a request that replaces the settings becomes the owner.
       QueueClient.Stored stored = queues.put(name, queues.describe(name).<ObjectNode>deepCopy().retain("topic", "url",
           "lease_ms", "timeout_ms", "max_deliveries", "retry_delay_ms", "retry_ms", "dead_letter_topic",
-          "max_in_flight"));
+          "max_in_flight", "decode"));
       requireReplaced(stored);
       if (!stored.description().hasNonNull("owner")) {
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " still has no owner",

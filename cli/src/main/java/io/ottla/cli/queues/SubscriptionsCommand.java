@@ -52,6 +52,9 @@ public final class SubscriptionsCommand extends CommandGroup {
     @Option(names = "--max-in-flight", paramLabel = "N",
         description = "Maximum number of concurrent attempts for each partition (default: 10).")
     private @Nullable Integer maxInFlight;
+    @Option(names = "--decode", paramLabel = "true|false", arity = "1",
+        description = "Whether to post records that have a schema id as JSON (default: if the topic is typed).")
+    private @Nullable Boolean decode;
 
     Create() {
       super(Kind.SUBSCRIPTION);
@@ -72,6 +75,8 @@ public final class SubscriptionsCommand extends CommandGroup {
         body.put("timeout_ms", attemptTimeout.toMillis());
       if (maxInFlight != null)
         body.put("max_in_flight", maxInFlight);
+      if (decode != null)
+        body.put("decode", decode);
     }
 
     @Override

@@ -115,7 +115,9 @@ public final class MetadataFixtures {
         .ownedBy(new QueueOwner("User:amy", List.of("Group:b", "Group:a"), "10.0.0.1", QueueOwner.Account.DELETED))));
     records.add(new MetadataRecord.QueueRecord(queue.signingWith(new DeadLetterSecret("0123abcd", "4567cdef", true))));
     records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
-        new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0, 2L))));
+        new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0, 2L, null))));
+    records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
+        new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0).decoding(false))));
     records.add(new MetadataRecord.QueueRecord(queue.replayingFrom(List.of(4L, 5L)).repositioning(List.of(6L))));
     records.addAll(oneOfEachOfRegistry());
     records.add(new AclRecord(new Acl(ResourceType.SUBJECT, "shop/", PatternType.PREFIXED, "User:amy", Acl.ANY,

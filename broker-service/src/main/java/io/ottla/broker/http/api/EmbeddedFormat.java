@@ -14,7 +14,13 @@ public enum EmbeddedFormat {
   /** Plain strings; stored as their UTF-8 bytes. */
   TEXT("application/vnd.kafka.text.v2+json"),
   /** For reads only. JSON data is returned as JSON, other data as text or base64 with the encoding's name. */
-  AUTO("application/vnd.ottla.auto.v2+json");
+  AUTO("application/vnd.ottla.auto.v2+json"),
+  /** Avro's JSON encoding; stored in the schema registry's wire format, as are the next two formats. */
+  AVRO("application/vnd.kafka.avro.v2+json"),
+  /** Protobuf's JSON mapping. */
+  PROTOBUF("application/vnd.kafka.protobuf.v2+json"),
+  /** JSON that has a JSON Schema. */
+  JSONSCHEMA("application/vnd.kafka.jsonschema.v2+json");
 
   private final String mediaType;
 
@@ -26,19 +32,28 @@ public enum EmbeddedFormat {
     return mediaType;
   }
 
-  /** Returns the format with this media type, or null. The media type must be in lower case and have no parameters. */
+  /** Returns whether the format needs the schema registry. Of all readers, only a consumer can have such a format. */
+  public boolean usesRegistry() {
+    return this == AVRO || this == PROTOBUF || this == JSONSCHEMA;
+  }
+
+  /**
+   * Returns the format with this media type, unless it uses the registry. The media type must be in lower case and have
+   * no parameters.
+   */
   public static @Nullable EmbeddedFormat named(String mediaType) {
     for (EmbeddedFormat format : values()) {
-      if (format.mediaType.equals(mediaType)) {
+      if (format.mediaType.equals(mediaType) && !format.usesRegistry()) {
         return format;
       }
     }
     return null;
   }
 
-  /** Returns the format with this {@link #shortName}, or null. */
+  /** Returns the format with this {@link #shortName}, unless it uses the registry. */
   public static @Nullable EmbeddedFormat ofShortName(String name) {
-    return Arrays.stream(values()).filter(format -> format.shortName().equals(name)).findFirst().orElse(null);
+    return Arrays.stream(values()).filter(format -> format.shortName().equals(name) && !format.usesRegistry())
+        .findFirst().orElse(null);
   }
 
   public String shortName() {

@@ -9,6 +9,9 @@ import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.records.read.DecodeParameter;
+import io.ottla.broker.records.decode.DecodeMode;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.search.SearchScan;
 import io.ottla.broker.records.search.TopicSearch;
@@ -50,8 +53,10 @@ public final class SearchController {
   private final SharedLimit searches = new SharedLimit(MAX_SEARCHES, "searches", "");
   private final TailFacade tailFacade;
   private final Tails tails;
+  private final Decodings decodings;
 
-  SearchController(TailFacade tailFacade, Tails tails) {
+  SearchController(TailFacade tailFacade, Tails tails, Decodings decodings) {
+    this.decodings = decodings;
     this.tailFacade = tailFacade;
     this.tails = tails;
   }
@@ -86,6 +91,7 @@ public final class SearchController {
   @Parameter(name = "timeout", in = ParameterIn.QUERY,
       description = "The search ends after this many milliseconds.",
       schema = @Schema(implementation = Integer.class, minimum = "0", maximum = "60000", defaultValue = "30000"))
+  @DecodeParameter.Described
   @ApiResponse(responseCode = "200", description = "The events `progress`, `hit`, `done` and `failure`.",
       content = {@Content(mediaType = TailType.LINES, schema = @Schema(type = "string")),
           @Content(mediaType = TailType.SSE, schema = @Schema(type = "string"))})
@@ -96,6 +102,9 @@ public final class SearchController {
     RecordFilter filter = RecordFilter.parse(Objects.requireNonNullElse(QueryParameters.text(request, "q"), ""));
     TailType type = Objects.requireNonNullElse(Accept.namedTail(request), TailType.NDJSON);
     EmbeddedFormat format = Objects.requireNonNullElse(QueryParameters.format(request), EmbeddedFormat.AUTO);
+    DecodeMode shown = DecodeParameter.mode(request, format);
+    // The format affects only how hits are shown, not which records match.
+    DecodeMode tested = shown == DecodeMode.NEVER ? DecodeMode.of(DecodeParameter.of(request)) : shown;
     int maxHits = QueryParameters.number(request, "max_hits", 100, 1, 10_000);
     int timeoutMs = QueryParameters.number(request, "timeout", 30_000, 0, 60_000);
 
@@ -114,7 +123,8 @@ public final class SearchController {
         session.release();
       };
       // The scanned bytes count as part of the response, so that the quota also limits a search without hits.
-      TopicSearch search = new TopicSearch(session, scan, timeoutMs, body::addExtraBytes);
+      TopicSearch search =
+          new TopicSearch(session, scan, decodings.forReader(caller, tested), timeoutMs, body::addExtraBytes);
       search.locateStart();
       if (scan.cursor().text().length() > MAX_CURSOR_LENGTH) {
         throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
@@ -125,7 +135,8 @@ public final class SearchController {
       if (!body.prepare(request, response)) {
         return;
       }
-      search.start(new SearchWriter(body, topic, format, scan, ErrorResponseWriter.detached(request)),
+      search.start(new SearchWriter(body, topic, format, shown != DecodeMode.NEVER, scan,
+          ErrorResponseWriter.detached(request)),
           () -> searches.release(caller));
       release = () -> {};
       body.detach(request, response);

@@ -5,6 +5,7 @@ import io.ottla.broker.http.api.EventWriter;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.records.read.PartitionJson;
+import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.search.SearchOutput;
 import io.ottla.broker.records.search.SearchScan;
@@ -22,15 +23,20 @@ final class SearchWriter extends EventWriter implements SearchOutput {
 
   private final String topic;
   private final EmbeddedFormat format;
+  private final boolean showsDecoded;
   private final SearchScan scan;
   private final Function<OttlaException, String> errors;
 
-  /** @param errors formats an error body */
-  SearchWriter(StreamedResponse response, String topic, EmbeddedFormat format, SearchScan scan,
+  /**
+   * @param showsDecoded whether a hit has the decoded record, which the filter may see in any case
+   * @param errors formats an error body
+   */
+  SearchWriter(StreamedResponse response, String topic, EmbeddedFormat format, boolean showsDecoded, SearchScan scan,
       Function<OttlaException, String> errors) {
     super(response);
     this.topic = topic;
     this.format = format;
+    this.showsDecoded = showsDecoded;
     this.scan = scan;
     this.errors = errors;
   }
@@ -41,8 +47,8 @@ final class SearchWriter extends EventWriter implements SearchOutput {
   }
 
   @Override
-  public void hit(PartitionRecords hit) {
-    PartitionJson json = new PartitionJson(topic, hit, format);
+  public void hit(PartitionRecords hit, DecodedRecord decoded) {
+    PartitionJson json = new PartitionJson(topic, hit, format, showsDecoded ? List.of(decoded) : null);
     if (json.shown() == 0) {
       long offset = hit.records().offset(0);
       throw new OttlaException(ErrorCode.UNDECODABLE_RECORD,

@@ -13,6 +13,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.PackedRecords;
+import io.ottla.common.record.Record;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -76,19 +77,20 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
   }
 
   @Override
-  public Result send(QueueDefinition subscription, Webhook webhook, String topic, Message message) {
+  public Result send(QueueDefinition subscription, Webhook webhook, WebhookContent content, Message message) {
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(webhook.timeoutMs());
     Result result = new Result(null, "No connection to the receiver could be opened.", 0);
     try {
       WebhookUrl url = WebhookUrl.parse(webhook.url());
-      byte[] body = Objects.requireNonNullElse(message.record().value(), new byte[0]);
+      Record sent = content.sent(message.record());
+      byte[] body = Objects.requireNonNullElse(sent.value(), new byte[0]);
       List<InetAddress> addresses = destinations.resolve(url, webhook.timeoutMs());
       // An address that drops packets must leave time for the next address.
       int connectTimeoutMs = webhook.timeoutMs() / Math.min(addresses.size(), 3);
       for (InetAddress address : addresses) {
         HttpClient client = connectedTo(url, address).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
-            .headers(headers -> addHeaders(headers.set("Host", url.authority()), subscription, webhook, topic, message,
-                body));
+            .headers(headers -> addHeaders(headers.set("Host", url.authority()), subscription, webhook, content,
+                message, sent, body));
         Result answer = post(client, url, body, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
         if (answer != null) {
           result = answer;
@@ -110,10 +112,11 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
     return url.secure() ? client.secure() : client;
   }
 
-  private void addHeaders(HttpHeaders headers, QueueDefinition subscription, Webhook webhook, String topic,
-      Message message, byte[] body) {
+  private void addHeaders(HttpHeaders headers, QueueDefinition subscription, Webhook webhook, WebhookContent content,
+      Message message, Record sent, byte[] body) {
     RawRecordHeaders stored =
-        new RawRecordHeaders(topic, message.partition(), PackedRecords.of(List.of(message.record())));
+        new RawRecordHeaders(content.topic(), message.partition(), PackedRecords.of(List.of(sent)));
+    content.headers().forEach(headers::set);
     stored.lines().forEach(line -> headers.add(line.getKey(), line.getValue()));
     if (message.record().value() == null) {
       headers.set("Record-Tombstone", "true");
@@ -121,7 +124,7 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
     String id = "msg_" + subscription.queueId() + "_" + message.partition() + "_" + message.record().offset();
     long nowMs = wallClock.getAsLong();
     long seconds = nowMs / 1000;
-    headers.set("Content-Type", contentType(stored, body))
+    headers.set("Content-Type", content.hasDecodedValue() ? JSON : contentType(stored, body))
         .set("Content-Length", body.length).set("User-Agent", "Ottla/" + MetadataLevel.VERSION).set("webhook-id", id)
         .set("webhook-timestamp", seconds)
         .set("webhook-signature", WebhookSignature.of(webhook.secretsAt(nowMs), id, seconds, body))

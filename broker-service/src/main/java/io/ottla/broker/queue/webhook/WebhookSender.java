@@ -18,5 +18,5 @@ public interface WebhookSender {
   record Result(@Nullable Integer status, String error, long retryAfterMs) {}
 
   /** Makes one attempt, and blocks for at most the webhook's timeout. */
-  Result send(QueueDefinition subscription, Webhook webhook, String topic, Message message);
+  Result send(QueueDefinition subscription, Webhook webhook, WebhookContent content, Message message);
 }

@@ -50,6 +50,24 @@ final class Condition {
   }
 
   /**
+   * Tests decoded JSON. Decimals and Protobuf's 64-bit integers are strings in it, so a number in the filter is also
+   * compared with a string that holds a number.
+   */
+  boolean testDecoded(Bytes json) {
+    if (number == null || operator == Operator.CONTAINS) {
+      return test(json);
+    }
+    Bytes value = path.isEmpty() ? json : JsonText.find(json, path);
+    if (value != null && value.at(0) == '"' && value.length() > 2) {
+      Bytes content = JsonText.root(JsonText.content(value));
+      if (content != null && isNumber(content)) {
+        return test(null, content);
+      }
+    }
+    return test(json);
+  }
+
+  /**
    * Searches the bytes as they are, and JSON also as a reader sees it, because many producers escape non-ASCII text.
    */
   private boolean contains(Bytes stored) {

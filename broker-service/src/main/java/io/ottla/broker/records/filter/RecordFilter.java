@@ -33,15 +33,36 @@ public final class RecordFilter {
 
   /** Returns whether the record at this index matches. No content of a record makes this method fail. */
   public boolean matches(PackedRecords records, int index) {
+    return matches(records, index, null, null);
+  }
+
+  /**
+   * Like {@link #matches(PackedRecords, int)}, for a record whose key or value has been decoded.
+   *
+   * @param keyJson the JSON that replaces the stored key, or null
+   * @param valueJson the JSON that replaces the stored value, or null
+   */
+  public boolean matches(PackedRecords records, int index, byte @Nullable [] keyJson, byte @Nullable [] valueJson) {
     for (Term term : terms) {
       boolean holds = switch (term) {
-        case OnKey(Condition condition) ->
-            condition.test(field(records.bytes(index), records.keyAt(index), records.keySize(index)));
-        case OnValue(Condition condition) ->
-            condition.test(field(records.bytes(index), records.valueAt(index), records.valueSize(index)));
+        case OnKey(Condition condition) -> keyJson != null ? condition.testDecoded(Bytes.of(keyJson))
+            : condition.test(field(records.bytes(index), records.keyAt(index), records.keySize(index)));
+        case OnValue(Condition condition) -> valueJson != null ? condition.testDecoded(Bytes.of(valueJson))
+            : condition.test(field(records.bytes(index), records.valueAt(index), records.valueSize(index)));
         case OnHeader(String name, Condition condition) -> anyMatches(records.headers(index), name, condition);
       };
       if (!holds) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether the record meets the terms on headers. If it does not, there is no need to decode it. */
+  public boolean matchesHeaders(PackedRecords records, int index) {
+    for (Term term : terms) {
+      if (term instanceof OnHeader(String name, Condition condition)
+          && !anyMatches(records.headers(index), name, condition)) {
         return false;
       }
     }

@@ -1,5 +1,6 @@
 package io.ottla.broker.records.search;
 
+import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.tail.TailConnection;
 import java.util.List;
@@ -11,7 +12,7 @@ public interface SearchOutput extends TailConnection {
    *
    * @throws io.ottla.common.error.OttlaException UNDECODABLE_RECORD, before anything is sent
    */
-  void hit(PartitionRecords hit);
+  void hit(PartitionRecords hit, DecodedRecord decoded);
 
   void progress();
 

@@ -48,8 +48,23 @@ public final class SearchScan {
     }
   }
 
-  /** Receives the matching records. */
+  enum Verdict {
+    HIT,
+    MISS,
+    /** The record and the rest of the page must be read again. */
+    LATER;
+
+    static Verdict of(boolean matches) {
+      return matches ? HIT : MISS;
+    }
+  }
+
+  /** Tests the records, and receives the matching ones. */
   interface Hits {
+    default Verdict test(RecordFilter filter, PackedRecords records, int index) {
+      return Verdict.of(filter.matches(records, index));
+    }
+
     /** Sends a part that consists of one record. */
     void send(PartitionRecords hit);
 
@@ -159,8 +174,12 @@ public final class SearchScan {
     Part part = part(page.partition());
     PackedRecords records = page.records();
     for (int i = 0; i < records.size() && records.offset(i) < part.end; i++) {
-      if (filter.matches(records, i)) {
+      Verdict verdict = out.test(filter, records, i);
+      if (verdict != Verdict.MISS) {
         advance(part, records.offset(i));
+        if (verdict == Verdict.LATER) {
+          return false;
+        }
         out.send(new PartitionRecords(part.partition, records.subList(i, i + 1)));
         advance(part, records.offset(i) + 1);
         if (++hits == maxHits || !out.proceed()) {

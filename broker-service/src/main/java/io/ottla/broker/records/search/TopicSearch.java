@@ -2,8 +2,9 @@ package io.ottla.broker.records.search;
 
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.decode.Decoding;
+import io.ottla.broker.records.decode.RecordDecoder;
 import io.ottla.broker.records.fetch.PartitionOffsets;
-import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.tail.TailOptions;
@@ -38,13 +39,15 @@ public final class TopicSearch {
 
   private final TailSession session;
   private final SearchScan scan;
+  private final Decoding decoding;
   private final LongConsumer readBytes;
   private final long deadlineMs;
   private long nextProgressMs;
   private List<Integer> unavailable = List.of();
 
   /** @param readBytes receives the size of the scanned records, which counts toward the user's quota */
-  public TopicSearch(TailSession session, SearchScan scan, long timeoutMs, LongConsumer readBytes) {
+  public TopicSearch(TailSession session, SearchScan scan, Decoding decoding, long timeoutMs, LongConsumer readBytes) {
+    this.decoding = decoding;
     this.session = session;
     this.scan = scan;
     this.readBytes = readBytes;
@@ -122,22 +125,20 @@ public final class TopicSearch {
     }
     session.check();
     page.records().forEach(part -> readBytes.accept(size(part.records())));
-    scan.scan(page, new SearchScan.Hits() {
-      @Override
-      public void send(PartitionRecords hit) {
-        output.hit(hit);
-      }
+    String topic = session.topics().getFirst().name();
+    try (RecordDecoder decoder = decoding.appliesTo(topic) ? decoding.decoder(session.memory()) : null) {
+      scan.scan(page, new SearchHits(topic, decoder, output, this::proceed));
+    }
+  }
 
-      @Override
-      public boolean proceed() {
-        if (session.unflushedBytes() < FLUSH_BYTES) {
-          return true;
-        }
-        session.flush();
-        session.check();
-        return session.nowMs() < deadlineMs;
-      }
-    });
+  /** Sends the buffered hits if there are enough, and returns whether the search has time left. */
+  private boolean proceed() {
+    if (session.unflushedBytes() < FLUSH_BYTES) {
+      return true;
+    }
+    session.flush();
+    session.check();
+    return session.nowMs() < deadlineMs;
   }
 
   /** Returns the next page, or null if no partition can be read at present. */

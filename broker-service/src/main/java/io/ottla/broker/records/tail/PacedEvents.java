@@ -43,6 +43,16 @@ record PacedEvents(TailEvents events, TailSession session) implements TailEvents
   }
 
   @Override
+  public void repeatPage() {
+    events.repeatPage();
+  }
+
+  @Override
+  public void endPage() {
+    events.endPage();
+  }
+
+  @Override
   public void position(List<ReadPosition> id, boolean caughtUp) {
     events.position(id, caughtUp);
   }

@@ -7,6 +7,7 @@ import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.tail.TailEvents.Gap;
+import io.ottla.common.error.OttlaException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,6 +67,21 @@ public final class TailCursor {
 
     ReadPosition position() {
       return new ReadPosition(partition, next);
+    }
+  }
+
+  /** Reports a record that cannot be encoded at present. The position is before it, so the read can be retried. */
+  static final class Deferred extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final OttlaException reason;
+
+    Deferred(OttlaException reason) {
+      super(reason.getMessage(), null, false, false);
+      this.reason = reason;
+    }
+
+    OttlaException reason() {
+      return reason;
     }
   }
 
@@ -207,8 +223,26 @@ public final class TailCursor {
     return advanced;
   }
 
+  /** Sends records in as many pages as their encoded form needs, and returns whether it has sent any. */
   private boolean send(PartitionRecords records, TailEvents events) {
+    int size = records.records().size();
+    int from = 0;
+    for (int sent = -1; sent != 0 && from < size && recordsLeft > 0; from += sent) {
+      try {
+        sent = sendPage(new PartitionRecords(records.partition(), records.records().subList(from, size)), events);
+      } finally {
+        events.endPage();
+      }
+    }
+    return from > 0;
+  }
+
+  /** Returns the number of leading records that it has sent. */
+  private int sendPage(PartitionRecords records, TailEvents events) {
     Part part = part(records.partition());
+    if (!follow && records.records().offset(0) >= part.end) {
+      return 0;
+    }
     TailEvents.Records encoded = events.encode(topic, records);
     int index = 0;
     for (; index < records.records().size() && recordsLeft > 0; index++) {
@@ -221,10 +255,14 @@ public final class TailCursor {
             + " returned offset " + offset);
       }
       if (index == encoded.encodable()) {
+        if (index > 0) {
+          break;
+        }
         if (eventsWithoutId > 0) {
           sendPosition(events);
         }
-        throw encoded.problem();
+        OttlaException problem = encoded.problem();
+        throw problem.code().retriable() ? new Deferred(problem) : problem;
       }
       part.next = new OffsetSpec.At(offset + 1);
       recordsLeft--;
@@ -233,7 +271,7 @@ public final class TailCursor {
         sendPosition(events);
       }
     }
-    return index > 0;
+    return index;
   }
 
   private @Nullable List<ReadPosition> nextId() {

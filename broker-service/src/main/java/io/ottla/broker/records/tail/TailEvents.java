@@ -15,8 +15,18 @@ public interface TailEvents {
 
   void gap(Gap gap, @Nullable List<ReadPosition> id);
 
-  /** Prepares the record events of one partition, without sending them. */
+  /** Prepares the record events of one partition as part of the current page, without sending them. */
   Records encode(String topic, PartitionRecords part);
+
+  /** Lets {@link #encode} prepare records of the current page again, with the same result. */
+  default void repeatPage() {
+    // without decoding, the result is always the same
+  }
+
+  /** Releases the memory of the records that {@link #encode} has prepared. The next call starts a new page. */
+  default void endPage() {
+    // without decoding, a page holds no memory
+  }
 
   /** Reports that the tail has sent everything that the client requested. */
   void end();
@@ -26,10 +36,10 @@ public interface TailEvents {
 
   /** Consecutive records of one partition in the client's format. */
   interface Records {
-    /** Returns the number of leading records that the format can represent. */
+    /** Returns the number of leading records that the format can represent, and that fit into the page. */
     int encodable();
 
-    /** Returns the error for the first record that the format cannot represent. */
+    /** Returns the error for the page's first record if it is not encodable. A retry may resolve a retriable error. */
     OttlaException problem();
 
     void send(int index, @Nullable List<ReadPosition> id);

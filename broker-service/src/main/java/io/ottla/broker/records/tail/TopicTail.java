@@ -146,7 +146,11 @@ public final class TopicTail {
       return new Round(false, List.of(), e);
     }
     session.check();
-    return new Round(cursor.deliver(result, events), result.unavailable(), null);
+    try {
+      return new Round(cursor.deliver(result, events), result.unavailable(), null);
+    } catch (TailCursor.Deferred e) {
+      return new Round(false, List.of(), e.reason());
+    }
   }
 
   private void awaitRecords(List<Integer> unavailable, long maxWaitMs) {

@@ -77,7 +77,7 @@ class ConsumersApiTest {
   /** The consumer c1 is there and has done nothing. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"POST|/consumers/g|{'name':'c1'}|409|40902",
-      "POST|/consumers/g|{'format':'avro'}|422|422", "POST|/consumers/g|{'auto.offset.reset':'first'}|422|42204",
+      "POST|/consumers/g|{'format':'thrift'}|422|422", "POST|/consumers/g|{'auto.offset.reset':'first'}|422|42204",
       "POST|/consumers/g|{'auto.offset.reset':'by_duration:1h'}|422|42204",
       "POST|/consumers/g|{'isolation.level':'some'}|422|42204",
       "POST|/consumers/g|{'fetch.min.bytes':10000001}|422|40001", "POST|/consumers/g|{'fetch.min.bytes':true}|400|400",

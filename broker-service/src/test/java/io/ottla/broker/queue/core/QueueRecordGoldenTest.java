@@ -110,7 +110,7 @@ class QueueRecordGoldenTest {
 
   /** Restores a subscription that was restarted twice. */
   private static QueueState restarted(List<StateRecord> records) {
-    Webhook webhook = new Webhook("https://example.com/", 1_000, Webhook.State.ACTIVE, "", null, 0, 2L);
+    Webhook webhook = new Webhook("https://example.com/", 1_000, Webhook.State.ACTIVE, "", null, 0, 2L, null);
     QueueState state = new QueueState(QUEUE.with(QUEUE.settings(), webhook), new QueueMemory(1 << 20),
         new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
     state.restore(records, NOW);

@@ -16,6 +16,8 @@ import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.webhook.TestReceiver.Request;
 import io.ottla.broker.queue.webhook.WebhookSender.Result;
+import io.ottla.broker.records.decode.DecodedField;
+import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.common.config.AllowedDestination;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -53,6 +55,7 @@ class WebhookClientTest {
   private static final UUID QUEUE_ID = new UUID(1, 2);
   private static final Logger ROOT = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
 
+  private DecodedRecord decoded = DecodedRecord.UNCHANGED;
   private final TestReceiver receiver = new TestReceiver();
   private final long nowMs = System.currentTimeMillis();
   private final List<String> lookups = new CopyOnWriteArrayList<>();
@@ -108,7 +111,7 @@ class WebhookClientTest {
   private Result send(Webhook webhook, Record record, int generation, int deliveryCount) {
     QueueDefinition subscription = new QueueDefinition("hook", QUEUE_ID, 1, QUEUE_ID, 0, "earliest", generation,
         List.of(), new QueueSettings(20_000, 1, List.of(), null, 10), webhook);
-    return client.send(subscription, webhook, "orders",
+    return client.send(subscription, webhook, new WebhookContent("orders", decoded),
         new Message(new Lease(generation, 2, record.offset(), deliveryCount), record, deliveryCount, 0));
   }
 
@@ -128,6 +131,18 @@ class WebhookClientTest {
 
   private Request delivered(Record record) {
     return delivered(webhook(url("/"), NO_TIMEOUT_MS), record, 0, 1);
+  }
+
+  @Test
+  void theSignatureCoversTheDecodedValue() throws Exception {
+    decoded = new DecodedRecord(new DecodedField.Failed("at /ü\r\nX-Injected: 1"),
+        new DecodedField.Json(5, "{\"id\":7}".getBytes(UTF_8)));
+    Request request = delivered(record("stored", header("content-type", "application/avro")));
+    assertThat(request.text()).isEqualTo("{\"id\":7}");
+    verify(SECRET, request);
+    assertThat(request.header("content-type")).isEqualTo("application/json");
+    assertThat(request.header("record-value-schema-id")).isEqualTo("5");
+    assertThat(request.header("record-key-decode-error")).isEqualTo("at /???X-Injected: 1");
   }
 
   private static void verify(String secret, Request request) throws Exception {

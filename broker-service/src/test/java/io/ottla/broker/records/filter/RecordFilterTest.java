@@ -126,6 +126,22 @@ class RecordFilterTest {
     assertThat(matchesValue("value.a = 1", bytes("{\"a\":1"))).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      value.amount > 10          | true
+      value.amount = 12.5        | true
+      value.amount = "12.5"      | false
+      value.id != 7              | false
+      value.note > 0             | false
+      value.empty = 0            | false
+      key = "k" and rush         | true
+      """)
+  void aNumberMatchesADecodedStringThatHoldsANumber(String filter, boolean matches) {
+    PackedRecords stored = PackedRecords.of(List.of(new Record(0, 0, bytes("k"), new byte[5], List.of())));
+    byte[] json = bytes("{\"amount\":\"12.50\",\"id\":\"7\",\"note\":\"1 rush\",\"empty\":\"\"}");
+    assertThat(RecordFilter.parse(filter).matches(stored, 0, null, json)).isEqualTo(matches);
+  }
+
   @Test
   void extremeValuesAreEvaluated() {
     String deep = "[".repeat(200_000) + "]".repeat(200_000);

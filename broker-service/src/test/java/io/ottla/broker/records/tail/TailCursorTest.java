@@ -65,7 +65,7 @@ class TailCursorTest {
       return new Records() {
         @Override
         public int encodable() {
-          return part.records().size();
+          return Math.min(3, part.records().size()); // as if the decoded records exceeded a page
         }
 
         @Override

@@ -117,6 +117,7 @@ final class MetadataJsonSize {
     return FIXED + text(queue.name()) + text(queue.start()) + text(queue.settings().deadLetterTopic())
         + 2 * (numbers(queue.startOffsets()) + numbers(queue.settings().retryDelaysMs()))
         + (webhook == null ? 0 : text(webhook.url()) + text(webhook.secret()) + text(webhook.oldSecret()))
+        + (webhook == null || webhook.decode() == null ? 0 : ",\"decode\":false".length())
         + bound(queue.owner()) + (queue.generations() == null ? 0 : FIXED + numbers(queue.generations().listed()))
         + (queue.deadLetterSecret() == null ? 0
             : FIXED + text(queue.deadLetterSecret().secret()) + text(queue.deadLetterSecret().publicKey()));

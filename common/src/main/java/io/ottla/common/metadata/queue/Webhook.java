@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param oldSecret the secret before the last rotation, which also signs until {@code oldSecretUntilMs}
  * @param restarts the number of new URLs and resumes, each of which makes the waiting retries due; null until the first
  *     of them at metadata level 4
+ * @param decode whether records with a schema id are posted as JSON, or null if only those of a typed topic are; set
+ *     only from metadata level 4
  */
 public record Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
-    long oldSecretUntilMs, @Nullable Long restarts) {
+    long oldSecretUntilMs, @Nullable Long restarts, @Nullable Boolean decode) {
   public enum State {
     ACTIVE,
     PAUSED,
@@ -23,11 +25,15 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
 
   public Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
       long oldSecretUntilMs) {
-    this(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, null);
+    this(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, null, null);
+  }
+
+  public Webhook decoding(@Nullable Boolean next) {
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, restarts, next);
   }
 
   public Webhook in(State next) {
-    return new Webhook(url, timeoutMs, next, secret, oldSecret, oldSecretUntilMs, restarts);
+    return new Webhook(url, timeoutMs, next, secret, oldSecret, oldSecretUntilMs, restarts, decode);
   }
 
   /**
@@ -40,7 +46,7 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
     if (counts && isNewOrResumed(previous)) {
       total = Objects.requireNonNullElse(total, 0L) + 1;
     }
-    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, total);
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, total, decode);
   }
 
   /** Returns whether the URL has changed, or the subscription was resumed, since an earlier revision. */

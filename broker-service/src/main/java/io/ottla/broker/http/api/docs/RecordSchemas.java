@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordSchemas {
   public static final String TIME = "Milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
+  public static final String SCHEMA_ID = "Only for a decoded key or value: the id of the schema that wrote it.";
+  public static final String DECODE_ERROR = "Only for a key or value that is returned as stored because it cannot be "
+      + "decoded: the reason.";
+  public static final String DECODED = "Only in the binary format with `decode=true`: the decoded JSON, in base64.";
   private static final String CODE = "The HTTP status, or a five-digit number that starts with it.";
   private static final String MESSAGE = "What failed, and what to do.";
   private static final String REQUEST_ID = "With status 500: the ID of the request in the broker's log.";
@@ -116,7 +120,11 @@ public final class RecordSchemas {
   record FetchedRecord(String topic, @Schema(description = "Null for no key.") Object key, Encoding keyEncoding,
       @Schema(description = "Null for a tombstone.") Object value, Encoding valueEncoding, int partition, long offset,
       @Schema(description = "Milliseconds since 1970.") long timestamp,
-      @Schema(description = "Absent if the record has no headers.") List<RecordHeader> headers) {}
+      @Schema(description = "Absent if the record has no headers.") List<RecordHeader> headers,
+      @Schema(description = SCHEMA_ID) int keySchemaId, @Schema(description = SCHEMA_ID) int valueSchemaId,
+      @Schema(description = DECODE_ERROR) String keyDecodeError,
+      @Schema(description = DECODE_ERROR) String valueDecodeError, @Schema(description = DECODED) String keyDecoded,
+      @Schema(description = DECODED) String valueDecoded) {}
 
   @Required("key")
   record RecordHeader(String key, @Schema(description = "Base64.") @Nullable String value) {}
@@ -160,6 +168,8 @@ public final class RecordSchemas {
       case BINARY -> "'key':'dXNlci03','value':'eyJhbW91bnQiOjEyfQ=='";
       case TEXT -> "'key':'user-7','value':'hello'";
       case AUTO -> "'key':'user-7','key_encoding':'text','value':{'amount':12}";
+      case AVRO -> "'key':null,'value':{'amount':12,'note':{'string':'rush'}},'value_schema_id':1";
+      case PROTOBUF, JSONSCHEMA -> "'key':null,'value':{'amount':12},'value_schema_id':1";
     };
     return new MediaType().schema(new JsonSchema().$ref("RecordList")).example(
         Examples.parse("[{'topic':'orders'," + fields + ",'partition':0,'offset':42,'timestamp':1700000000000}]"));

@@ -149,8 +149,7 @@ final class ConsumerCreation {
       return EmbeddedFormat.valueOf(name.toUpperCase(Locale.ROOT)).name();
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception(
-          "Invalid format type. Use binary, json, text or auto; formats that need a schema registry (avro, protobuf, "
-              + "jsonschema) are not supported.");
+          "Invalid format type. Use binary, json, text, auto, avro, protobuf or jsonschema.");
     }
   }
 

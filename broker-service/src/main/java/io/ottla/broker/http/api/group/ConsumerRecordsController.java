@@ -21,10 +21,14 @@ import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.records.read.DecodeParameter;
 import io.ottla.broker.http.api.records.read.ReadParameters;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.RecordsJson;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.DecodedPage;
+import io.ottla.broker.records.decode.Decoding;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -46,6 +50,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -64,8 +69,10 @@ public final class ConsumerRecordsController {
 
   private final MonotonicClock clock = MonotonicClock.system();
   private final HttpLimits limits;
+  private final Decodings decodings;
 
-  ConsumerRecordsController(NodeConfig config) {
+  ConsumerRecordsController(NodeConfig config, Decodings decodings) {
+    this.decodings = decodings;
     limits = config.http();
   }
 
@@ -85,8 +92,10 @@ public final class ConsumerRecordsController {
           + "The records of a later response are delivered again.")
   @ReadParameters.Formatted
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
-  @ApiDoc(records = {EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT, EmbeddedFormat.AUTO},
+  @ApiDoc(records = {EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT, EmbeddedFormat.AUTO,
+      EmbeddedFormat.AVRO, EmbeddedFormat.PROTOBUF, EmbeddedFormat.JSONSCHEMA},
       headers = {ResponseHeader.GROUP_GENERATION, ResponseHeader.OFFSET_RESET, ResponseHeader.OFFSET_SKIP,
           ResponseHeader.POLL_ID,
           ResponseHeader.CONSUMER_WARNING},
@@ -116,15 +125,22 @@ public final class ConsumerRecordsController {
       throw ErrorCode.NOT_SUBSCRIBED.exception("Consumer is not subscribed to any topics or assigned any partitions");
     }
     RecordGateway replicas = records.readingFrom(QueryParameters.replica(request));
+    Decoding decoding = DecodeParameter.decoding(decodings, request, format);
+    if (format.usesRegistry() && Boolean.FALSE.equals(DecodeParameter.of(request))) {
+      QueryParameters.warn(response, DecodeParameter.NAME, "The format " + format.shortName() + " always decodes.");
+    }
+    int pageBytes = AuthenticationFilter.context(request).usage().limitRead(maxBytes);
     HeldMemory memory = ApiFilter.memory(request);
     try (ConsumerPoll poll =
         new ConsumerPoll(groups, replicas, new OffsetReset(groups, records, System::currentTimeMillis), clock,
             new ConsumerPoll.Request(group, instance,
-                settings, AuthenticationFilter.context(request).usage().limitRead(maxBytes), maxRecords, timeoutMs,
+                settings, pageBytes, maxRecords, timeoutMs,
                 lastPollId(request),
                 () -> AnyHostProtocol.isConnected(request)))) {
+      poll.expectTruncation(decoding::appliesTo);
       List<TopicRecords> found = read(poll, memory, response);
-      RecordsJson json = RecordsJson.of(found, format, memory);
+      DecodedPage page = decoding.page(pageBytes, memory);
+      RecordsJson json = RecordsJson.of(found, format, page, memory);
       String problem = json.problem();
       if (problem != null && json.shown() == 0) {
         throw undecodable(problem, found.getFirst());
@@ -135,7 +151,8 @@ public final class ConsumerRecordsController {
             + "receive");
       }
       if (!poll.deliver(json.shown())) {
-        json = RecordsJson.of(poll.deliverable(), format, memory);
+        page.repeat();
+        json = RecordsJson.of(poll.deliverable(), format, page, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
@@ -196,7 +213,9 @@ public final class ConsumerRecordsController {
 
   /** Returns the format that the consumer was created with, unless the client prefers {@link EmbeddedFormat#AUTO}. */
   private static EmbeddedFormat format(HttpServletRequest request, EmbeddedFormat own) {
-    EmbeddedFormat preferred = Accept.embedded(request, own);
+    boolean acceptsOtherRegistryFormat = !Accept.allows(request, own) && !Accept.allows(request, EmbeddedFormat.AUTO)
+        && Stream.of(EmbeddedFormat.values()).anyMatch(other -> other.usesRegistry() && Accept.allows(request, other));
+    EmbeddedFormat preferred = acceptsOtherRegistryFormat ? own : Accept.embedded(request, own);
     if (preferred == EmbeddedFormat.AUTO || Accept.allows(request, own)) {
       return preferred == EmbeddedFormat.AUTO ? preferred : own;
     }

@@ -18,7 +18,8 @@ final class ConsumerSchemas {
       + "settings are rejected.")
   @Required({})
   record CreateConsumerRequest(@Schema(description = "Generated if absent.") String name,
-      @Schema(allowableValues = {"binary", "json", "text", "auto"}, defaultValue = "binary",
+      @Schema(allowableValues = {"binary", "json", "text", "auto", "avro", "protobuf", "jsonschema"},
+          defaultValue = "binary",
           description = "The encoding of keys and values in poll responses.") String format,
       @Schema(name = "auto.offset.reset", defaultValue = "latest", description = "Where to start if the group has no "
           + "offset: `earliest`, `latest`, `none`, or `by_duration:PT1H`.") String offsetReset,

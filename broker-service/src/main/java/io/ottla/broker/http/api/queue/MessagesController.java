@@ -11,13 +11,17 @@ import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.QueryOrBody;
+import io.ottla.broker.http.api.docs.RecordSchemas;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.http.api.records.read.DecodeParameter;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.ReceiveCommand;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueuePartition;
 import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.records.decode.Decoding;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -64,8 +68,10 @@ public final class MessagesController {
   private static final String REPLACE = " Replace the example's receipt with one from `receive`.";
 
   private final NodeConfig.HttpLimits limits;
+  private final Decodings decodings;
 
-  MessagesController(NodeConfig config) {
+  MessagesController(NodeConfig config, Decodings decodings) {
+    this.decodings = decodings;
     limits = config.http();
   }
 
@@ -77,7 +83,13 @@ public final class MessagesController {
       "lease_expires_at"})
   record ReceivedRecord(String topic, Object key, Object value, int partition, long offset, long timestamp,
       List<ReceivedHeader> headers, @Schema(allowableValues = {"text", "base64"}) String keyEncoding,
-      @Schema(allowableValues = {"text", "base64"}) String valueEncoding, String receipt,
+      @Schema(allowableValues = {"text", "base64"}) String valueEncoding,
+      @Schema(description = RecordSchemas.SCHEMA_ID) int keySchemaId,
+      @Schema(description = RecordSchemas.SCHEMA_ID) int valueSchemaId,
+      @Schema(description = RecordSchemas.DECODE_ERROR) String keyDecodeError,
+      @Schema(description = RecordSchemas.DECODE_ERROR) String valueDecodeError,
+      @Schema(description = RecordSchemas.DECODED) String keyDecoded,
+      @Schema(description = RecordSchemas.DECODED) String valueDecoded, String receipt,
       @Schema(description = "Counted from 1.") int deliveryCount, long leaseExpiresAt){}
 
   record ReceivedHeader(String key, @Schema(description = "In base64.") @Nullable String value) {}
@@ -130,6 +142,7 @@ public final class MessagesController {
           + "`auto`.",
       schema = @Schema(implementation = String.class, allowableValues = {"auto", "json", "text", "binary"},
           defaultValue = "auto"))
+  @DecodeParameter.Described
   @ApiResponse(responseCode = "200", description = "The leased records. The array may be empty.",
       content = @Content(mediaType = MediaTypes.JSON,
           array = @ArraySchema(schema = @Schema(implementation = ReceivedRecord.class))))
@@ -145,11 +158,16 @@ public final class MessagesController {
         QueryParameters.number(request, "max_bytes", 1024 * 1024, 1, limits.maxBodyBytes()),
         QueryParameters.number(request, "lease_ms", 0, QueueSettings.MIN_LEASE_MS, QueueSettings.MAX_LEASE_MS),
         QueryParameters.number(request, "timeout", 0, 0, limits.maxPollWaitMs()));
+    Decoding decoding = DecodeParameter.decoding(decodings, request, format);
     HeldMemory memory = ApiFilter.memory(request);
     List<Message> messages = queues.receive(found, command, memory);
     MessagesJson json;
     try {
-      json = new MessagesJson(found, messages, format, memory);
+      json = new MessagesJson(found, messages, format, decoding.page(command.maxBytes(), memory), memory);
+      List<Lease> excess = messages.subList(json.count(), messages.size()).stream().map(Message::lease).toList();
+      if (!excess.isEmpty()) { // the coordinator knows only the stored size of the records
+        queues.settle(found, excess, Settlement.RETURN);
+      }
     } catch (OttlaException e) {
       queues.giveBack(found, messages);
       throw e;

@@ -7,6 +7,8 @@ import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.records.read.PartitionJson;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.records.decode.DecodedPage;
+import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.PackedRecords;
@@ -18,6 +20,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes leased records as a JSON array. A record that the requested format cannot represent is written in the format
@@ -33,10 +36,15 @@ final class MessagesJson {
   /** The leading records of a {@link PartitionJson} that it can represent. */
   private record Run(PartitionJson json, int count) {}
 
-  /** @param memory holds the records, and is charged with their packed copies */
-  MessagesJson(AuthorizedQueues.Found found, List<Message> messages, EmbeddedFormat format, HeldMemory memory) {
-    length = "[]".length() + Math.max(0L, messages.size() - 1L);
-    for (int from = 0, to; from < messages.size(); from = to) {
+  /**
+   * Prepares as many leading messages as fit into the page.
+   *
+   * @param memory holds the records, and is charged with their packed copies
+   */
+  MessagesJson(AuthorizedQueues.Found found, List<Message> messages, EmbeddedFormat format, DecodedPage page,
+      HeldMemory memory) {
+    int count = 0;
+    for (int from = 0, to; from == count && from < messages.size(); from = to) {
       int partition = messages.get(from).partition();
       to = from + 1;
       while (to < messages.size() && messages.get(to).partition() == partition) {
@@ -44,9 +52,13 @@ final class MessagesJson {
       }
       PackedRecords records = PackedRecords.of(messages.subList(from, to).stream().map(Message::record).toList());
       memory.add(records.payloadBytes());
-      add(found.topic(), partition, records, format);
+      List<DecodedRecord> decoded = page.add(found.topic(), new PartitionRecords(partition, records));
+      int kept = decoded == null ? records.size() : decoded.size();
+      add(found.topic(), partition, records.subList(0, kept), decoded, format);
+      count += kept;
     }
-    for (Message message : messages) {
+    length += "[]".length() + Math.max(0L, count - 1L);
+    for (Message message : messages.subList(0, count)) {
       byte[] lease = JsonBytes.ascii(",\"receipt\":\"" + Receipt.of(found.queue(), message.lease())
           + "\",\"delivery_count\":" + message.deliveryCount() + ",\"lease_expires_at\":" + message.leaseExpiresAtMs());
       leases.add(lease);
@@ -54,20 +66,28 @@ final class MessagesJson {
     }
   }
 
-  private void add(String topic, int partition, PackedRecords records, EmbeddedFormat format) {
+  private void add(String topic, int partition, PackedRecords records, @Nullable List<DecodedRecord> decoded,
+      EmbeddedFormat format) {
     for (int at = 0; at < records.size();) {
-      PartitionJson json =
-          PartitionJson.forProcessing(topic, new PartitionRecords(partition, records.subList(at, records.size())),
-              format);
+      PartitionJson json = range(topic, partition, records, decoded, at, records.size(), format);
       if (json.shown() == 0) {
-        json =
-            PartitionJson.forProcessing(topic, new PartitionRecords(partition, records.subList(at, at + 1)),
-                EmbeddedFormat.AUTO);
+        json = range(topic, partition, records, decoded, at, at + 1, EmbeddedFormat.AUTO);
       }
       runs.add(new Run(json, json.shown()));
       length += json.length();
       at += json.shown();
     }
+  }
+
+  private static PartitionJson range(String topic, int partition, PackedRecords records,
+      @Nullable List<DecodedRecord> decoded, int from, int to, EmbeddedFormat format) {
+    return PartitionJson.forProcessing(topic, new PartitionRecords(partition, records.subList(from, to)), format,
+        decoded == null ? null : decoded.subList(from, to));
+  }
+
+  /** Returns the number of leading messages that the array has. */
+  int count() {
+    return leases.size();
   }
 
   void writeTo(HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -45,6 +45,8 @@ public final class SubscriptionsController {
   private static final List<Long> DEFAULT_RETRY_MS =
       List.of(5_000L, 300_000L, 1_800_000L, 7_200_000L, 18_000_000L, 36_000_000L, 50_400_000L, 72_000_000L,
           86_400_000L);
+  private static final String DECODE = "Whether keys and values with a schema id are posted as JSON. If absent, those "
+      + "of a typed topic are.";
   /** A record's lease outlasts its attempt by this time. */
   private static final int LEASE_MARGIN_MS = 5_000;
 
@@ -67,6 +69,7 @@ public final class SubscriptionsController {
       @Schema(minimum = "1000", maximum = "30000", defaultValue = "15000") Long timeoutMs,
       @Schema(minimum = "1", maximum = "100", defaultValue = "10",
           description = "The limit for concurrent attempts in each partition.") Long maxInFlight,
+      @Schema(description = DECODE) @Nullable Boolean decode,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     QueueAdmin.Push push() {
       if (secret != null && !WebhookSignature.isSecret(secret)) {
@@ -74,7 +77,7 @@ public final class SubscriptionsController {
             .exception("'secret' must be whsec_ followed by the base64 of 24 to 64 bytes.");
       }
       return new QueueAdmin.Push(QueueFields.required("url", url),
-          (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret);
+          (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret, decode);
     }
 
     QueueSettings settings() {
@@ -101,6 +104,7 @@ public final class SubscriptionsController {
   record PushResource(String name, String topic, String url, @Schema(types = {
       "string", "integer"}) Object start,
       @Nullable String deadLetterTopic, List<Long> retryMs, int timeoutMs, int maxInFlight,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = DECODE) @Nullable Boolean decode,
       @Schema(allowableValues = {"active", "paused", "disabled"}) String state,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
@@ -123,7 +127,7 @@ public final class SubscriptionsController {
       PushFailure failure = status == null ? null : status.lastFailure();
       return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
           described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
-          queue.settings().maxInFlight(), webhook.state().name().toLowerCase(Locale.ROOT),
+          queue.settings().maxInFlight(), webhook.decode(), webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), described.deadLetterError(),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),

@@ -20,7 +20,7 @@ public final class PaginationHeaders {
   private static final String TOPIC_ID = "Topic-Id";
   /** The query parameters that are copied into the link to the next page. */
   private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records", "isolation",
-      "format", "replica");
+      "format", DecodeParameter.NAME, "replica");
   private static final int LONGEST_VALUE = 20;
   /** Two copies of a longer cursor leave the response's header buffer space for only one warning. */
   private static final int LONG_CURSOR = 6_000;

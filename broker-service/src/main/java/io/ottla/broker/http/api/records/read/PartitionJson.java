@@ -2,6 +2,8 @@ package io.ottla.broker.http.api.records.read;
 
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.records.decode.DecodedField;
+import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.StoredJson;
 import io.ottla.common.record.Header;
@@ -33,25 +35,32 @@ public final class PartitionJson {
   /** The JSON text that precedes each record's key. {@code beforeOffset} is the text between its value and offset. */
   private final byte[] opening;
   private final byte[] beforeOffset;
-  /** The encoding (JSON, text or base64) chosen for each key and value. Used only with {@link EmbeddedFormat#AUTO}. */
+  /** The encoding (JSON, text or base64) chosen for each key and value. Empty if the format has only one. */
   private final StoredAs[] forms;
   private final boolean exactValues;
+  /** The results for the leading records that belong to the page, or null if no record is decoded. */
+  private final @Nullable List<DecodedRecord> decoded;
   private int shown;
   private long length;
   private @Nullable String problem;
 
-  public PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format) {
-    this(topic, part, format, true);
+  /** @param decoded the result of {@link io.ottla.broker.records.decode.DecodedPage#add} */
+  public PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format,
+      @Nullable List<DecodedRecord> decoded) {
+    this(topic, part, format, decoded, true);
   }
 
-  private PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format, boolean exactValues) {
+  private PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format,
+      @Nullable List<DecodedRecord> decoded, boolean exactValues) {
+    this.decoded = decoded;
     this.exactValues = exactValues;
     this.records = part.records();
     this.format = format;
     this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
     this.beforeOffset = JsonBytes.ascii(",\"partition\":" + part.partition() + ",\"offset\":");
-    this.forms = new StoredAs[format == EmbeddedFormat.AUTO ? 2 * records.size() : 0];
-    while (shown < records.size() && measure(shown)) {
+    int count = decoded == null ? records.size() : decoded.size();
+    this.forms = new StoredAs[format == EmbeddedFormat.AUTO || format.usesRegistry() ? 2 * count : 0];
+    while (shown < count && measure(shown)) {
       shown++;
     }
   }
@@ -60,8 +69,9 @@ public final class PartitionJson {
    * Encodes records for workers and tails. The format {@code auto} then returns a JSON value as JSON even if the client
    * cannot restore its white space. Keys stay exact, because their white space determines the partition.
    */
-  public static PartitionJson forProcessing(String topic, PartitionRecords part, EmbeddedFormat format) {
-    return new PartitionJson(topic, part, format, false);
+  public static PartitionJson forProcessing(String topic, PartitionRecords part, EmbeddedFormat format,
+      @Nullable List<DecodedRecord> decoded) {
+    return new PartitionJson(topic, part, format, decoded, false);
   }
 
   /** Returns the number of leading records that can be encoded in the requested format. */
@@ -74,15 +84,20 @@ public final class PartitionJson {
     return length;
   }
 
-  /** Returns why the first omitted record cannot be encoded in the requested format, or null if none is omitted. */
+  /** Returns why the format cannot represent the first omitted record, or null if no record is omitted for that. */
   public @Nullable String problem() {
     return problem;
   }
 
   private boolean measure(int i) {
     byte[] bytes = records.bytes(i);
-    long key = measure(2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING);
-    long value = measure(2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING);
+    DecodedRecord result = decoded == null ? DecodedRecord.UNCHANGED : decoded.get(i);
+    if (format.usesRegistry() && result.value() instanceof DecodedField.Failed(String message)) {
+      problem = "value deserialization error for format " + format.shortName() + " (" + message + ")";
+      return false;
+    }
+    long key = measure(2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING, result.key());
+    long value = measure(2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING, result.value());
     if (key < 0 || value < 0) {
       problem = (key < 0 ? "key" : "value") + " deserialization error for format " + format.shortName();
       return false;
@@ -99,7 +114,26 @@ public final class PartitionJson {
   }
 
   /** Returns the JSON length in bytes of a key or value, or -1 if it cannot be encoded in the requested format. */
-  private long measure(int field, byte[] bytes, int at, int size, byte[] encodingName) {
+  private long measure(int field, byte[] bytes, int at, int size, byte[] encodingName, @Nullable DecodedField result) {
+    if (result == null) {
+      return measureStored(field, bytes, at, size, encodingName);
+    }
+    byte[] json = replacement(result);
+    long content = json == null ? measureStored(field, bytes, at, size, encodingName)
+        : format == EmbeddedFormat.TEXT ? JsonBytes.stringLength(json, 0, json.length) : json.length;
+    return content < 0 ? -1 : content + report(field).length(result, json == null);
+  }
+
+  /** Returns the JSON that replaces the stored bytes, or null. The binary format always keeps them. */
+  private byte @Nullable [] replacement(@Nullable DecodedField result) {
+    return format == EmbeddedFormat.BINARY ? null : DecodedField.jsonOf(result);
+  }
+
+  private static DecodedJson report(int field) {
+    return field % 2 == 0 ? DecodedJson.KEY : DecodedJson.VALUE;
+  }
+
+  private long measureStored(int field, byte[] bytes, int at, int size, byte[] encodingName) {
     if (size < 0) {
       return NULL_LENGTH;
     }
@@ -108,7 +142,7 @@ public final class PartitionJson {
       case BINARY -> JsonBytes.base64Length(size);
       case JSON -> StoredJson.isJson(bytes, at, end) ? size : -1;
       case TEXT -> Utf8.invalidAt(bytes, at, end) < 0 ? JsonBytes.stringLength(bytes, at, end) : -1;
-      case AUTO -> {
+      case AUTO, AVRO, PROTOBUF, JSONSCHEMA -> {
         boolean exact = exactValues || field % 2 == 0;
         StoredAs form = exact ? StoredAs.of(bytes, at, end) : StoredAs.ignoringWhiteSpace(bytes, at, end);
         forms[field] = form;
@@ -139,15 +173,35 @@ public final class PartitionJson {
 
   private void write(JsonBytes out, int i, boolean oneLine) {
     byte[] bytes = records.bytes(i);
-    write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING, oneLine);
-    write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING, oneLine);
+    DecodedRecord result = decoded == null ? DecodedRecord.UNCHANGED : decoded.get(i);
+    write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING, oneLine, result.key());
+    write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING, oneLine,
+        result.value());
     out.raw(beforeOffset).number(records.offset(i)).raw(TIMESTAMP).number(records.timestamp(i));
     if (!records.headers(i).isEmpty()) {
       headers(out, records.headers(i));
     }
   }
 
-  private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName, boolean oneLine) {
+  private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName, boolean oneLine,
+      @Nullable DecodedField result) {
+    if (result == null) {
+      writeStored(out, field, bytes, at, size, encodingName, oneLine);
+      return;
+    }
+    byte[] json = replacement(result);
+    if (json == null) {
+      writeStored(out, field, bytes, at, size, encodingName, oneLine);
+    } else if (format == EmbeddedFormat.TEXT) {
+      out.string(json);
+    } else {
+      out.raw(json);
+    }
+    report(field).write(out, result, json == null);
+  }
+
+  private void writeStored(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName,
+      boolean oneLine) {
     if (size < 0) {
       out.nullValue();
       return;
@@ -157,7 +211,7 @@ public final class PartitionJson {
       case JSON -> json(out, bytes, at, end, oneLine);
       case TEXT -> out.string(bytes, at, end);
       case BINARY -> out.base64(bytes, at, end);
-      case AUTO -> {
+      case AUTO, AVRO, PROTOBUF, JSONSCHEMA -> {
         switch (forms[field]) {
           case JSON -> json(out, bytes, at, end, oneLine);
           case TEXT -> out.string(bytes, at, end).raw(encodingName).string(StoredAs.TEXT.encoding());

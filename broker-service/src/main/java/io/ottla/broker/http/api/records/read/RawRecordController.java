@@ -14,6 +14,7 @@ import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.produce.BodyFormat;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.RawRecordHeaders;
@@ -44,6 +45,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Tag(name = "Records")
 public final class RawRecordController {
+  private final Decodings decodings;
+
+  RawRecordController(Decodings decodings) {
+    this.decodings = decodings;
+  }
+
   @Operation(operationId = "readRecord", summary = "Read the value of one record", description = """
       The body is the record's value, byte for byte, and the Content-Type is the record's header `content-type`. The \
       response has the record's headers as `Record-Header-<name>`, and its CloudEvents attributes as `ce-<name>`. A \
@@ -55,6 +62,7 @@ public final class RawRecordController {
       description = "The expected ID of the topic. If the name belongs to another topic, the response is 404 (40403).")
   @ReadParameters.Isolated
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiResponse(responseCode = "200", description = "The value, or with `format` the record as JSON.",
       content = @Content(mediaType = "*/*", schema = @Schema(type = "string", format = "binary")))
   @ApiResponse(responseCode = "204", description = "The record is a tombstone.")
@@ -73,10 +81,14 @@ public final class RawRecordController {
     PackedRecords record =
         fetch(records.readingFrom(QueryParameters.replica(request)), topic, number, offset(offset), request, response);
     if (format == null) {
+      if (Boolean.TRUE.equals(DecodeParameter.of(request))) {
+        QueryParameters.warn(response, DecodeParameter.NAME, "The body is the stored value. Specify format=auto.");
+      }
       writeValue(topic, number, record, request, response);
       return;
     }
     RecordsJson json = RecordsJson.of(topic, List.of(new PartitionRecords(number, record)), format,
+        DecodeParameter.page(DecodeParameter.decoding(decodings, request, format), topic, 1, request),
         ApiFilter.memory(request));
     if (json.problem() != null) {
       throw new OttlaException(ErrorCode.UNDECODABLE_RECORD, "The record at offset " + record.offset(0)

@@ -69,10 +69,14 @@ public record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time,
       + "excludes it: `auto`, `json`, `text` or `binary`.", schema = @Schema(implementation = String.class))
   public @interface Formatted {}
 
-  /** Returns the format that the parameter {@code format} selects, or else the header {@code Accept}. */
+  /**
+   * Returns the format that the parameter {@code format} selects, or else the header {@code Accept}. The default is
+   * binary, unless the client requests decoded records.
+   */
   static EmbeddedFormat format(HttpServletRequest request, HttpServletResponse response) {
     EmbeddedFormat named = QueryParameters.acceptedFormat(request, response);
-    return named == null ? Accept.embedded(request, EmbeddedFormat.BINARY) : named;
+    boolean decode = Boolean.TRUE.equals(DecodeParameter.of(request));
+    return named == null ? Accept.embedded(request, decode ? EmbeddedFormat.AUTO : EmbeddedFormat.BINARY) : named;
   }
 
   static ReadParameters of(HttpServletRequest request, HttpLimits limits) {

@@ -15,6 +15,8 @@ import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.Decoding;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.BatchPage;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.PartitionRecords;
@@ -52,8 +54,10 @@ import org.springframework.web.bind.annotation.RestController;
 public final class RecordsController {
   private final HttpLimits limits;
   private final TailOpener tails;
+  private final Decodings decodings;
 
-  RecordsController(NodeConfig config, TailOpener tails) {
+  RecordsController(NodeConfig config, TailOpener tails, Decodings decodings) {
+    this.decodings = decodings;
     this.tails = tails;
     limits = config.http();
   }
@@ -73,6 +77,7 @@ public final class RecordsController {
   @ReadParameters.Isolated
   @ReadParameters.Formatted
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiResponse(responseCode = "200", description = "The records in offset order. The array may be empty.",
       content = @Content(mediaType = MediaTypes.BATCHES, schema = @Schema(type = "string", format = "binary",
           description = "Whole Kafka record batches (v2) as they are stored. `max_bytes` and `max_records` end the "
@@ -94,8 +99,10 @@ public final class RecordsController {
     }
     RecordGateway replicas = records.readingFrom(QueryParameters.replica(request));
     if (Accept.prefersBatches(request)) {
-      if (QueryParameters.text(request, "format") != null) {
-        QueryParameters.warn(response, "format", "The Accept header selects record batches.");
+      for (String name : List.of("format", DecodeParameter.NAME)) {
+        if (QueryParameters.text(request, name) != null) {
+          QueryParameters.warn(response, name, "The Accept header selects record batches.");
+        }
       }
       readBatches(replicas, command(topic, number, request), request, response);
       return;
@@ -103,10 +110,12 @@ public final class RecordsController {
     EmbeddedFormat format = ReadParameters.format(request, response);
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     ReadCommand command = command(topic, number, request);
+    Decoding decoding = DecodeParameter.decoding(decodings, request, format);
     HeldMemory memory = ApiFilter.memory(request);
     ReadResult result = read(records, command, () -> replicas.read(command, memory), response, request);
     RecordsJson json = RecordsJson.of(topic,
-        List.of(new PartitionRecords(number, result.records())), format, memory);
+        List.of(new PartitionRecords(number, result.records())), format,
+        DecodeParameter.page(decoding, topic, command.maxBytes(), request), memory);
     String problem = json.problem();
     long nextOffset = json.shown() == result.records().size() ? result.nextOffset()
         : result.records().get(json.shown()).offset();

@@ -5,6 +5,7 @@ import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
+import io.ottla.broker.records.decode.DecodedPage;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.tomcat.AnyHostProtocol;
@@ -18,39 +19,47 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records as a JSON array, and stops before the first record that the format cannot represent. The length is
- * computed first. The JSON is then streamed through one small buffer, so it is never in memory as a whole.
+ * Writes records as a JSON array, and stops before the first record that the format cannot represent or that exceeds
+ * the {@link DecodedPage}. The length is computed first. The JSON is then streamed through one small buffer, so it is
+ * never in memory as a whole.
  */
 public final class RecordsJson {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final EmbeddedFormat format;
+  private final @Nullable DecodedPage page;
   private final List<PartitionJson> parts = new ArrayList<>();
   private int shown;
+  private boolean truncated;
   private long recordBytes;
   private @Nullable String problem;
 
-  private RecordsJson(EmbeddedFormat format) {
+  private RecordsJson(EmbeddedFormat format, @Nullable DecodedPage page) {
+    this.page = page;
     this.format = format;
   }
 
-  public static RecordsJson of(String topic, List<PartitionRecords> parts, EmbeddedFormat format, HeldMemory memory) {
-    RecordsJson json = new RecordsJson(format);
+  /** @param page null to return the records as they are stored */
+  public static RecordsJson of(String topic, List<PartitionRecords> parts, EmbeddedFormat format,
+      @Nullable DecodedPage page, HeldMemory memory) {
+    RecordsJson json = new RecordsJson(format, page);
     json.add(topic, parts);
     memory.add(json.bufferBytes());
     return json;
   }
 
-  public static RecordsJson of(List<TopicRecords> topics, EmbeddedFormat format, HeldMemory memory) {
-    RecordsJson json = new RecordsJson(format);
+  public static RecordsJson of(List<TopicRecords> topics, EmbeddedFormat format, DecodedPage page, HeldMemory memory) {
+    RecordsJson json = new RecordsJson(format, page);
     topics.forEach(topic -> json.add(topic.topic(), topic.parts()));
     memory.add(json.bufferBytes());
     return json;
   }
 
   private void add(String topic, List<PartitionRecords> partitions) {
-    for (int i = 0; i < partitions.size() && problem == null; i++) {
-      PartitionJson part = new PartitionJson(topic, partitions.get(i), format);
+    for (int i = 0; i < partitions.size() && !truncated; i++) {
+      PartitionRecords records = partitions.get(i);
+      PartitionJson part = new PartitionJson(topic, records, format, page == null ? null : page.add(topic, records));
+      truncated = part.shown() < records.records().size();
       if (part.shown() > 0) {
         parts.add(part);
       }
@@ -65,7 +74,7 @@ public final class RecordsJson {
     return shown;
   }
 
-  /** Returns why the first omitted record cannot be encoded in the requested format, or null if none is omitted. */
+  /** Returns why the format cannot represent the first omitted record, or null if no record is omitted for that. */
   public @Nullable String problem() {
     return problem;
   }

@@ -14,6 +14,8 @@ import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.decode.Decoding;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
@@ -51,8 +53,11 @@ public final class TopicRecordsController {
   private final TailOpener tails;
   private final StartedInterceptor started;
   private final BrokerView cluster;
+  private final Decodings decodings;
 
-  TopicRecordsController(NodeConfig config, TailOpener tails, StartedInterceptor started, BrokerView cluster) {
+  TopicRecordsController(NodeConfig config, TailOpener tails, StartedInterceptor started, BrokerView cluster,
+      Decodings decodings) {
+    this.decodings = decodings;
     this.tails = tails;
     this.started = started;
     this.cluster = cluster;
@@ -76,6 +81,7 @@ public final class TopicRecordsController {
   @ReadParameters.Formatted
   @PartitionSelection.Described
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
@@ -95,6 +101,7 @@ public final class TopicRecordsController {
     EmbeddedFormat format = ReadParameters.format(request, response);
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     TopicReadCommand command = command(topic, request, response);
+    Decoding decoding = DecodeParameter.decoding(decodings, request, format);
     HeldMemory memory = ApiFilter.memory(request);
     TopicReadResult result = records.readingFrom(QueryParameters.replica(request)).readTopic(command, memory);
     if (result.lost() != null) {
@@ -102,7 +109,8 @@ public final class TopicRecordsController {
       PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), startMs, request, response);
       throw result.lost();
     }
-    RecordsJson json = RecordsJson.of(topic, result.records(), format, memory);
+    RecordsJson json = RecordsJson.of(topic, result.records(), format,
+        DecodeParameter.page(decoding, topic, command.maxBytes(), request), memory);
     List<ReadPosition> next = next(result, json.shown(), json.problem() != null);
     String problem = json.problem();
     if (problem != null && json.shown() == 0) {
@@ -164,8 +172,11 @@ public final class TopicRecordsController {
     };
   }
 
-  /** Returns the positions for the next request, given that only the first {@code shown} records are sent. */
-  private static List<ReadPosition> next(TopicReadResult result, int shown, boolean problemFirst) {
+  /**
+   * Returns the positions for the next request, given that only the first {@code shown} records are sent. The first
+   * position is that of the record that the format cannot represent, or else of a partition that has had to wait.
+   */
+  static List<ReadPosition> next(TopicReadResult result, int shown, boolean problemFirst) {
     List<ReadPosition> next = new ArrayList<>(result.next());
     int before = 0;
     for (PartitionRecords part : result.records()) {
@@ -179,7 +190,7 @@ public final class TopicRecordsController {
         next.replaceAll(at -> at.partition() == part.partition()
             ? new ReadPosition(at.partition(), new OffsetSpec.At(first.offset()))
             : at);
-        if (problemFirst && shown >= before) {
+        if (problemFirst ? shown >= before : left == 0) {
           while (next.getFirst().partition() != part.partition()) {
             Collections.rotate(next, -1);
           }

@@ -3,6 +3,8 @@ package io.ottla.broker.http.api.records.tail;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.records.read.DecodeParameter;
+import io.ottla.broker.records.decode.DecodeMode;
 import io.ottla.broker.records.tail.TailOptions;
 import io.ottla.common.error.ErrorCode;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -23,7 +25,7 @@ import java.util.UUID;
  *
  * @param control whether an NDJSON tail also has ids and events other than records
  */
-record TailParameters(TailType type, EmbeddedFormat format, boolean control, TailOptions options) {
+record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, boolean control, TailOptions options) {
   /** The OpenAPI description of the parameters and the response of every tail. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameters({
@@ -70,7 +72,9 @@ record TailParameters(TailType type, EmbeddedFormat format, boolean control, Tai
 
   static TailParameters of(TailType type, HttpServletRequest request) {
     int maxRecords = QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
-    return new TailParameters(type, format(request), QueryParameters.flag(request, "control", false),
+    EmbeddedFormat format = format(request);
+    return new TailParameters(type, format, DecodeParameter.mode(request, format),
+        QueryParameters.flag(request, "control", false),
         new TailOptions(QueryParameters.flag(request, "follow", true),
             maxRecords == Integer.MAX_VALUE ? TailOptions.UNLIMITED : maxRecords,
             QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000), QueryParameters.isolation(request),

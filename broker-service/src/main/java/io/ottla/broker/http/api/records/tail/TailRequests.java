@@ -13,6 +13,7 @@ import io.ottla.broker.http.api.records.read.TopicCursor;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.RecordFacade;
+import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.tail.AuthorizedTail;
@@ -52,8 +53,11 @@ public final class TailRequests implements TailOpener {
   private final TailFacade tailFacade;
   private final Tails tails;
   private final StartedInterceptor started;
+  private final Decodings decodings;
 
-  TailRequests(RecordFacade recordFacade, TailFacade tailFacade, Tails tails, StartedInterceptor started) {
+  TailRequests(RecordFacade recordFacade, TailFacade tailFacade, Tails tails, StartedInterceptor started,
+      Decodings decodings) {
+    this.decodings = decodings;
     this.recordFacade = recordFacade;
     this.tailFacade = tailFacade;
     this.tails = tails;
@@ -161,7 +165,8 @@ public final class TailRequests implements TailOpener {
       if (!body.prepare(request, response)) {
         return;
       }
-      tail.start().accept(new TailWriter(body, query, tail.ids(), ErrorResponseWriter.detached(request)));
+      tail.start().accept(new TailWriter(body, query, tail.ids(), ErrorResponseWriter.detached(request),
+          decodings.forReader(context.caller(), query.decode()), session));
       release = () -> {};
       body.detach(request, response);
     } finally {

@@ -6,8 +6,12 @@ import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.records.read.PartitionJson;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.records.decode.DecodedPage;
+import io.ottla.broker.records.decode.DecodedRecord;
+import io.ottla.broker.records.decode.Decoding;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.tail.TailOutput;
+import io.ottla.broker.records.tail.TailSession;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.LinkedHashMap;
@@ -19,11 +23,16 @@ import org.jspecify.annotations.Nullable;
 /** Writes a tail's events as server-sent events or as NDJSON. Not thread-safe. */
 final class TailWriter extends EventWriter implements TailOutput {
   private static final int FRAME_BYTES = 128;
+  /** The limit for the decoded keys and values that a tail holds in addition to the stored ones. */
+  private static final int DECODED_BYTES = 512 * 1024;
 
   private final boolean hasEvents;
   private final EmbeddedFormat format;
   private final @Nullable Function<List<ReadPosition>, String> ids;
   private final Function<OttlaException, String> errors;
+  private final Decoding decoding;
+  private final TailSession session;
+  private @Nullable DecodedPage page;
   private long recordsWritten;
 
   /**
@@ -31,8 +40,10 @@ final class TailWriter extends EventWriter implements TailOutput {
    * @param errors formats an error body
    */
   TailWriter(StreamedResponse response, TailParameters query, @Nullable Function<List<ReadPosition>, String> ids,
-      Function<OttlaException, String> errors) {
+      Function<OttlaException, String> errors, Decoding decoding, TailSession session) {
     super(response);
+    this.decoding = decoding;
+    this.session = session;
     this.hasEvents = sse || query.control();
     this.format = query.format();
     this.ids = ids;
@@ -77,7 +88,37 @@ final class TailWriter extends EventWriter implements TailOutput {
 
   @Override
   public Records encode(String topic, PartitionRecords part) {
-    PartitionJson json = PartitionJson.forProcessing(topic, part, format);
+    if (page == null) {
+      page = decoding.page((int) Math.min(DECODED_BYTES, session.access().burstBytes()), session.memory());
+    }
+    List<DecodedRecord> decoded;
+    try {
+      decoded = page.add(topic, part);
+    } catch (OttlaException e) {
+      return records(topic, part, List.of(), e);
+    }
+    return records(topic, part, decoded, null);
+  }
+
+  @Override
+  public void repeatPage() {
+    if (page != null) {
+      page.repeat();
+    }
+  }
+
+  @Override
+  public void endPage() {
+    if (page != null) {
+      page.release();
+      page = null;
+    }
+  }
+
+  /** @param failure why the first record cannot be decoded at present, or null */
+  private Records records(String topic, PartitionRecords part, @Nullable List<DecodedRecord> decoded,
+      @Nullable OttlaException failure) {
+    PartitionJson json = PartitionJson.forProcessing(topic, part, format, decoded);
     long eventBytes = json.length() / Math.max(1, json.shown()) + FRAME_BYTES;
     return new Records() {
       @Override
@@ -87,6 +128,9 @@ final class TailWriter extends EventWriter implements TailOutput {
 
       @Override
       public OttlaException problem() {
+        if (failure != null) {
+          return failure;
+        }
         long offset = part.records().offset(json.shown());
         Map<String, Object> details = where(topic, part.partition());
         details.put("offset", offset);

@@ -9,6 +9,7 @@ import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.records.read.DecodeParameter;
 import io.ottla.broker.http.api.records.read.PartitionSelection;
 import io.ottla.broker.http.api.records.read.ReadParameters;
 import io.ottla.broker.http.api.records.read.RecordsController;
@@ -66,6 +67,7 @@ public final class TailsController {
   @ReadParameters.Isolated
   @TailParameters.Polyfilled
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED)
   @GetMapping("/topics/{topic}/partitions/{partition}/records/")
   void partition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -87,6 +89,7 @@ public final class TailsController {
   @TailParameters.Polyfilled
   @PartitionSelection.Described
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED_IN_TOPIC)
   @GetMapping("/topics/{topic}/records/")
   void topic(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
@@ -110,6 +113,7 @@ public final class TailsController {
   @TailParameters.Described
   @ReadParameters.Isolated
   @ReadParameters.ReplicaChosen
+  @DecodeParameter.Described
   @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @ChangesState
   @GetMapping("/consumers/{group}/records")

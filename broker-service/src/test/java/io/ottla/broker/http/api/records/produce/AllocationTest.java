@@ -193,7 +193,8 @@ class AllocationTest {
     counted.forEach((format, bytes) -> expect(bytes, "write " + format,
         () -> {
           try {
-            RecordsJson.of("orders", parts, format, HeldMemory.unlimited()).writeTo(OutputStream.nullOutputStream());
+            RecordsJson.of("orders", parts, format, null, HeldMemory.unlimited())
+                .writeTo(OutputStream.nullOutputStream());
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

@@ -40,7 +40,7 @@ class RecordsJsonTest {
   }
 
   @ParameterizedTest
-  @EnumSource(EmbeddedFormat.class)
+  @EnumSource(value = EmbeddedFormat.class, names = {"JSON", "BINARY", "TEXT", "AUTO"})
   void anyRecordsInAnyFormat(EmbeddedFormat format) throws IOException {
     List<Record> records = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
@@ -49,6 +49,7 @@ class RecordsJsonTest {
     }
     RecordsJson response = RecordsJson.of("orders", List.of(new PartitionRecords(0, List.of()),
         new PartitionRecords(1, records.subList(0, 7)), new PartitionRecords(10, records.subList(7, 500))), format,
+            null,
         HeldMemory.unlimited());
     ByteArrayOutputStream client = new ByteArrayOutputStream();
     response.writeTo(client);

@@ -1,0 +1,18 @@
+package io.ottla.broker.records.decode;
+
+import org.jspecify.annotations.Nullable;
+
+/** The result of decoding one key or value. */
+public sealed interface DecodedField {
+  /** @param json one JSON value in UTF-8, without line breaks */
+  @SuppressWarnings("ArrayRecordComponent") // never modified, and never compared with equals
+  record Json(int schemaId, byte[] json) implements DecodedField {}
+
+  /** @param message why the stored bytes cannot be decoded, as sentences */
+  record Failed(String message) implements DecodedField {}
+
+  /** Returns the JSON of a field, or null if the field was not decoded. */
+  static byte @Nullable [] jsonOf(@Nullable DecodedField field) {
+    return field instanceof Json decoded ? decoded.json() : null;
+  }
+}

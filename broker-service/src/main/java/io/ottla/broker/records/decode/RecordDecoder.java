@@ -1,0 +1,173 @@
+package io.ottla.broker.records.decode;
+
+import io.ottla.broker.registry.ResolvedSchema;
+import io.ottla.broker.registry.format.Frame;
+import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.JsonMapping;
+import io.ottla.broker.registry.format.PayloadBudget;
+import io.ottla.broker.registry.format.PayloadOutput;
+import io.ottla.broker.registry.format.WireFormat;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.settings.RecordPart;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.PackedRecords;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the records of one read, within one work budget, and charges the results to the reader's memory.
+ *
+ * <p>A cause that a retry cannot remove, such as a corrupt payload, becomes a {@link DecodedField.Failed}, so that one
+ * record never blocks a reader. A temporary cause, such as low memory, is thrown, so that a valid record is never
+ * delivered undecoded. Not thread-safe.
+ */
+public final class RecordDecoder implements AutoCloseable {
+  private static final int MAX_JSON_BYTES = 32 * 1024 * 1024;
+  /** While a field is decoded, the memory holds the growing output, its previous array, and then a copy. */
+  private static final int MEMORY_PER_JSON_BYTE = 4;
+  /** The heap size of the objects around a field's JSON or message. */
+  private static final int FIELD_OVERHEAD = 80;
+  /** Memory is reserved in steps of this size, because all requests share the budget. */
+  private static final int STEP = 16 * 1024;
+  private static final int MAX_MESSAGE_LENGTH = 500;
+  private static final DecodedField NO_SCHEMA_ID =
+      new DecodedField.Failed("The data has no schema id, neither as a prefix nor in a header.");
+
+  private final Decoding decoding;
+  private final WriterSchemas schemas;
+  private final HeldMemory memory;
+  private final PayloadBudget budget;
+  private final PayloadOutput output;
+  private String topic = "";
+  private boolean keyTyped;
+  private boolean valueTyped;
+  private boolean isFirstRecord = true;
+  private long used;
+  private long reserved;
+
+  RecordDecoder(Decoding decoding, WriterSchemas schemas, HeldMemory memory) {
+    this.decoding = decoding;
+    this.schemas = schemas;
+    this.memory = memory;
+    this.budget = new PayloadBudget(memory);
+    this.output = new PayloadOutput(memory, (int) Math.min(MAX_JSON_BYTES, memory.largest() / MEMORY_PER_JSON_BYTE));
+  }
+
+  /**
+   * Decodes the record at an index. Returns null if the earlier records have used the work budget, which never happens
+   * to the first record.
+   *
+   * @throws OttlaException if a retry may decode the record; NOT_AUTHORIZED if the mode requires a decoded value
+   */
+  public @Nullable DecodedRecord decode(String topicName, PackedRecords records, int index) {
+    if (!topic.equals(topicName)) {
+      topic = topicName;
+      keyTyped = decoding.isTyped(topic, RecordPart.KEY);
+      valueTyped = decoding.isTyped(topic, RecordPart.VALUE);
+    }
+    byte[] bytes = records.bytes(index);
+    List<Header> headers = records.headers(index);
+    try {
+      DecodedField key = field(true, bytes, records.keyAt(index), records.keySize(index), headers);
+      DecodedField value = field(false, bytes, records.valueAt(index), records.valueSize(index), headers);
+      isFirstRecord = false;
+      return key == null && value == null ? DecodedRecord.UNCHANGED : new DecodedRecord(key, value);
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.REQUEST_TOO_LARGE) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private @Nullable DecodedField field(boolean isKey, byte[] bytes, int at, int size, List<Header> headers) {
+    DecodeMode mode = decoding.mode();
+    boolean typed = isKey ? keyTyped : valueTyped;
+    if (size < 0 || mode == DecodeMode.NEVER || (mode == DecodeMode.TYPED && !typed)) {
+      return null;
+    }
+    ByteBuffer data = ByteBuffer.wrap(bytes, at, size);
+    if (!WireFormat.isFramed(data, headers, isKey)) {
+      // Plain keys are common in topics whose values have a schema.
+      return typed || (!isKey && mode != DecodeMode.DETECT) ? NO_SCHEMA_ID : null;
+    }
+    SchemaType required = isKey ? null : mode.requiredType();
+    try {
+      Frame frame = WireFormat.read(data, headers, isKey);
+      ResolvedSchema schema = schemas.find(frame, typed || required != null);
+      return schema == null ? unknown(frame) : decode(frame, schema, required);
+    } catch (InvalidPayloadException e) {
+      return failed("The schema id is malformed: " + e.getMessage() + ".");
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.REQUEST_TOO_LARGE && isFirstRecord) {
+        return failed("Decoding the record exceeds the work or memory limit of one request.");
+      }
+      if (e.code() == ErrorCode.INVALID_REGISTRY_SCHEMA || (e.code() == ErrorCode.NOT_AUTHORIZED && required == null)) {
+        return failed(String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  private DecodedField unknown(Frame frame) {
+    String name = frame.guid() == null ? "the id " + frame.id() : "the guid " + frame.guid();
+    return failed(schemas.isCurrent() ? "The registry has no schema with " + name + "."
+        : "This broker knows no schema with " + name + ", and could not reach the controllers.");
+  }
+
+  private DecodedField decode(Frame frame, ResolvedSchema schema, @Nullable SchemaType required) {
+    if (required != null && schema.type() != required) {
+      return failed("Schema " + schema.id() + " has the type " + schema.type() + ", not " + required + ".");
+    }
+    JsonMapping mapping = decoding.mode().requiredType() == null ? JsonMapping.PLAIN : JsonMapping.PROXY;
+    output.reset();
+    try {
+      Frame.Body body = frame.body(schema.type());
+      schema.parsed().codec(body.messagePath()).decode(body.payload(), mapping, output, budget);
+    } catch (InvalidPayloadException e) {
+      return failed("Cannot decode the data with schema " + schema.id()
+          + (e.jsonPointer().isEmpty() ? "" : " at " + e.jsonPointer()) + ": " + e.getMessage() + ".");
+    }
+    charge(output.size());
+    return new DecodedField.Json(schema.id(), output.toByteArray());
+  }
+
+  private DecodedField failed(String message) {
+    String shown = message.length() <= MAX_MESSAGE_LENGTH ? message : message.substring(0, MAX_MESSAGE_LENGTH) + "...";
+    charge((long) Character.BYTES * shown.length());
+    return new DecodedField.Failed(shown);
+  }
+
+  private void charge(long bytes) {
+    long needed = used + bytes + FIELD_OVERHEAD;
+    if (needed > reserved) {
+      memory.add(needed + STEP - reserved);
+      reserved = needed + STEP;
+    }
+    used = needed;
+  }
+
+  /** Lets the next record reuse the memory of the earlier results, which the caller has dropped. */
+  public void discardResults() {
+    used = 0;
+  }
+
+  /** Releases the memory that is needed only while a record is decoded. */
+  void releaseBuffers() {
+    output.release();
+    budget.releaseMemory();
+  }
+
+  /** Releases all memory, including that of the results. */
+  @Override
+  public void close() {
+    releaseBuffers();
+    memory.add(-reserved);
+    reserved = 0;
+    used = 0;
+  }
+}
