@@ -26,6 +26,7 @@ export const routes = {
   subscriptions: () => import('./pages/queues/subscriptions.js'),
   'subscriptions/:name': () => import('./pages/queues/subscription.js'),
   schemas: () => import('./pages/schemas/list.js'),
+  'schemas/:id': () => import('./pages/schemas/id.js'),
   subject: () => import('./pages/schemas/subject.js'),
   users: () => import('./pages/security/users.js'),
   acls: () => import('./pages/security/acls.js'),

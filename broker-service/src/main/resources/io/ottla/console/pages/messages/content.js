@@ -65,10 +65,10 @@ export function oneLine(base64, absent) {
 /**
  * Renders the start of a record's value on one line.
  *
- * @param {Pick<BinaryRecord, 'value'>} record
+ * @param {Pick<BinaryRecord, 'value' | 'value_decoded'>} record
  */
 export function preview(record) {
-  return oneLine(record.value, 'tombstone');
+  return oneLine(record.value_decoded ?? record.value, 'tombstone');
 }
 
 /**

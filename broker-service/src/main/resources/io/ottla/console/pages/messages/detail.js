@@ -93,26 +93,29 @@ function formatted({ bytes: data, tokens, truncated }, view, hexWidth) {
 
 /**
  * @param {Page} page
- * @param {string} value in base64
+ * @param {string} stored in base64
+ * @param {string | undefined} decoded the JSON of a value that has a schema, in base64
  * @param {number} hexWidth
  */
-function valueSection(page, value, hexWidth) {
-  const size = sizeOf(value);
+function valueSection(page, stored, decoded, hexWidth) {
   const wanted = page.param('view');
+  const showsStored = ['text', 'hex', 'base64'].includes(wanted);
+  const value = decoded === undefined || showsStored ? stored : decoded;
+  const size = sizeOf(value);
   const start = inspect(value, PREVIEW_BYTES);
   const isHex = wanted === 'hex' || (start.text === null && wanted !== 'text' && wanted !== 'base64');
   const fits = size <= (isHex ? MAX_RICH_BYTES : MAX_TEXT_BYTES);
   const content = start.truncated && fits && page.param('all') ? inspect(value, Infinity) : start;
   const detected = content.tokens ? 'json' : isHex ? 'hex' : 'text';
-  const view = ['text', 'hex', 'base64'].includes(wanted) ? wanted : detected;
+  const view = showsStored ? wanted : detected;
   const text = decodeUtf8(content.bytes, content.truncated);
   return html`<div class="value">
     <div class="row">
-      <h3 class="grow">Value <span class="size">${bytes(size)}</span></h3>
+      <h3 class="grow">Value <span class="size">${bytes(sizeOf(stored))}</span></h3>
       <div class="segments" role="group" aria-label="Format of the value">
         ${Object.entries(VIEWS).map(
           ([name, label]) => html`<button type="button" class="small" aria-pressed=${name === view}
-            ?disabled=${name === 'json' && !content.tokens} @click=${() => page.setParams({ view: name }, true)}>${label}</button>`,
+            ?disabled=${name === 'json' && !content.tokens && decoded === undefined} @click=${() => page.setParams({ view: name }, true)}>${label}</button>`,
         )}
       </div>
     </div>
@@ -128,9 +131,31 @@ function valueSection(page, value, hexWidth) {
           ? html`<button type="button" class="small" @click=${() => page.setParams({ all: 1 }, true)}>Show all</button>`
           : nothing
       }
-      <button type="button" class="small" @click=${() => download('value.bin', [fromBase64(value)])}>Download value</button>
+      ${
+        decoded === undefined
+          ? nothing
+          : html`<button type="button" class="small" @click=${() => download('value.json', [fromBase64(decoded)])}>Download JSON</button>`
+      }
+      <button type="button" class="small" @click=${() => download('value.bin', [fromBase64(stored)])}>Download value</button>
     </div>
   </div>`;
+}
+
+/**
+ * @param {string} label
+ * @param {number | undefined} id
+ * @returns {[string, unknown][]}
+ */
+function schemaFact(label, id) {
+  return id === undefined ? [] : [[label, html`<a href="schemas/${id}">Schema id ${id}</a>`]];
+}
+
+/**
+ * @param {string} what
+ * @param {string | undefined} error
+ */
+function decodeError(what, error) {
+  return error ? callout('warn', `The ${what} is shown as it is stored. ${visible(error)}`) : nothing;
 }
 
 /**
@@ -147,9 +172,12 @@ function describe(page, record, hexWidth) {
   const absent = record.value === null ? 'This record is a tombstone: it has no value.' : 'The value is empty.';
   return html`${facts([
     ['Time', record.timestamp < 0 ? '–' : time],
-    ['Key', shortField(record.key, 'key')],
+    ['Key', shortField(record.key_decoded ?? record.key, 'key')],
+    ...schemaFact('Key schema', record.key_schema_id),
+    ...schemaFact('Value schema', record.value_schema_id),
   ])}
-  ${record.value ? valueSection(page, record.value, hexWidth) : html`<div><h3>Value</h3><p class="absent">${absent}</p></div>`}
+  ${decodeError('key', record.key_decode_error)} ${decodeError('value', record.value_decode_error)}
+  ${record.value || record.value_decoded ? valueSection(page, record.value ?? '', record.value_decoded, hexWidth) : html`<div><h3>Value</h3><p class="absent">${absent}</p></div>`}
   ${headerList(record.headers ?? [])}`;
 }
 

@@ -1,4 +1,4 @@
-// Records as the API returns them with format=binary, and the bounded form in which lists keep them.
+// Records as the API returns them with format=binary and decode=true, and the bounded form in which lists keep them.
 import { decodeUtf8, fromBase64, sizeOf, toBase64 } from './bytes.js';
 import { isEmbeddable } from './json.js';
 
@@ -11,6 +11,12 @@ import { isEmbeddable } from './json.js';
  * @property {string | null} key in base64
  * @property {string | null} value in base64; null for a tombstone
  * @property {{key: string, value: string | null}[]} [headers] with values in base64
+ * @property {string} [key_decoded] the JSON of a key that has a schema, in base64
+ * @property {string} [value_decoded]
+ * @property {number} [key_schema_id]
+ * @property {number} [value_schema_id]
+ * @property {string} [key_decode_error]
+ * @property {string} [value_decode_error]
  */
 
 /**
@@ -31,11 +37,20 @@ const ABRIDGED_BYTES = 512;
 export function toRow(record) {
   const headers = record.headers ?? [];
   const size = sizeOf(record.value);
-  const total = headers.reduce((sum, one) => sum + 8 + one.key.length + sizeOf(one.value), size + sizeOf(record.key));
+  const fields = size + sizeOf(record.key) + sizeOf(record.key_decoded) + sizeOf(record.value_decoded);
+  const total = headers.reduce((sum, one) => sum + 8 + one.key.length + sizeOf(one.value), fields);
   const row = { ...record, size, headerCount: headers.length, abridged: total > MAX_ROW_BYTES };
   // A slice of a string would keep the whole string in memory.
   const start = (/** @type {string | null} */ base64) => base64 && toBase64(fromBase64(base64, ABRIDGED_BYTES));
-  return row.abridged ? { ...row, key: start(record.key), value: start(record.value), headers: [] } : row;
+  if (!row.abridged) {
+    return row;
+  }
+  for (const name of /** @type {const} */ (['key_decoded', 'value_decoded'])) {
+    if (row[name]) {
+      row[name] = start(row[name]) ?? undefined;
+    }
+  }
+  return { ...row, key: start(record.key), value: start(record.value), headers: [] };
 }
 
 /**

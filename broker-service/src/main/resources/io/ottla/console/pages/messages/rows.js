@@ -19,7 +19,7 @@ function cells(row) {
       row,
       html`<td class="partition num">${row.partition}</td>
         <td class="time">${row.timestamp < 0 ? '–' : time}</td>
-        <td class="key">${oneLine(row.key, 'none')}</td>
+        <td class="key">${oneLine(row.key_decoded ?? row.key, 'none')}</td>
         <td>${preview(row)}</td>
         <td class="size num">${row.value === null ? '–' : bytes(row.size)}</td>
         <td class="headers num">${row.headerCount}</td>`,

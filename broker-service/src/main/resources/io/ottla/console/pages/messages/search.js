@@ -110,7 +110,10 @@ export class Search {
     const scannedBefore = this.#scanned;
     // The broker sends the matches after the last cursor again.
     const known = new Set(this.rows.map(recordId));
-    for await (const events of serverEvents(this.#path({ format: 'binary', max_hits: limit }), signal)) {
+    for await (const events of serverEvents(
+      this.#path({ format: 'binary', decode: 'true', max_hits: limit }),
+      signal,
+    )) {
       signal.throwIfAborted();
       for (const { type, data: text } of events) {
         const data = JSON.parse(text);

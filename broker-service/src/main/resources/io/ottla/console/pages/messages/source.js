@@ -25,7 +25,7 @@ export function recordsPath({ topic, partition }) {
  * @returns {Promise<import('./record.js').BinaryRecord>}
  */
 export function readRecord(topic, { partition, offset }, signal) {
-  return get(`${recordsPath({ topic, partition })}/${offset}?format=binary`, signal);
+  return get(`${recordsPath({ topic, partition })}/${offset}?format=binary&decode=true`, signal);
 }
 
 /**
@@ -103,7 +103,8 @@ export function cursorOf({ ranges, unavailable, topicId }) {
  */
 export function readPage(topic, { ranges, topicId }, backward, limit, signal) {
   return mergePage(ranges, backward, limit, async (partition, offset, max) => {
-    const target = recordsPath({ topic, partition }) + queryString({ offset, max_records: max, topic_id: topicId });
+    const target =
+      recordsPath({ topic, partition }) + queryString({ offset, max_records: max, topic_id: topicId, decode: true });
     const response = await request({ method: 'GET', path: target, headers: BINARY }, signal);
     return { rows: (await response.json()).map(toRow), next: Number(response.headers.get('Next-Offset')) };
   });

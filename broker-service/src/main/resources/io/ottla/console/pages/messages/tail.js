@@ -148,7 +148,7 @@ export class Tail {
     const timer = setInterval(publish, Math.max(MIN_REFRESH_MS, REFRESH_MS_PER_ROW * this.#limit));
     try {
       publish();
-      const target = `${recordsPath(this.#source)}?format=binary`;
+      const target = `${recordsPath(this.#source)}?format=binary&decode=true`;
       for await (const events of serverEvents(target, signal, this.#window.lastId)) {
         signal.throwIfAborted();
         events.forEach((event) => this.#handle(event));

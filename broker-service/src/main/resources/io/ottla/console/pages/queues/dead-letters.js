@@ -146,7 +146,7 @@ export class DeadLetters {
   async #search(queue, start, before, signal) {
     const letters = [...before.letters];
     const limits = { max_hits: PAGE_SIZE - letters.length, timeout: SEARCH_MS };
-    const query = queryString({ q: filterOf(queue), ...start, format: 'binary', ...limits });
+    const query = queryString({ q: filterOf(queue), ...start, format: 'binary', decode: true, ...limits });
     for await (const events of serverEvents(
       path`/ottla/v1/topics/${queue.dead_letter_topic ?? ''}/search` + query,
       signal,

@@ -33,7 +33,7 @@ import { badge } from '../../ui/parts.js';
  * @typedef {object} Setting
  * @property {string} name the field in the REST API
  * @property {string} label
- * @property {'number' | 'duration' | 'durations' | 'url'} type
+ * @property {'number' | 'duration' | 'durations' | 'url' | 'flag'} type
  * @property {string} placeholder the default, or an example
  * @property {string} hint
  *
@@ -113,6 +113,13 @@ export const SUBSCRIPTION = {
       type: 'number',
       placeholder: '10',
       hint: 'Concurrent attempts in each partition',
+    },
+    {
+      name: 'decode',
+      label: 'Decode to JSON',
+      type: 'flag',
+      placeholder: 'If the topic is typed',
+      hint: 'Whether records with a schema id are posted as JSON',
     },
   ],
   example: { topic: 'TOPIC', url: 'https://example.com/hook' },

@@ -46,7 +46,10 @@ function durationText(ms) {
  * @param {Queue} queue
  * @returns {string} the setting's value as text that `parse` accepts
  */
-function format({ name, type }, queue) {
+function format({ name, type, placeholder }, queue) {
+  if (type === 'flag') {
+    return queue[name] === undefined ? placeholder : queue[name] ? 'Yes' : 'No';
+  }
   if (type === 'durations') {
     // A queue with a single wait has only retry_delay_ms.
     return (queue[name] ?? [queue.retry_delay_ms]).map(durationText).join(', ') || 'None';
@@ -68,6 +71,8 @@ function parse({ type }, text) {
       return text.toLowerCase() === 'none' ? [] : text.split(',').map(parseDuration);
     case 'duration':
       return parseDuration(text);
+    case 'flag':
+      return text === 'true';
     case 'number':
       return Number(text);
     default:
@@ -91,10 +96,17 @@ function settingsOf(kind, values) {
  * @param {Queue} [queue] has the initial values
  */
 function controls(kind, queue) {
+  const flag = (/** @type {Setting} */ { name, placeholder }) => html`<select name=${name}>
+    <option value="">${placeholder}</option>
+    <option value="true" ?selected=${queue?.[name] === true}>Yes</option>
+    <option value="false" ?selected=${queue?.[name] === false}>No</option>
+  </select>`;
   const control = (/** @type {Setting} */ setting) =>
     field(
       setting.label,
-      html`<input name=${setting.name} type=${setting.type.startsWith('duration') ? 'text' : setting.type}
+      setting.type === 'flag'
+        ? flag(setting)
+        : html`<input name=${setting.name} type=${setting.type.startsWith('duration') ? 'text' : setting.type}
         value=${queue ? format(setting, queue) : ''} placeholder=${setting.placeholder} ?required=${setting.type === 'url'}
         autocomplete="off" spellcheck="false" />`,
       setting.hint,

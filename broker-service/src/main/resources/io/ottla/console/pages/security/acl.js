@@ -20,6 +20,7 @@ export const RESOURCE_TYPES = {
   GROUP: 'Group',
   CLUSTER: 'Cluster',
   TRANSACTIONAL_ID: 'Transactional ID',
+  SUBJECT: 'Subject',
   USER: 'User',
   SUBJECT: 'Subject',
 };
