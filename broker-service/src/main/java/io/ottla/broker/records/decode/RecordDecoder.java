@@ -126,7 +126,7 @@ public final class RecordDecoder implements AutoCloseable {
     JsonMapping mapping = decoding.mode().requiredType() == null ? JsonMapping.PLAIN : JsonMapping.PROXY;
     output.reset();
     try {
-      Frame.Body body = frame.body(schema.type());
+      Frame.Body body = frame.body(schema.type(), path -> schema.parsed().codec(path));
       schema.parsed().codec(body.messagePath()).decode(body.payload(), mapping, output, budget);
     } catch (InvalidPayloadException e) {
       return failed("Cannot decode the data with schema " + schema.id()
