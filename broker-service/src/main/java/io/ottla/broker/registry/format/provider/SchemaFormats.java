@@ -1,8 +1,8 @@
 package io.ottla.broker.registry.format.provider;
 
-import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaFormat;
 import io.ottla.broker.registry.format.avro.AvroFormat;
+import io.ottla.broker.registry.format.jsonschema.JsonSchemaFormat;
 import io.ottla.broker.registry.format.protobuf.ProtobufFormat;
 import io.ottla.common.metadata.registry.SchemaType;
 
@@ -13,16 +13,9 @@ public final class SchemaFormats {
 
   public static SchemaFormat of(SchemaType type) {
     return switch (type) {
-      // Avro
       case AVRO -> new AvroFormat();
-      // Protobuf
       case PROTOBUF -> new ProtobufFormat();
-      // JSON Schema
-      case JSON -> unsupported(type);
+      case JSON -> new JsonSchemaFormat();
     };
-  }
-
-  private static SchemaFormat unsupported(SchemaType type) {
-    throw new InvalidSchemaException(type + " schemas are not supported.");
   }
 }
