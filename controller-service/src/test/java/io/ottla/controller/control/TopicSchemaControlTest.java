@@ -10,7 +10,13 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.SubjectNameStrategy;
+import io.ottla.common.metadata.settings.TopicTyping;
+import io.ottla.common.metadata.settings.TopicTyping.Rule;
+import io.ottla.common.metadata.settings.TopicTyping.Validation;
 import io.ottla.common.security.access.Audit;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
 import io.ottla.common.wire.admin.AlterTopicSchemaResponse;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
@@ -18,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -96,6 +103,37 @@ class TopicSchemaControlTest {
     assertThat(alter("t", "{}").error()).contains(ErrorCode.INVALID_SCHEMA);
     assertThat(alter("t0", "{}").error()).isEmpty();
     assertThat(alter("t", "{}").error()).isEmpty();
+  }
+
+  private Optional<ErrorCode> configure(String setting, @Nullable String value) {
+    return cluster.run(cluster.control.administer(new AlterTopicConfigsRequest("t",
+        List.of(new AlterTopicConfigsRequest.Change(setting, value)), false))).error();
+  }
+
+  @Test
+  void aTopicCannotHaveASchemaAndBeTyped() {
+    set("{}");
+    assertThat(configure("key.schema.validation", "id")).contains(ErrorCode.TOPIC_SCHEMA_CONFLICT);
+    assertThat(configure("confluent.value.schema.validation", "true")).contains(ErrorCode.TOPIC_SCHEMA_CONFLICT);
+    assertThat(configure("value.schema.validation", "none")).isEmpty();
+    set(null);
+    assertThat(configure("value.schema.validation", "full")).isEmpty();
+    assertThat(alter("t", "{}").error()).contains(ErrorCode.TOPIC_SCHEMA_CONFLICT);
+    assertThat(configure("value.schema.validation", null)).isEmpty();
+    assertThat(alter("t", "{}").error()).isEmpty();
+  }
+
+  @Test
+  void theTypingSurvivesASnapshotAndPartitionChangesAndHasNoClusterDefault() throws IOException {
+    configure("confluent.key.schema.validation", "TRUE");
+    configure("value.schema.validation", "full");
+    configure("value.subject.name.strategy", "RECORD_NAME");
+    cluster.kill(broker());
+    assertThat(List.of(cluster.image(), throughSnapshot(cluster.image())))
+        .extracting(image -> image.topic(id).orElseThrow().typing())
+        .containsOnly(new TopicTyping(new Rule(Validation.ID, SubjectNameStrategy.TOPIC_NAME),
+            new Rule(Validation.FULL, SubjectNameStrategy.RECORD_NAME)));
+    assertThat(ClusterConfigs.isDynamic("value.schema.validation")).isFalse();
   }
 
   @Test
