@@ -11,6 +11,8 @@ import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.records.routing.GatewayLimits;
+import io.ottla.broker.records.typed.RecordValidator;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaMetrics;
 import io.ottla.broker.schema.SchemaValidator;
@@ -37,9 +39,14 @@ class RecordWiring {
   }
 
   @Bean
+  RecordValidator recordValidator(SchemaValidator topicSchemas, RegisteredSchemas registry) {
+    return new RecordValidator(topicSchemas, registry);
+  }
+
+  @Bean
   ClusterRecordGateway recordGateway(BrokerNode node, BrokerView view, StreamLoop peers,
       MonotonicClock clock,
-      NodeConfig config, PartitionMetrics metrics, SchemaValidator schemas, ProducerIdManager producerIds,
+      NodeConfig config, PartitionMetrics metrics, RecordValidator schemas, ProducerIdManager producerIds,
       MemoryBudget memory) {
     return new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
@@ -58,7 +65,7 @@ class RecordWiring {
 
   @Bean
   DirectGateway directGateway(BrokerNode node, BrokerView view, ProducerIdManager producerIds, MonotonicClock clock,
-      StreamLoop peers, SchemaValidator schemas) {
+      StreamLoop peers, RecordValidator schemas) {
     return new DirectGateway(view, node::partition, producerIds, clock, peers.eventLoop(), schemas);
   }
 }

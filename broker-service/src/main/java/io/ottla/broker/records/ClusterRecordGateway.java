@@ -20,6 +20,7 @@ import io.ottla.broker.records.fetch.TopicRead;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.BatchSender;
+import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.GuardedRequest;
 import io.ottla.broker.records.produce.InFlightBatch;
 import io.ottla.broker.records.produce.PartitionBatcher;
@@ -29,13 +30,15 @@ import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.ProduceRules;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.SchemaCheck;
+import io.ottla.broker.records.produce.TypedProduce;
+import io.ottla.broker.records.produce.Validation;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.records.routing.LeaderWaits;
 import io.ottla.broker.records.routing.PollWaits;
+import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
-import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -57,6 +60,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +85,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final GatewayLimits limits;
   private final ProducerIdSource producerIds;
   private final LongConsumer queued;
-  private final SchemaValidator schemas;
+  private final RecordValidator schemas;
   private final RecordMemory lookups;
   private final Map<TopicIdPartition, PartitionBatcher> batchers;
 
@@ -89,7 +93,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers, MonotonicClock clock, GatewayLimits limits,
       ProducerIdSource producerIds, LongConsumer queued, EventLoop loop) {
-    this(view, local, peers, clock, limits, producerIds, queued, loop, SchemaValidator.withoutMetrics(),
+    this(view, local, peers, clock, limits, producerIds, queued, loop, RecordValidator.withoutMetrics(view),
         RecordMemory.UNLIMITED);
   }
 
@@ -105,7 +109,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers,
       MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, EventLoop loop,
-      SchemaValidator schemas, RecordMemory lookups) {
+      RecordValidator schemas, RecordMemory lookups) {
     this.lookups = lookups;
     this.schemas = schemas;
     this.sender = new BatchSender(loop);
@@ -159,18 +163,29 @@ public final class ClusterRecordGateway implements RecordGateway {
       ProduceRules.requireKafkaLevel("Idempotency keys, producer sessions and conditional writes", image);
     }
     TopicImage topic = ProduceRules.writableTopic(image, command.topic());
-    return topic.hasSchema()
-        ? SchemaCheck.countingRejections(schemas, command, () -> produce(command, image, topic, memory))
-        : produce(command, image, topic, memory);
+    if (!(topic.isTyped() || topic.hasSchema() || command.encodings().namesSchemas())
+        || command.validation() == Validation.WITHOUT_SCHEMA) {
+      return write(command, _ -> SchemaCheck.PASSED, image, topic, memory);
+    }
+    BiFunction<ProduceCommand, EncodedRecords, List<RecordResult>> checkedWrite = (stored, encoded) -> write(stored,
+        checked -> SchemaCheck.run(schemas.topicSchemas(), topic, checked, encoded, memory), image, topic, memory);
+    return SchemaCheck.countingRejections(schemas.topicSchemas(), command,
+        () -> topic.isTyped() || command.encodings().namesSchemas()
+            ? new TypedProduce(schemas, topic, command, memory).run(one -> guarded(one, image, topic), checkedWrite)
+            : checkedWrite.apply(command, EncodedRecords.unchanged(command.records())));
   }
 
-  private List<RecordResult> produce(ProduceCommand command, MetadataImage image, TopicImage topic, HeldMemory memory) {
+  private List<RecordResult> write(ProduceCommand command, Function<ProduceCommand, SchemaCheck> check,
+      MetadataImage image, TopicImage topic, HeldMemory memory) {
     if (command.guard() != null) {
-      return new GuardedRequest(command, topic.id(), rules(image, topic), router, sender, view.recordTimeMs())
-          .run(checked -> SchemaCheck.run(schemas, topic, checked, memory), memory);
+      return guarded(command, image, topic).run(check, memory);
     }
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
-        .run(SchemaCheck.run(schemas, topic, command, memory), memory);
+        .run(check.apply(command), memory);
+  }
+
+  private GuardedRequest guarded(ProduceCommand command, MetadataImage image, TopicImage topic) {
+    return new GuardedRequest(command, topic.id(), rules(image, topic), router, sender, view.recordTimeMs());
   }
 
   /** Returns the path that this gateway's batches take to the leaders, for a writer that builds its own batches. */

@@ -1,13 +1,16 @@
 package io.ottla.broker.transaction;
 
+import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.GuardedRouting;
 import io.ottla.broker.records.produce.PartitionWrite;
 import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.ProduceRules;
 import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.broker.records.produce.RecordEncoder;
 import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.RequestMarker;
 import io.ottla.broker.records.produce.SchemaCheck;
-import io.ottla.broker.schema.SchemaValidator;
+import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -20,12 +23,14 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The records of an atomic write, validated and assigned to partitions with one metadata image. Immutable. */
+/** The records of an atomic write, encoded, validated and assigned to partitions with one metadata image. Immutable. */
 final class AtomicPlan {
   private final ProducerRecords records;
+  private final List<Integer> keySchemas = new ArrayList<>();
   private final List<Integer> partitionCounts = new ArrayList<>();
   private final Map<TopicIdPartition, Part> parts = new LinkedHashMap<>();
 
@@ -37,15 +42,27 @@ final class AtomicPlan {
   record Part(String topic, TopicIdPartition partition, ProduceRules rules, List<Integer> indexes) {}
 
   /** @throws OttlaException if a topic does not exist or any record is invalid */
-  AtomicPlan(List<String> topics, GuardedRouting routing, MetadataImage image, SchemaValidator schemas,
+  AtomicPlan(AtomicWriteCommand command, RequestMarker marker, MetadataImage image, RecordValidator schemas,
       HeldMemory memory) {
-    records = routing.records();
+    List<String> topics = command.topics();
     Map<String, List<Integer>> byTopic = new LinkedHashMap<>();
     for (int i = 0; i < topics.size(); i++) {
       byTopic.computeIfAbsent(topics.get(i), _ -> new ArrayList<>()).add(i);
     }
-    byTopic.forEach((name, indexes) -> assign(ProduceRules.writableTopic(image, name), indexes, routing, image));
-    SchemaCheck.requireAll(schemas, image, byTopic, records, memory);
+    Map<String, TopicImage> found = new LinkedHashMap<>();
+    byTopic.keySet().forEach(name -> found.put(name, ProduceRules.writableTopic(image, name)));
+    EncodedRecords encoded = command.encodings().namesSchemas() || found.values().stream().anyMatch(TopicImage::isTyped)
+        ? new RecordEncoder(schemas.registry(), ProducerRecords.of(command.records()), command.encodings(),
+            index -> Objects.requireNonNull(found.get(topics.get(index))), memory).encode()
+        : EncodedRecords.unchanged(command.records());
+    records = encoded.records();
+    GuardedRouting routing = new GuardedRouting(records, marker);
+    byTopic.forEach((name, indexes) -> {
+      assign(Objects.requireNonNull(found.get(name)), indexes, routing, image);
+      // The keys of one topic have one schema, and a record without a key may have none.
+      keySchemas.add(indexes.stream().mapToInt(encoded::keySchemaId).max().orElseThrow());
+    });
+    SchemaCheck.requireAll(schemas.topicSchemas(), image, byTopic, encoded, memory);
   }
 
   /** Returns whether the image lacks a topic or partition that a record names. */
@@ -84,6 +101,11 @@ final class AtomicPlan {
   /** Returns the partition count of each topic, in the order of the topics' first records. */
   List<Integer> partitionCounts() {
     return partitionCounts;
+  }
+
+  /** Returns the schema id of each topic's keys, or {@link RecordEncoder#NOT_ENCODED}, in the same order. */
+  List<Integer> keySchemas() {
+    return keySchemas;
   }
 
   Collection<Part> parts() {

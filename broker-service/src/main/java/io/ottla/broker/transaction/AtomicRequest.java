@@ -8,16 +8,18 @@ import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.records.produce.BatchSender;
+import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.GuardedCalls;
 import io.ottla.broker.records.produce.GuardedRouting;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.broker.records.produce.RecordEncoder;
 import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.records.produce.RequestMarker;
 import io.ottla.broker.records.produce.SchemaCheck;
 import io.ottla.broker.records.routing.LeaderRouter;
+import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.runtime.RetryBackoff;
-import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.core.AtomicWrite;
 import io.ottla.broker.transaction.core.WriteStart;
 import io.ottla.common.error.ErrorCode;
@@ -27,9 +29,11 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +50,7 @@ final class AtomicRequest {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicRequest.class);
   /** How often the transaction starts again after a partition has rejected its producer id. */
   private static final int MAX_NEW_IDS = 3;
+  private static final int UNKNOWN = -1;
   private static final int MAX_TIMEOUT_MS = 15 * 60 * 1_000;
 
   private final AtomicWriteCommand command;
@@ -64,7 +69,7 @@ final class AtomicRequest {
    * @param user the authenticated user to charge for the coordinator's memory, or an empty string
    * @param brokerEpoch the epoch of this broker, whose transactions are aborted when it goes out of service
    */
-  record Context(LeaderRouter router, BatchSender sender, SchemaValidator schemas,
+  record Context(LeaderRouter router, BatchSender sender, RecordValidator schemas,
       TransactionGateway transactions, GroupGateway groups, String user, long brokerEpoch) {}
 
   AtomicRequest(AtomicWriteCommand command, Context context) {
@@ -84,17 +89,17 @@ final class AtomicRequest {
   AtomicWriteResult run(HeldMemory memory) {
     AtomicPlan plan;
     try {
-      plan = new AtomicPlan(command.topics(), routing, currentImage(), context.schemas(), memory);
+      plan = new AtomicPlan(command, routing.marker(), currentImage(), context.schemas(), memory);
     } catch (OttlaException invalid) {
-      AtomicWriteResult earlier = earlierResult(); // the topics or their settings may have changed since
+      AtomicWriteResult earlier = earlierResult(memory); // the topics or their settings may have changed since
       if (earlier != null) {
         return earlier;
       }
-      SchemaCheck.countRejection(context.schemas(), command.topics(), invalid);
+      SchemaCheck.countRejection(context.schemas().topicSchemas(), command.topics(), invalid);
       throw invalid;
     }
     if (plan.unavailability(router.image()) != null) {
-      AtomicWriteResult earlier = earlierResult();
+      AtomicWriteResult earlier = earlierResult(memory);
       if (earlier != null) {
         return earlier;
       }
@@ -112,7 +117,7 @@ final class AtomicRequest {
       WriteStart start = begin(participants);
       Producer producer = start.producer();
       if (producer == null) {
-        return replay(start);
+        return replay(start, memory);
       }
       RecordResults results;
       String stored;
@@ -144,14 +149,14 @@ final class AtomicRequest {
   }
 
   /** Returns the result of an earlier request with the same key, or null if none has committed. Writes no records. */
-  private @Nullable AtomicWriteResult earlierResult() {
+  private @Nullable AtomicWriteResult earlierResult(HeldMemory memory) {
     if (command.key() == null) {
       return null;
     }
     WriteStart start = begin(Participants.NONE);
     Producer producer = start.producer();
     if (producer == null) {
-      return replay(start);
+      return replay(start, memory);
     }
     abort(producer, false);
     return null;
@@ -175,9 +180,27 @@ final class AtomicRequest {
     }
   }
 
-  private AtomicWriteResult replay(WriteStart start) {
-    return new AtomicWriteResult(StoredResult.decode(Objects.requireNonNull(start.result()), command.topics(), routing),
-        true, windowMs(start));
+  private AtomicWriteResult replay(WriteStart start, HeldMemory memory) {
+    return new AtomicWriteResult(storedResults(Objects.requireNonNull(start.result()), memory), true, windowMs(start));
+  }
+
+  /** Routes the records as the committed attempt did, whose keys may have had another schema than today's. */
+  private RecordResults storedResults(String stored, HeldMemory memory) {
+    List<String> topics = command.topics();
+    Map<String, Integer> ids = StoredResult.keySchemas(stored, command.distinctTopics());
+    if (ids.isEmpty()) {
+      return StoredResult.decode(stored, topics, routing);
+    }
+    EncodedRecords keys = new RecordEncoder(context.schemas().registry(), routing.records(), command.encodings(), _ -> {
+      throw new IllegalStateException("a key with a known schema needs no topic");
+    }, memory).encodeKeys(index -> Objects.requireNonNull(ids.get(topics.get(index))));
+    if (!keys.hasProblems()) {
+      return StoredResult.decode(stored, topics, new GuardedRouting(keys.records(), routing.marker()));
+    }
+    // The schema has been deleted permanently. The write has committed, but its positions are no longer known.
+    RecordResults results = new RecordResults(topics.size());
+    IntStream.range(0, topics.size()).forEach(index -> results.written(index, UNKNOWN, UNKNOWN, UNKNOWN));
+    return results;
   }
 
   /** Below level 4, a coordinator that evicts keys at any time can take over, so no window holds. */
@@ -220,7 +243,8 @@ final class AtomicRequest {
   }
 
   private String storedResult(AtomicPlan plan, RecordResults results) {
-    String stored = command.key() == null ? "" : StoredResult.encode(command.topics(), plan.partitionCounts(), results);
+    String stored = command.key() == null ? "" : StoredResult
+        .withKeySchemas(StoredResult.encode(command.topics(), plan.partitionCounts(), results), plan.keySchemas());
     if (stored.length() > AtomicWrite.MAX_RESULT_LENGTH) {
       throw ErrorCode.REQUEST_TOO_LARGE
           .exception("The records need too many batches. Split the request, or raise the topics' max.message.bytes.");

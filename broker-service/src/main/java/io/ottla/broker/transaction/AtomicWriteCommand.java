@@ -3,6 +3,7 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.records.produce.ProduceGuard.IdempotencyKey;
 import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.typed.RecordEncodings;
 import io.ottla.broker.transaction.core.AtomicWrite;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param commit the offsets to commit, or null
  * @param timeoutMs how long the transaction may take before it is aborted
  * @param key identifies the retries of the request, or null
+ * @param encodings describes the keys and values, which a typed topic or a selected schema may convert
  */
 public record AtomicWriteCommand(List<String> topics, List<ProducerRecord> records, @Nullable Commit commit,
-    int timeoutMs, @Nullable IdempotencyKey key) {
+    int timeoutMs, @Nullable IdempotencyKey key, RecordEncodings encodings) {
   /** The limit keeps the result of a write within {@link AtomicWrite#MAX_RESULT_LENGTH}. */
   public static final int MAX_PARTITIONS = 2_500;
 

@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
  * change: {@code version;count,count,…;skip:offset,skip:offset,…}, with numbers in base 36. There is one count per
  * topic, in the order of the topics' first records. There is one offset for each record that does not directly follow
  * the request's previous record in its partition, with the number of records since the last such entry.
+ *
+ * <p>An encoded key contains its schema's id. If any key has a schema, which requires metadata level 4, {@code
+ * ;id,id,…} follows, with one id or 0 per topic.
  */
 final class StoredResult {
   private static final String VERSION = "1";
@@ -41,6 +44,23 @@ final class StoredResult {
     }
     return VERSION + ";" + counts.stream().map(count -> Integer.toString(count, RADIX)).collect(Collectors.joining(","))
         + ";" + runs;
+  }
+
+  /** Appends the schema id of each topic's keys, in the order of the topics' first records. */
+  static String withKeySchemas(String stored, List<Integer> ids) {
+    return ids.stream().allMatch(id -> id == 0) ? stored
+        : stored + ";" + ids.stream().map(id -> Integer.toString(id, RADIX)).collect(Collectors.joining(","));
+  }
+
+  /** Returns the schema id of each topic's keys by the topic's name, or an empty map if no key has a schema. */
+  static Map<String, Integer> keySchemas(String stored, List<String> distinctTopics) {
+    String[] parts = stored.split(";", -1);
+    Map<String, Integer> ids = new HashMap<>();
+    if (parts.length > 3) {
+      Iterator<Long> numbers = numbers(parts[3]);
+      distinctTopics.forEach(topic -> ids.put(topic, numbers.next().intValue()));
+    }
+    return ids;
   }
 
   /** Returns the partitions and offsets of the records. Their timestamps are not stored. */

@@ -14,6 +14,8 @@ import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.routing.GatewayLimits;
+import io.ottla.broker.records.typed.RecordValidator;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
@@ -27,6 +29,7 @@ import io.ottla.common.metadata.PartitionCountHistory;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordMemory;
 import io.ottla.common.record.WriteGuard;
@@ -48,6 +51,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One broker with real logs at metadata level 3, and gateways whose guarded calls to it can fail. */
 public final class SingleBroker implements AutoCloseable {
@@ -139,8 +144,17 @@ public final class SingleBroker implements AutoCloseable {
     return gateway(image);
   }
 
+  /** Returns a gateway that finds registered schemas in other metadata. */
+  public ClusterRecordGateway gateway(BrokerView registry) {
+    return gateway(image, registry);
+  }
+
   /** Returns a gateway that has this metadata until it waits for newer metadata. */
   public ClusterRecordGateway gateway(MetadataImage first) {
+    return gateway(first, null);
+  }
+
+  private ClusterRecordGateway gateway(MetadataImage first, @Nullable BrokerView registry) {
     FixedView view = new FixedView(1, 1, first) {
       private volatile boolean current = first.index() == image.index();
 
@@ -163,15 +177,25 @@ public final class SingleBroker implements AutoCloseable {
     PartitionService leader = new Faulty();
     return new ClusterRecordGateway(view, () -> leader, (_, _) -> leader, MonotonicClock.system(),
         new GatewayLimits(2, 100_000, 5_000), () -> OptionalLong.of(producerIds.getAndIncrement()), _ -> {},
-        EventLoop.NONE, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)),
+        EventLoop.NONE, new RecordValidator(new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)),
+            RegisteredSchemas.of(registry == null ? view : registry)),
         RecordMemory.UNLIMITED);
   }
 
-  public List<String> values(int partition) {
+  private List<Record> records(int partition) {
     PartitionLog stored = host.store.log(new TopicIdPartition(topic().id(), partition)).orElseThrow();
-    return RecordBatches
-        .records(stored.reader().read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully(), 0, Long.MAX_VALUE)
-        .stream().map(record -> new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8)).toList();
+    return RecordBatches.records(stored.reader().read(0, Integer.MAX_VALUE, Long.MAX_VALUE).readFully(), 0,
+        Long.MAX_VALUE);
+  }
+
+  /** Returns the records of all partitions. */
+  public List<Record> records() {
+    return IntStream.range(0, topic().partitions().size()).mapToObj(this::records).flatMap(List::stream).toList();
+  }
+
+  public List<String> values(int partition) {
+    return records(partition).stream()
+        .map(record -> new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8)).toList();
   }
 
   /** Returns the values of all partitions. */

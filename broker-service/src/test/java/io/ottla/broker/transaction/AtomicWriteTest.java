@@ -19,6 +19,11 @@ import io.ottla.broker.records.FakePartitions;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.routing.GatewayLimits;
+import io.ottla.broker.records.typed.Encoding;
+import io.ottla.broker.records.typed.RecordEncodings;
+import io.ottla.broker.records.typed.RecordValidator;
+import io.ottla.broker.records.typed.TestSubjects;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.core.Decision;
@@ -32,7 +37,9 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.RecordMemory;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
@@ -77,6 +84,7 @@ class AtomicWriteTest {
   private int timeoutMs = 30_000;
   private AtomicWriteCommand.@Nullable Commit commit;
   private Caller caller = ALICE;
+  private RecordEncodings encodings = RecordEncodings.BYTES;
   private UUID debits;
 
   private final BrokerView view = new FixedView(1, 1, MetadataImage.EMPTY) {
@@ -94,7 +102,8 @@ class AtomicWriteTest {
     forwardedFor.add(callers);
     return peer;
   }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), OptionalLong::empty, _ -> {}, EventLoop.NONE,
-      new SchemaValidator((topic, records) -> rejectedBySchema.merge(topic, records, Integer::sum)),
+      new RecordValidator(new SchemaValidator((topic, records) -> rejectedBySchema.merge(topic, records, Integer::sum)),
+          RegisteredSchemas.of(view)),
       RecordMemory.UNLIMITED);
   private final AtomicWriteGateway gateway = AtomicWriteGateway.of(view, recordGateway, transactions);
 
@@ -161,7 +170,7 @@ class AtomicWriteTest {
     return gateway.write(
         new AtomicWriteCommand(entries.stream().map(Entry::topic).toList(),
             entries.stream().map(Entry::record).toList(), commit, timeoutMs,
-            key == null ? null : new ProduceGuard.IdempotencyKey(key, entries.size())),
+            key == null ? null : new ProduceGuard.IdempotencyKey(key, entries.size()), encodings),
         caller, groups, HeldMemory.unlimited());
   }
 
@@ -283,6 +292,54 @@ class AtomicWriteTest {
     assertThat(failure.getMessage()).startsWith("The value of record 2 ");
     assertThat(rejectedBySchema).isEqualTo(Map.of("debits", 2));
     assertThat(stored()).isZero();
+  }
+
+  private void register(String subject, String avro) {
+    metadata
+        .add(TestSubjects.register(metadata.image(), subject, SchemaType.AVRO, avro).toArray(MetadataRecord[]::new));
+  }
+
+  /** Gives the keys and values of the topic debits the Avro type int, and sends JSON from now on. */
+  private void typeDebits() {
+    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    for (String part : List.of("key", "value")) {
+      register("debits-" + part, "\"int\"");
+      set("debits", part + ".schema.validation", "full");
+    }
+    Encoding json = new Encoding(Encoding.Input.JSON, null, null);
+    encodings = new RecordEncodings(_ -> json, _ -> json, null, _ -> {});
+  }
+
+  @Test
+  void onlyTheRecordsOfATypedTopicMustMatchItsSubjects() {
+    typeDebits();
+    assertThat(fails(ErrorCode.SCHEMA_VIOLATION,
+        () -> write(null, List.of(to("credits", 0, "a", "x"), to("debits", 0, "1", "true")))).getMessage())
+        .startsWith("The value of record 1 ");
+    assertThat(stored()).isZero();
+    byte[] encodedKey = {0, 0, 0, 0, 1, 2};
+    assertThat(write(null, List.of(to("credits", 0, "a", "x"), to("debits", null, "1", "5"))).records().partition(1))
+        .isEqualTo(Murmur2.partition(encodedKey, 0, encodedKey.length, 3));
+  }
+
+  @Test
+  void aRetryReturnsTheOriginalPartitionsAfterTheSchemaOfItsKeysHasChanged() {
+    typeDebits();
+    List<Entry> entries = IntStream.range(0, 12).mapToObj(i -> to(i == 0 ? "credits" : "debits", null, "" + i, "5"))
+        .toList();
+    List<String> first = places(write("k", entries));
+    for (String next : List.of("\"long\"", "\"boolean\"")) {
+      register("debits-key", next);
+      assertThat(places(write("k", entries))).isEqualTo(first);
+    }
+    for (String subject : List.of("debits-key", "debits-value")) {
+      for (boolean permanent : List.of(false, true)) {
+        metadata.add(TestSubjects.delete(metadata.image(), subject, permanent).toArray(MetadataRecord[]::new));
+      }
+    }
+    AtomicWriteResult withoutSchema = write("k", entries);
+    assertThat(withoutSchema.replayed()).isTrue();
+    assertThat(withoutSchema.records().offset(1)).isEqualTo(-1);
   }
 
   @Test

@@ -41,6 +41,9 @@ class StoredResultTest {
     assertThat(IntStream.range(0, 5).mapToObj(i -> results.partition(i) + "@" + results.offset(i)))
         .containsExactly("1@10", "29@0", "1@11", "1@1295", "23@7");
     assertThat(StoredResult.encode(topics, List.of(2, 40), results)).isEqualTo("1;2,14;0:a,1:0,2:zz,1:7");
+    assertThat(StoredResult.withKeySchemas("1;2,14;0:a", List.of(0, 0))).isEqualTo("1;2,14;0:a");
+    assertThat(StoredResult.withKeySchemas("1;2,14;0:a", List.of(0, 37))).isEqualTo("1;2,14;0:a;0,11");
+    assertThat(StoredResult.keySchemas("1;2,14;0:a;0,11", List.of("a", "b"))).isEqualTo(Map.of("a", 0, "b", 37));
   }
 
   @Test

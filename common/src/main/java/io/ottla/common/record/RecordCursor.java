@@ -157,6 +157,16 @@ public final class RecordCursor {
     return copy(valueAt, valueSize);
   }
 
+  /** Returns the key without copying it. The caller must not modify its bytes. */
+  public @Nullable ByteBuffer keyView() {
+    return keySize < 0 ? null : ByteBuffer.wrap(records.bytes, keyAt, keySize);
+  }
+
+  /** Returns the value without copying it. The caller must not modify its bytes. */
+  public @Nullable ByteBuffer valueView() {
+    return valueSize < 0 ? null : ByteBuffer.wrap(records.bytes, valueAt, valueSize);
+  }
+
   /** Returns copies of the headers, in order. */
   public List<Header> headers() {
     if (headerCount == 0) {

@@ -68,8 +68,8 @@ public enum EmbeddedFormat {
       throw ErrorCode.UNSUPPORTED_V2_MEDIA_TYPE.exception(
           "Content-Type is " + (header == null ? "missing" : "'" + header + "'")
               + ", but must be one of " + MediaTypes.JSON + ", " + JSON.mediaType + ", " + BINARY.mediaType + ", "
-              + TEXT.mediaType + (essence.matches(".*(avro|protobuf|jsonschema|\\.v1\\+).*")
-                  ? "; version 1 of the API and formats that need a schema registry are not supported."
+              + TEXT.mediaType + ", or the media type of avro, protobuf or jsonschema" + (essence.contains(".v1+")
+                  ? "; version 1 of the API is not supported."
                   : "; with curl: -H 'Content-Type: application/json'."));
     }
     return format;

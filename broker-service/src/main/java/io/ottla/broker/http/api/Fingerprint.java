@@ -42,6 +42,10 @@ final class Fingerprint {
       parts.addRecordHeaders(request);
       parts.addPresent(request, "skip_invalid", "dead_letter_topic", "store_headers");
     }
+    parts.addPresent(request, "key_schema_id", "key_message", "value_schema_id", "value_message");
+    if (route == ProduceRoute.ENVELOPE) {
+      parts.addPresent(request, "encode");
+    }
     parts.add(null);
     return ByteBuffer.wrap(parts.hash.digest(body)).getLong();
   }

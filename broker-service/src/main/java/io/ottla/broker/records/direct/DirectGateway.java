@@ -12,9 +12,9 @@ import io.ottla.broker.partition.FetchResult;
 import io.ottla.broker.partition.FetchWait;
 import io.ottla.broker.partition.OffsetQuery;
 import io.ottla.broker.partition.ReplicaSelector;
+import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
-import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -56,14 +56,14 @@ public final class DirectGateway {
   private final ProducerIdSource producerIds;
   private final MonotonicClock clock;
   private final ProduceQueue.Threads threads;
-  private final SchemaValidator schemas;
+  private final RecordValidator schemas;
   private final DecompressionLimit appends = DecompressionLimit.rejecting();
   /** A lookup holds its permit during file I/O, so it must not share the permits of the appends. */
   private final DecompressionLimit lookups = DecompressionLimit.rejecting();
 
   /** @param hosted returns a partition of which this broker has a replica, or null */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
-      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, SchemaValidator schemas) {
+      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, RecordValidator schemas) {
     this(view, hosted, producerIds, clock, loop, schemas,
         (task, delayMs) -> NodeThreads.startVirtual("ottla-held", () -> {
           Futures.sleep(delayMs);
@@ -73,7 +73,7 @@ public final class DirectGateway {
 
   /** @param timer repeats the appends of held requests */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
-      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, SchemaValidator schemas,
+      ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, RecordValidator schemas,
       ProduceQueue.Timer timer) {
     this.schemas = schemas;
     this.view = view;

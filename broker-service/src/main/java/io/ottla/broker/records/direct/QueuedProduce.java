@@ -4,7 +4,7 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.VerificationGuard;
-import io.ottla.broker.schema.SchemaValidator;
+import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -39,7 +39,7 @@ final class QueuedProduce {
   /** The partition of each batch, or null if {@link #errors} has the reason why the batch cannot be appended. */
   private final @Nullable Target[] targets;
   private final @Nullable OttlaException[] errors;
-  private final SchemaValidator schemas;
+  private final RecordValidator schemas;
   private final AppendOutcome[] outcomes;
   private final AtomicInteger pending = new AtomicInteger(1);
   private final CompletableFuture<List<AppendOutcome>> result = new CompletableFuture<>();
@@ -52,7 +52,7 @@ final class QueuedProduce {
   /** The turn of that batch while the request is held. */
   private ProduceOrder.@Nullable Turn held;
   private int recordErrors;
-  /** Created for the first batch whose topic has a schema. */
+  /** Created for the first batch whose topic has a schema or is typed. */
   private @Nullable BatchSchemaCheck schemaCheck;
 
   /** The destination of a batch. */
@@ -63,7 +63,7 @@ final class QueuedProduce {
    *     again after the request has been held
    */
   QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options,
-      SchemaValidator schemas, @Nullable Verification verification, Function<PartitionBatch, Target> resolve) {
+      RecordValidator schemas, @Nullable Verification verification, Function<PartitionBatch, Target> resolve) {
     this.verification = verification;
     this.schemas = schemas;
     this.batches = batches;
@@ -80,8 +80,12 @@ final class QueuedProduce {
       resolve(i);
       Target target = targets[i];
       // Validation never runs on the event loop.
-      cost += target != null && target.topic().hasSchema() ? EventLoop.MAX_BYTES : 0;
+      cost += target != null && isValidated(target.topic()) ? EventLoop.MAX_BYTES : 0;
     }
+  }
+
+  private static boolean isValidated(TopicImage topic) {
+    return topic.hasSchema() || topic.isTyped();
   }
 
   private void resolve(int index) {
@@ -208,7 +212,7 @@ final class QueuedProduce {
   }
 
   private @Nullable Consumer<ByteBuffer> valueCheck(TopicImage topic, DecompressionLimit decompression) {
-    if (!topic.hasSchema()) {
+    if (!isValidated(topic)) {
       return null;
     }
     BatchSchemaCheck check = schemaCheck == null ? new BatchSchemaCheck(schemas, options.memory()) : schemaCheck;

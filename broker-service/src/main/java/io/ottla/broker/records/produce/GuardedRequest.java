@@ -7,6 +7,7 @@ import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.runtime.RetryBackoff;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
@@ -14,6 +15,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +25,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,14 +84,14 @@ public final class GuardedRequest {
   }
 
   /**
-   * @param schemaCheck validates the values; a violation or an exceeded limit does not prevent a replay
+   * @param schemaCheck validates the records; a permanent rejection does not prevent a replay
    * @throws OttlaException if the request is rejected as a whole, or its key is still in use
    */
   public List<RecordResult> run(Function<ProduceCommand, SchemaCheck> schemaCheck, HeldMemory memory) {
     try {
       schema = schemaCheck.apply(command);
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.SCHEMA_VIOLATION && e.code() != ErrorCode.REQUEST_TOO_LARGE) {
+      if (e.code().retriable() || e.code().outcome() != Outcome.REFUSED) {
         throw e;
       }
       invalid = e;
@@ -111,6 +114,31 @@ public final class GuardedRequest {
           "Partitions were added to the topic, and this broker has not yet received them. Retry the request.");
     }
     return outcome.finish(windowMs.get());
+  }
+
+  /**
+   * Instead of {@link #run}, only queries the leaders whether an earlier attempt has written any of the records. At
+   * least one record must have no partition.
+   *
+   * @throws OttlaException if a leader does not report it, or if the key was used for another request
+   */
+  boolean hasEarlierAttempt() {
+    MetadataImage image = router.image();
+    TopicImage topic = image.topic(topicId).orElse(null);
+    if (topic == null) {
+      return false;
+    }
+    existingPartitions = topic.partitions().size();
+    BitSet partitions = routing.earlierPartitions(image, topic, rules.idempotencyWindowMs());
+    IntStream.range(0, records.size()).map(i -> routing.partition(i, existingPartitions, existingPartitions))
+        .filter(partition -> partition != PartitionChooser.UNKNOWN).forEach(partitions::set);
+    partitions.stream().forEach(partition -> lookUp(partition, (found, _) -> earlierAttempt(found)));
+    calls.run();
+    AppendOutcome.Failed failed = failedLookup;
+    if (committedCount == 0 && failed != null) {
+      throw lookupError(failed).exception(lookupMessage(failed));
+    }
+    return committedCount != 0;
   }
 
   private void reserve(HeldMemory memory) {
@@ -226,8 +254,7 @@ public final class GuardedRequest {
       // A partly written request cannot be rejected as a whole, so each missing record is validated separately.
       invalid = null;
       outcome.revalidated();
-      command = new ProduceCommand(command.topic(), command.records(), command.acks(), command.timeoutMs(),
-          Validation.EACH_RECORD, guard);
+      command = command.withValidation(Validation.EACH_RECORD);
       schema = schemaCheck.apply(command);
       write(route(), schemaCheck);
     }

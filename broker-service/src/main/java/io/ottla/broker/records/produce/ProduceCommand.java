@@ -1,5 +1,6 @@
 package io.ottla.broker.records.produce;
 
+import io.ottla.broker.records.typed.RecordEncodings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param records the records in request order, which is preserved within each partition
  * @param timeoutMs how long the whole request may take before its outcome is reported as unknown
  * @param guard the client's idempotency key, session or condition, or null
+ * @param encodings describes the keys and values, which a typed topic or a selected schema may convert
  */
 public record ProduceCommand(String topic, List<ProducerRecord> records, Acks acks, int timeoutMs,
-    Validation validation, @Nullable ProduceGuard guard) {
+    Validation validation, @Nullable ProduceGuard guard, RecordEncodings encodings) {
   public ProduceCommand(String topic, List<ProducerRecord> records, Acks acks, int timeoutMs, Validation validation) {
-    this(topic, records, acks, timeoutMs, validation, null);
+    this(topic, records, acks, timeoutMs, validation, null, RecordEncodings.BYTES);
   }
 
   public ProduceCommand(String topic, List<ProducerRecord> records, Acks acks, int timeoutMs) {
@@ -22,6 +24,19 @@ public record ProduceCommand(String topic, List<ProducerRecord> records, Acks ac
 
   /** Returns this command with a guard, which raises its acks to {@link Acks#ALL}. */
   public ProduceCommand guardedBy(ProduceGuard given) {
-    return new ProduceCommand(topic, records, Acks.ALL, timeoutMs, validation, given);
+    return new ProduceCommand(topic, records, Acks.ALL, timeoutMs, validation, given, encodings);
+  }
+
+  public ProduceCommand withEncodings(RecordEncodings given) {
+    return new ProduceCommand(topic, records, acks, timeoutMs, validation, guard, given);
+  }
+
+  public ProduceCommand withValidation(Validation given) {
+    return new ProduceCommand(topic, records, acks, timeoutMs, given, guard, encodings);
+  }
+
+  /** Returns this command with its records in their stored form. */
+  ProduceCommand withRecords(ProducerRecords stored) {
+    return new ProduceCommand(topic, stored, acks, timeoutMs, validation, guard, RecordEncodings.BYTES);
   }
 }

@@ -1,5 +1,6 @@
 package io.ottla.broker.records.produce;
 
+import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Murmur2;
@@ -93,6 +94,21 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     count++;
   }
 
+  /** Adds a record of another list with these headers, and with a new key and value unless they are null. */
+  void addReplacing(ProducerRecords source, int index, byte @Nullable [] key, byte @Nullable [] value,
+      List<Header> itsHeaders) {
+    ensureCapacity();
+    int at = count * FIELDS;
+    fields[at + PARTITION] = source.partition(index);
+    fields[at + TIMESTAMP] = source.timestamp(index);
+    fields[at + KEY] = key == null ? source.field(index, KEY) : key.length;
+    fields[at + VALUE] = value == null ? source.field(index, VALUE) : value.length;
+    arrays[2 * count] = key == null ? source.arrays[2 * index] : key;
+    arrays[2 * count + 1] = value == null ? source.arrays[2 * index + 1] : value;
+    headers.add(itsHeaders);
+    count++;
+  }
+
   private void ensureCapacity() {
     if (2 * count == arrays.length) {
       int capacity = Math.max(1, 2 * count);
@@ -137,6 +153,20 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
   ByteBuffer value(int index) {
     int length = length(index, VALUE);
     return length < 0 ? null : ByteBuffer.wrap(arrays[2 * index + 1], at(index, VALUE), length);
+  }
+
+  /** Returns whether the record's key or value is not null. */
+  public boolean has(int index, RecordPart part) {
+    return length(index, part == RecordPart.KEY ? KEY : VALUE) >= 0;
+  }
+
+  /** Returns a view of the record's key or value, or null if it has none. */
+  @Nullable
+  ByteBuffer part(int index, RecordPart part) {
+    if (part == RecordPart.VALUE) {
+      return value(index);
+    }
+    return hasKey(index) ? ByteBuffer.wrap(arrays[2 * index], at(index, KEY), length(index, KEY)) : null;
   }
 
   public List<Header> headers(int index) {

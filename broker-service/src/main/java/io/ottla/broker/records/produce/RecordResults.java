@@ -1,5 +1,6 @@
 package io.ottla.broker.records.produce;
 
+import io.ottla.broker.records.typed.SelectedSchema;
 import java.util.AbstractList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,6 +18,7 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
   private final RecordResult.@Nullable Failed[] failures;
   private final BitSet known;
   private @Nullable GuardReceipt receipt;
+  private @Nullable EncodedRecords encoded;
 
   /** Creates a list for {@code count} records, none of which has a result yet. */
   public RecordResults(int count) {
@@ -72,6 +74,21 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
   /** Returns the additional result of a request with a {@link ProduceGuard}, or null for any other request. */
   public @Nullable GuardReceipt receipt() {
     return receipt;
+  }
+
+  RecordResults with(EncodedRecords records) {
+    encoded = records;
+    return this;
+  }
+
+  /** Returns the stored form of the records, or null if the request has not used the schema registry. */
+  public @Nullable EncodedRecords encoded() {
+    return encoded;
+  }
+
+  /** Returns the schema to report, which is null if an earlier attempt may have written with another version. */
+  public @Nullable SelectedSchema reportable(@Nullable SelectedSchema schema) {
+    return schema == null || schema.stable() || receipt == null || !receipt.replayed() ? schema : null;
   }
 
   /** Returns the record's failure, or null if the record was written. */

@@ -7,6 +7,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.RecordPart;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The result of validating the values of one produce request against the topic's schema. */
+/** The result of validating the records of one produce request against the topic's schema or the registry. */
 public final class SchemaCheck {
   /** The result for a request in which every value may be written. */
   public static final SchemaCheck PASSED = new SchemaCheck(Map.of());
@@ -33,28 +34,29 @@ public final class SchemaCheck {
   }
 
   /**
-   * Validates all values of a request. Does no work if the topic has no schema.
+   * Validates all values of a request against the topic's own schema, and reports the problems of their encoding. Does
+   * no work if there are neither.
    *
+   * @param encoded the stored form of the command's records
    * @throws OttlaException SCHEMA_VIOLATION with the first violations as {@code errors}, or REQUEST_TOO_LARGE if the
    *     request exceeds a limit of the validation; with {@link Validation#EACH_RECORD}, only the affected records fail
    */
   public static SchemaCheck run(SchemaValidator validator, TopicImage topic, ProduceCommand command,
-      HeldMemory memory) {
-    if (!topic.hasSchema() || command.validation() == Validation.WITHOUT_SCHEMA) {
+      EncodedRecords encoded, HeldMemory memory) {
+    if (!(topic.hasSchema() || encoded.hasProblems()) || command.validation() == Validation.WITHOUT_SCHEMA) {
       return PASSED;
     }
-    ProducerRecords records = ProducerRecords.of(command.records());
     SchemaValidator.Session session = validator.open(memory);
     Map<Integer, Failure> failures = new HashMap<>();
     Map<Failure, Failure> distinct = new HashMap<>(); // the records of a large request often fail alike
     Rejection rejection = new Rejection();
     try {
-      for (int i = 0; i < records.size() && !rejection.isFull(); i++) {
+      for (int i = 0; i < encoded.records().size() && !rejection.isFull(); i++) {
         if (command.validation() != Validation.EACH_RECORD) {
-          rejection.add(i, session.violations(topic, records.value(i), records.headers(i)));
+          rejection.check(session, topic, encoded, i);
           continue;
         }
-        Failure failure = failure(session, topic, command, records, i);
+        Failure failure = failure(session, topic, command, encoded, i);
         if (failure != null) {
           Failure known = distinct.putIfAbsent(failure, failure);
           memory.add(MESSAGE_OVERHEAD + (known == null ? MESSAGE_OVERHEAD + 2L * failure.message().length() : 0));
@@ -72,9 +74,13 @@ public final class SchemaCheck {
   }
 
   private static @Nullable Failure failure(SchemaValidator.Session session, TopicImage topic, ProduceCommand command,
-      ProducerRecords records, int index) {
+      EncodedRecords encoded, int index) {
+    EncodedRecords.Problem problem = encoded.problem(index);
+    if (problem != null) {
+      return new Failure(problem.code(), problem.message());
+    }
     try {
-      List<Violation> violations = session.violations(topic, records.value(index), records.headers(index));
+      List<Violation> violations = violations(session, topic, encoded.records(), index);
       return violations.isEmpty() ? null : new Failure(ErrorCode.SCHEMA_VIOLATION, violations.getFirst().describe());
     } catch (OttlaException e) {
       // Each later record has an allowance of its own, and may still be written.
@@ -85,22 +91,27 @@ public final class SchemaCheck {
     }
   }
 
+  private static List<Violation> violations(SchemaValidator.Session session, TopicImage topic, ProducerRecords records,
+      int index) {
+    return topic.hasSchema() ? session.violations(topic, records.value(index), records.headers(index)) : List.of();
+  }
+
   /**
-   * Validates the values of an atomic write.
+   * Validates the records of an atomic write.
    *
    * @param byTopic the indexes of each topic's records; the topics must exist
    * @throws OttlaException SCHEMA_VIOLATION with the first violations as {@code errors}
    */
   public static void requireAll(SchemaValidator validator, MetadataImage image, Map<String, List<Integer>> byTopic,
-      ProducerRecords records, HeldMemory memory) {
+      EncodedRecords encoded, HeldMemory memory) {
     SchemaValidator.Session session = validator.open(memory);
     Rejection rejection = new Rejection();
     try {
       byTopic.forEach((name, indexes) -> {
         TopicImage topic = image.topic(name).orElseThrow();
-        for (int i = 0; topic.hasSchema() && i < indexes.size() && !rejection.isFull(); i++) {
-          int index = indexes.get(i);
-          rejection.add(index, session.violations(topic, records.value(index), records.headers(index)));
+        boolean checked = topic.hasSchema() || encoded.hasProblems();
+        for (int i = 0; checked && i < indexes.size() && !rejection.isFull(); i++) {
+          rejection.check(session, topic, encoded, indexes.get(i));
         }
       });
     } catch (OttlaException e) {
@@ -157,13 +168,29 @@ public final class SchemaCheck {
       return errors.size() == Violation.MAX_REPORTED;
     }
 
-    void add(int index, List<Violation> violations) {
+    /** Adds the violations of a record, and throws any other problem. */
+    void check(SchemaValidator.Session session, TopicImage topic, EncodedRecords encoded, int index) {
+      EncodedRecords.Problem problem = encoded.problem(index);
+      if (problem == null) {
+        add(index, RecordPart.VALUE, violations(session, topic, encoded.records(), index));
+      } else if (problem.violation() != null) {
+        add(index, problem.part(), List.of(problem.violation()));
+      } else {
+        throw ProduceRequest.invalid(index, new RecordResult.Failed(null, problem.code(), problem.message()));
+      }
+    }
+
+    private void add(int index, RecordPart part, List<Violation> violations) {
       for (Violation violation : violations) {
         first = first != null ? first
-            : "The value of record " + index + " does not match the topic's schema" + violation.location();
+            : "The " + part.label() + " of record " + index + " does not match the topic's schema"
+                + violation.location();
         if (!isFull()) {
           Map<String, Object> error = new LinkedHashMap<>();
           error.put(RECORD, index);
+          if (part == RecordPart.KEY) {
+            error.put("part", part.label());
+          }
           error.put("path", violation.path());
           error.put("message", violation.message());
           errors.add(error);

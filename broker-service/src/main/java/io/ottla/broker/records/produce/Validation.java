@@ -8,6 +8,6 @@ public enum Validation {
   SCHEMA_FIRST,
   /** Any invalid record that the receiving broker can detect fails the whole request before anything is written. */
   ALL_FIRST,
-  /** Like {@link #EACH_RECORD}, but the topic's schema does not apply. Used for dead letters. */
+  /** Like {@link #EACH_RECORD}, but no schema applies, and the records keep their bytes. Used for dead letters. */
   WITHOUT_SCHEMA
 }

@@ -16,7 +16,7 @@ import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.records.direct.DirectGateway;
-import io.ottla.broker.schema.SchemaValidator;
+import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.TransactionGateway;
@@ -116,7 +116,7 @@ final class ApiServer {
     DirectGateway direct(FakeCluster cluster) {
       return new DirectGateway(cluster, _ -> {
         throw new UnsupportedOperationException("the REST API does not use this gateway");
-      }, OptionalLong::empty, MonotonicClock.system(), EventLoop.NONE, SchemaValidator.withoutMetrics());
+      }, OptionalLong::empty, MonotonicClock.system(), EventLoop.NONE, RecordValidator.withoutMetrics(cluster));
     }
 
     @Bean

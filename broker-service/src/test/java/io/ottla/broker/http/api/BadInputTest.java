@@ -180,7 +180,7 @@ class BadInputTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', nullValues = "-", value = {"-", "text/plain", "application/x-www-form-urlencoded",
-      "application/vnd.kafka.avro.v2+json", "application/vnd.kafka.v2+json", "application/octet-stream", "nonsense",
+      "application/vnd.kafka.avro.v1+json", "application/vnd.kafka.v2+json", "application/octet-stream", "nonsense",
       "multipart/form-data; boundary=x", "application/json; charset=klingon"})
   void anUnknownContentTypeIsRefused(String contentType) throws Exception {
     HttpRequest.Builder request = HttpRequest.newBuilder(ApiServer.uri("/topics/orders"))

@@ -78,8 +78,8 @@ class ProduceRecordsApiTest {
   /** What is told in a report, under status 200. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"{'records':[{'value':1}]}|400", "[{'value':1}]|400",
-      "{'value':|400", "{'value':{'data':1}}}|200", "{'value':{'type':'AVRO','data':1}}|400",
-      "{'value':{'schema_id':1,'data':1}}|400", "{'value':1}|400", "{'value':{'type':'STRING','data':1}}|400",
+      "{'value':|400", "{'value':{'data':1}}}|200", "{'value':{'type':'XML','data':1}}|400",
+      "{'value':{'schema_id':0,'data':1}}|400", "{'value':1}|400", "{'value':{'type':'STRING','data':1}}|400",
       "{'partition_id':'x'}|400", "{'timestamp':'soon'}|400", "{'timestamp':1700000000}|400",
       "{'headers':[{'value':'YWJj'}]}|400", "{'value':{'type':'string','data':'a'}}|200", "{'value':null}|200",
       "{'key':{'data':null}}|200"})

@@ -28,7 +28,8 @@ class SchemaCheckTest {
     List<ProducerRecord> records = Stream.of(values).map(value -> new ProducerRecord(null, null,
         "not JSON".getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8), List.of())).toList();
     return SchemaCheck.run(validator, TestSchemas.topic(schema),
-        new ProduceCommand("t", records, Acks.ALL, 1_000, validation), HeldMemory.unlimited());
+        new ProduceCommand("t", records, Acks.ALL, 1_000, validation), EncodedRecords.unchanged(records),
+        HeldMemory.unlimited());
   }
 
   @Test

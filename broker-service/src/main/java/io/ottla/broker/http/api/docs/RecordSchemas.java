@@ -26,6 +26,7 @@ public final class RecordSchemas {
   private static final String MESSAGE = "What failed, and what to do.";
   private static final String REQUEST_ID = "With status 500: the ID of the request in the broker's log.";
 
+  private static final String WITH_SCHEMA = "In the formats avro, protobuf and jsonschema: ";
   private static final String SKIPPING = "Only with `skip_invalid` or `dead_letter_topic`: ";
 
   private RecordSchemas() {
@@ -60,10 +61,16 @@ public final class RecordSchemas {
       @Schema(description = "With 42211: the first ten violations of the topic's schema.") List<SchemaViolation> errors,
       @Nullable Integer keySchemaId, @Nullable Integer valueSchemaId) {}
 
+  @Required({"record", "path", "message"})
   record SchemaViolation(@Schema(description = "The record's index in the request, counted from 0.") int record,
-      @Schema(description = "A JSON Pointer into the value.") String path, String message) {}
+      @Schema(allowableValues = "key", description = "Absent if the violation is in the value.") String part,
+      @Schema(description = "A JSON Pointer into the key or value.") String path, String message){}
 
-  public record ProduceRequest(@ArraySchema(minItems = 1) List<ProduceRecord> records) {}
+  public record ProduceRequest(@ArraySchema(minItems = 1) List<ProduceRecord> records,
+      @Schema(description = WITH_SCHEMA + "the schema to register for the keys.") @Nullable String keySchema,
+      @Schema(description = "Instead of `key_schema`.") @Nullable Integer keySchemaId,
+      @Schema(description = WITH_SCHEMA + "the schema to register for the values.") @Nullable String valueSchema,
+      @Schema(description = "Instead of `value_schema`.") @Nullable Integer valueSchemaId) {}
 
   @Required({})
   record ProduceRecord(
@@ -90,8 +97,8 @@ public final class RecordSchemas {
   public record ProduceResponse(
       @Schema(description = "One entry per record, in the order of the request. Empty if `written` is "
           + "present.") List<ProduceResult> offsets,
-      @Schema(description = "Always null.") @Nullable Integer keySchemaId,
-      @Schema(description = "Always null.") @Nullable Integer valueSchemaId,
+      @Schema(description = "The schema that has encoded the keys, or null.") @Nullable Integer keySchemaId,
+      @Schema(description = "The schema that has encoded the values, or null.") @Nullable Integer valueSchemaId,
       @Schema(description = SKIPPING + "the number of records that were written.") Integer written,
       @Schema(description = SKIPPING + "the number of invalid lines.") Integer invalid,
       @Schema(description = SKIPPING + "the first ten invalid lines.") List<InvalidLine> errors) {}

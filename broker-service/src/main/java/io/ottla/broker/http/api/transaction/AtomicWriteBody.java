@@ -9,17 +9,19 @@ import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.UnknownNames;
 import io.ottla.broker.http.api.group.ConsumerBody;
 import io.ottla.broker.http.api.records.produce.AtomicFields;
+import io.ottla.broker.http.api.records.produce.EnvelopeFormat;
 import io.ottla.broker.http.api.records.produce.ProduceParameters;
 import io.ottla.broker.http.api.records.produce.ProduceParser;
 import io.ottla.broker.http.api.records.produce.RecordDelays;
+import io.ottla.broker.http.api.records.produce.SchemaOptions;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.AtomicWriteCommand;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -72,9 +74,10 @@ final class AtomicWriteBody implements AtomicFields {
    *
    * @throws OttlaException if the request is invalid or too large, or BUSY if the memory is not available now
    */
-  public static AtomicWriteCommand read(HttpServletRequest request, BrokerView cluster, HttpLimits limits)
-      throws IOException {
-    EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
+  public static AtomicWriteCommand read(HttpServletRequest request, BrokerView cluster, RegistryFacade registry,
+      HttpLimits limits) throws IOException {
+    EnvelopeFormat format = EnvelopeFormat.of(request);
+    SchemaOptions schemas = new SchemaOptions(request, registry);
     ProduceParameters query = ProduceParameters.of(request, limits);
     String key = GuardHeaders.onlyKey(request);
     byte[] body = new BodyReader(limits.maxBodyBytes()).readBytes(request);
@@ -85,7 +88,8 @@ final class AtomicWriteBody implements AtomicFields {
     List<ProducerRecord> records =
         ProduceParser.parseAtomic(body, format, query.textKeys(), limits.maxRecords(), fields, memory);
     memory.reserve(0);
-    return new AtomicWriteCommand(fields.topics, records, fields.commit, query.timeoutMs(), identity);
+    return new AtomicWriteCommand(fields.topics, records, fields.commit, query.timeoutMs(), identity,
+        format.encodings(records, schemas, query.textKeys()));
   }
 
   @Override

@@ -7,10 +7,13 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.records.produce.EnvelopeFormat;
+import io.ottla.broker.http.api.records.produce.SchemaParameters;
 import io.ottla.broker.http.api.transaction.AtomicWriteSchemas.AtomicWriteRequest;
 import io.ottla.broker.http.api.transaction.AtomicWriteSchemas.AtomicWriteResponse;
 import io.ottla.broker.queue.DelayWarnings;
 import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.transaction.AtomicWriteCommand;
@@ -49,9 +52,12 @@ public final class AtomicWriteController {
 
   private final TransactionFacade transactions;
   private final BrokerView cluster;
+  private final RegistryFacade registry;
   private final HttpLimits limits;
 
-  AtomicWriteController(TransactionFacade transactions, BrokerView cluster, NodeConfig config) {
+  AtomicWriteController(TransactionFacade transactions, BrokerView cluster, RegistryFacade registry,
+      NodeConfig config) {
+    this.registry = registry;
     this.transactions = transactions;
     this.cluster = cluster;
     this.limits = config.http();
@@ -67,6 +73,7 @@ public final class AtomicWriteController {
   @Parameter(name = "text_keys", in = ParameterIn.QUERY,
       description = "If true, a string key in the JSON format is stored without its quotes, as in the text format.",
       schema = @Schema(implementation = Boolean.class, defaultValue = "false"))
+  @SchemaParameters
   @RequestBody(required = true, content = {
       @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = AtomicWriteRequest.class), examples = {
           @ExampleObject(name = "records", summary = "Two records", value = """
@@ -83,7 +90,10 @@ public final class AtomicWriteController {
           examples = @ExampleObject("{'records':[{'topic':'orders','key':'dXNlci03','value':'aGVsbG8='}]}")),
       @Content(mediaType = "application/vnd.kafka.text.v2+json",
           schema = @Schema(implementation = AtomicWriteRequest.class),
-          examples = @ExampleObject("{'records':[{'topic':'orders','key':'user-7','value':'hello'}]}"))})
+          examples = @ExampleObject("{'records':[{'topic':'orders','key':'user-7','value':'hello'}]}")),
+      @Content(mediaType = EnvelopeFormat.AVRO, schema = @Schema(implementation = AtomicWriteRequest.class)),
+      @Content(mediaType = EnvelopeFormat.PROTOBUF, schema = @Schema(implementation = AtomicWriteRequest.class)),
+      @Content(mediaType = EnvelopeFormat.JSON_SCHEMA, schema = @Schema(implementation = AtomicWriteRequest.class))})
   @ApiResponse(responseCode = "200", description = "The transaction has committed.",
       content = @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = AtomicWriteResponse.class)))
   @ApiDoc(errors = {ErrorResponse.WRITE_TARGET_NOT_FOUND, ErrorResponse.WRITE_CONFLICT})
@@ -91,7 +101,7 @@ public final class AtomicWriteController {
   void write(RequestContext context, HttpServletRequest request, HttpServletResponse response) throws IOException {
     AuthorizedAtomicWrites writes = transactions.forAtomicWrites(context);
     writes.admit();
-    AtomicWriteCommand command = AtomicWriteBody.read(request, cluster, limits);
+    AtomicWriteCommand command = AtomicWriteBody.read(request, cluster, registry, limits);
     AtomicWriteResult result;
     try {
       result = writes.write(command, ApiFilter.memory(request));

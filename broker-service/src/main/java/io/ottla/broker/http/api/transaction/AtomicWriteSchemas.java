@@ -12,10 +12,14 @@ final class AtomicWriteSchemas {
   private AtomicWriteSchemas() {
   }
 
-  @Schema(description = "At least one of the two fields.")
+  @Schema(description = "At least one of `records` and `commit`.")
   @Required({})
   record AtomicWriteRequest(@ArraySchema(schema = @Schema(ref = "AtomicRecord")) List<Object> records,
-      AtomicCommit commit) {}
+      AtomicCommit commit,
+      @Schema(description = "As in a produce request; registered for every topic.") String keySchema,
+      Integer keySchemaId,
+      @Schema(description = "As in a produce request; registered for every topic.") String valueSchema,
+      Integer valueSchemaId) {}
 
   @Required({"group", "offsets"})
   record AtomicCommit(@Schema(description = "The consumer group.") String group,

@@ -42,6 +42,8 @@ import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.records.direct.ProduceQueue;
+import io.ottla.broker.records.typed.RecordValidator;
+import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;
@@ -107,6 +109,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   final Purgatory purgatory = new Purgatory();
   final AtomicInteger flushes = new AtomicInteger();
   final AtomicInteger rejectedBySchema = new AtomicInteger();
+  volatile Runnable onCatchUp = () -> {};
   final Queue<OptionalLong> producerIds = new ArrayDeque<>();
   final List<KafkaApi> apis = new ArrayList<>();
   final ScriptedTransactions transactions = new ScriptedTransactions();
@@ -202,7 +205,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
       // Without an id, the gateway's deadline passes after two attempts.
       ticks.addAndGet(3_000);
       return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
-    }, ticks::incrementAndGet, loop, new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)),
+    }, ticks::incrementAndGet, loop, new RecordValidator(
+        new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)), RegisteredSchemas.of(this)),
         (task, delayMs) -> timer.schedule(task, delayMs));
   }
 
@@ -370,6 +374,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
 
   @Override
   public boolean catchUp(Duration timeout) {
+    onCatchUp.run();
     return reachesController;
   }
 

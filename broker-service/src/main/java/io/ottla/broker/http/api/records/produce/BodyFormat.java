@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.records.produce;
 
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.records.typed.Encoding.Input;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.text.TextEncoding;
 import io.ottla.formats.text.UnreadableText;
@@ -64,6 +65,14 @@ public record BodyFormat(Split split, String storedType) {
       return new BodyFormat(split != null ? Split.LINES : Split.JSON_ARRAY, EVENT);
     }
     return new BodyFormat(split != null ? Split.LINES : Split.NONE, sent);
+  }
+
+  /** Returns the form of the values. The last two types are the defaults of curl and of JavaScript's fetch. */
+  Input valueInput() {
+    String essence = MediaTypes.essence(storedType);
+    return essence.equals(MediaTypes.JSON) || essence.endsWith("+json") ? Input.JSON
+        : essence.equals("application/x-www-form-urlencoded") || essence.equals("text/plain") ? Input.UNLABELLED
+            : Input.BYTES;
   }
 
   /** Returns whether each record is a CloudEvent in the JSON event format. */

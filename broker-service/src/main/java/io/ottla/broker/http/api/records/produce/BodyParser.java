@@ -6,10 +6,13 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.records.produce.BodyFormat.Split;
 import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.broker.records.typed.Encoding.Input;
+import io.ottla.broker.records.typed.RecordEncodings;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.ObjectSize;
 import io.ottla.formats.text.Utf8;
@@ -41,6 +44,7 @@ final class BodyParser {
   private final BodyFormat format;
   private final @Nullable KeyField keyField;
   private final boolean structuredEvents;
+  private final Input keyInput;
   private final ProducerRecords records = new ProducerRecords(1);
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
@@ -62,6 +66,7 @@ final class BodyParser {
     structuredEvents = !fields.isBinaryEvent() && format.hasStructuredEvents();
     String keyPath = QueryParameters.text(request, "key_field");
     keyField = keyPath == null ? null : new KeyField(keyPath, textKeys);
+    keyInput = keyField != null && !textKeys ? Input.JSON : fields.hasBinaryKey() ? Input.BYTES : Input.TEXT;
     if (keyField != null && (fields.key() != null || fields.isTombstone())) {
       throw ErrorCode.INVALID_REQUEST.exception("Query parameter 'key_field' cannot be combined with the headers "
           + "Record-Key, Record-Key-Base64 or Record-Tombstone.");
@@ -104,6 +109,11 @@ final class BodyParser {
 
   RecordFields fields() {
     return fields;
+  }
+
+  RecordEncodings encodings(SchemaOptions options) {
+    return options.forAll(options.encoding(RecordPart.KEY, keyInput),
+        options.encoding(RecordPart.VALUE, format.valueInput()));
   }
 
   /** By default, only the memory limits the records, because some log shippers cannot limit their batches. */

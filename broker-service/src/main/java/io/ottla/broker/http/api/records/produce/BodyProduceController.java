@@ -17,6 +17,8 @@ import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.records.produce.Validation;
+import io.ottla.broker.records.typed.RecordEncodings;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -42,10 +44,12 @@ import org.springframework.web.bind.annotation.RestController;
 public final class BodyProduceController {
   private final BrokerView cluster;
   private final StartedInterceptor started;
+  private final RegistryFacade registry;
   private final HttpLimits limits;
   private final BodyReader bodies;
 
-  BodyProduceController(BrokerView cluster, StartedInterceptor started, NodeConfig config) {
+  BodyProduceController(BrokerView cluster, StartedInterceptor started, RegistryFacade registry, NodeConfig config) {
+    this.registry = registry;
     this.cluster = cluster;
     this.started = started;
     limits = config.http();
@@ -58,6 +62,7 @@ public final class BodyProduceController {
       `Record-Header-<name>` adds a header to every record. A request with `ce-specversion` is a CloudEvent in binary \
       mode. The status is 200 only if all records were written, apart from invalid lines that the request skips.""")
   @BodyProduceOperation
+  @SchemaParameters
   @PostMapping("/topics/{topic}/records")
   public void produce(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException, InterruptedException {
@@ -68,6 +73,7 @@ public final class BodyProduceController {
   @Operation(operationId = "produceBodyToPartition", summary = "Produce any body to a partition",
       description = "Like producing any body to the topic, but all records go to this partition.")
   @BodyProduceOperation
+  @SchemaParameters
   @PostMapping("/topics/{topic}/partitions/{partition}/records")
   public void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
       HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
@@ -84,6 +90,7 @@ public final class BodyProduceController {
       HttpServletResponse response) throws IOException, InterruptedException {
     ProduceParameters query = ProduceParameters.of(request, limits);
     BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits, new RecordDelays(cluster, topic));
+    RecordEncodings encodings = parser.encodings(new SchemaOptions(request, registry));
     GuardHeaders headers = GuardHeaders.of(request, partition);
     SkippingProduce skipping = SkippingProduce.isRequested(request, headers)
         ? skipping(records, topic, parser.fields(), query, request, response) : null;
@@ -92,12 +99,13 @@ public final class BodyProduceController {
     if (skipping != null) {
       BodyParser.ValidLines valid = parser.parseValid(body, bodies);
       warnOfDelays(topic, valid.records(), response);
-      skipping.run(new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()), valid.source(), guard,
-          query.async());
+      skipping.run(new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()).withEncodings(encodings),
+          valid.source(), guard, query.async());
       return;
     }
     List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
-    ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST);
+    ProduceCommand command =
+        new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST, null, encodings);
     RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
     warnOfDelays(topic, parsed, response);
     respond(topic, results, query.async(), request, response);

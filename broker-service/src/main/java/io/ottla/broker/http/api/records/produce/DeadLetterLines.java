@@ -61,7 +61,7 @@ final class DeadLetterLines {
     partBytes = (int) (rules.maxBatchBytes() - PartitionWrite.BATCH_OVERHEAD - OWN_HEADER_BYTES
         - BatchBuilder.maxRecordSize(key, null, shared));
     String problem = topic.equals(source) ? "is the topic of the request"
-        : target.hasSchema() ? "has a schema"
+        : target.hasSchema() || target.isTyped() ? "has a schema"
             : rules.compacted() ? "is compacted"
                 : partBytes < MIN_PART_BYTES ? "has too small a max.message.bytes" : null;
     if (problem != null) {

@@ -3,7 +3,6 @@ package io.ottla.broker.http.api.records.produce;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
@@ -15,6 +14,7 @@ import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.records.produce.Validation;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -41,10 +41,12 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Records")
 public final class ProduceController {
   private final BrokerView cluster;
+  private final RegistryFacade registry;
   private final HttpLimits limits;
   private final BodyReader bodies;
 
-  ProduceController(BrokerView cluster, NodeConfig config) {
+  ProduceController(BrokerView cluster, RegistryFacade registry, NodeConfig config) {
+    this.registry = registry;
     this.cluster = cluster;
     limits = config.http();
     bodies = new BodyReader(limits.maxBodyBytes());
@@ -53,8 +55,10 @@ public final class ProduceController {
   @Operation(operationId = "produce", summary = "Produce records to a topic", description = """
       The records of a partition are written in the order of the request. The Content-Type selects the encoding of \
       keys and values: any JSON (`application/json`), base64 (binary) or plain strings (text). A JSON value is stored \
-      as compact text, with its numbers unchanged.""")
+      as compact text, with its numbers unchanged. The formats avro, protobuf and jsonschema, and JSON on a typed \
+      topic, are encoded with a schema from the registry.""")
   @ProduceOperation
+  @SchemaParameters
   @PostMapping("/topics/{topic}")
   public void produce(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
@@ -64,6 +68,7 @@ public final class ProduceController {
   @Operation(operationId = "produceToPartition", summary = "Produce records to a partition",
       description = "Like producing to the topic. A record may name the same partition, but not another one.")
   @ProduceOperation
+  @SchemaParameters
   @PostMapping("/topics/{topic}/partitions/{partition}")
   public void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
       HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -73,7 +78,8 @@ public final class ProduceController {
   private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     records.admitProduce();
-    EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
+    EnvelopeFormat format = EnvelopeFormat.of(request).withJsonParts(request);
+    SchemaOptions schemas = new SchemaOptions(request, registry);
     ProduceParameters query = ProduceParameters.of(request, limits);
     HeldMemory memory = ApiFilter.memory(request);
     GuardHeaders headers = GuardHeaders.of(request, partition);
@@ -84,8 +90,8 @@ public final class ProduceController {
     List<ProducerRecord> parsed = ProduceParser.parse(body, format, query.textKeys(), partition,
         listener.allowsRepeatedPartition(), limits.maxRecords(), new RecordDelays(cluster, topic), memory);
     memory.reserve(0);
-    ProduceCommand command =
-        new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST);
+    ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST,
+        null, format.encodings(parsed, schemas, query.textKeys()));
     RecordResults results;
     try {
       results = RecordResults.of(guard.produce(records, command, memory, response));

@@ -4,11 +4,14 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
+import io.ottla.common.metadata.settings.RecordPart;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -74,7 +77,21 @@ record ProduceJson(RecordResult.@Nullable Failed failure, Outcome outcome, JsonB
         failed(out, failed, listener);
       }
     }
-    return new ProduceJson(failure, outcome, out.raw(END));
+    return new ProduceJson(failure, outcome, end(out, results));
+  }
+
+  /** Closes the array of offsets, and ends the response with the ids of the records' schemas. */
+  static JsonBytes end(JsonBytes out, RecordResults results) {
+    EncodedRecords encoded = results.encoded();
+    if (encoded == null) {
+      return out.raw(END);
+    }
+    out.raw(']');
+    for (RecordPart part : RecordPart.values()) {
+      SelectedSchema schema = results.reportable(encoded.firstSchema(part));
+      out.raw(JsonBytes.ascii(",\"" + part.label() + "_schema_id\":" + (schema == null ? null : schema.id())));
+    }
+    return out.raw('}');
   }
 
   /** If all records failed, returns the first failure that may still have been written, or else the first failure. */

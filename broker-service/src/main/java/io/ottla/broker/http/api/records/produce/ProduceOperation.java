@@ -27,7 +27,10 @@ import java.lang.annotation.RetentionPolicy;
         schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
     @Parameter(name = "text_keys", in = ParameterIn.QUERY,
         description = "If true, a string key in the JSON format is stored without its quotes, as in the text format.",
-        schema = @Schema(implementation = Boolean.class, defaultValue = "false"))})
+        schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
+    @Parameter(name = "encode", in = ParameterIn.QUERY,
+        description = "In the binary and text formats: the parts that hold JSON, which a schema encodes.",
+        schema = @Schema(implementation = String.class, allowableValues = {"key", "value", "key,value"}))})
 @RequestBody(required = true, content = {
     @Content(mediaType = MediaTypes.JSON, schema = @Schema(ref = "ProduceRequest"), examples = {
         @ExampleObject(name = "keyed", summary = "Two records with keys",
@@ -42,7 +45,11 @@ import java.lang.annotation.RetentionPolicy;
     @Content(mediaType = "application/vnd.kafka.binary.v2+json", schema = @Schema(ref = "ProduceRequest"),
         examples = @ExampleObject("{'records':[{'key':'dXNlci03','value':'aGVsbG8='}]}")),
     @Content(mediaType = "application/vnd.kafka.text.v2+json", schema = @Schema(ref = "ProduceRequest"),
-        examples = @ExampleObject("{'records':[{'key':'user-7','value':'hello'}]}"))})
+        examples = @ExampleObject("{'records':[{'key':'user-7','value':'hello'}]}")),
+    @Content(mediaType = EnvelopeFormat.AVRO, schema = @Schema(ref = "ProduceRequest"), examples = @ExampleObject("""
+        {"value_schema":"{\\"type\\":\\"long\\"}","records":[{"value":12}]}""")),
+    @Content(mediaType = EnvelopeFormat.PROTOBUF, schema = @Schema(ref = "ProduceRequest")),
+    @Content(mediaType = EnvelopeFormat.JSON_SCHEMA, schema = @Schema(ref = "ProduceRequest"))})
 @ApiResponse(responseCode = "200", description = "One entry per record. A record with an `error_code` was not "
     + "written, unless its `outcome` is unknown: then it may have been written.",
     content = @Content(mediaType = MediaTypes.V2, schema = @Schema(implementation = ProduceResponse.class)))

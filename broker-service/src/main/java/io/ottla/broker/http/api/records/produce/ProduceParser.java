@@ -35,6 +35,7 @@ public final class ProduceParser {
   private static final int FIRST_RECORDS = 128;
 
   private final byte[] body;
+  private final EnvelopeFormat envelope;
   private final EmbeddedFormat format;
   private final boolean textKeys;
   private final @Nullable Integer urlPartition;
@@ -47,14 +48,15 @@ public final class ProduceParser {
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
   private int index;
 
-  private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
+  private ProduceParser(byte[] body, EnvelopeFormat envelope, boolean textKeys, @Nullable Integer urlPartition,
       boolean allowsRepeatedPartition, int maxRecords, Supplier<RecordDelays> delays, @Nullable AtomicFields atomic,
       HeldMemory memory) {
     this.atomic = atomic;
     this.allowsRepeatedPartition = allowsRepeatedPartition;
     this.body = body;
-    this.format = format;
-    this.textKeys = textKeys;
+    this.envelope = envelope;
+    this.format = envelope.embedded();
+    this.textKeys = envelope.hasTextKeys(textKeys);
     this.urlPartition = urlPartition;
     this.maxRecords = maxRecords;
     this.delays = delays;
@@ -65,13 +67,14 @@ public final class ProduceParser {
    * Parses a body and returns its records, of which there is at least one.
    *
    * @param body the request body; it is modified, and the records point into it
+   * @param format receives the fields that select schemas
    * @param textKeys whether a string key in the JSON format is stored without its quotes
    * @param urlPartition the partition in the path, which the records must not contradict
    * @param allowsRepeatedPartition whether the records may also specify the partition that is in the path
    * @param memory the request's memory, which is charged for the records but not for the body
    * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
    */
-  static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
+  static List<ProducerRecord> parse(byte[] body, EnvelopeFormat format, boolean textKeys,
       @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays,
       HeldMemory memory) {
     return new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, () -> delays,
@@ -79,7 +82,7 @@ public final class ProduceParser {
   }
 
   /** Like {@link #parse}, for an atomic write, which needs no records if it commits offsets. */
-  public static List<ProducerRecord> parseAtomic(byte[] body, EmbeddedFormat format, boolean textKeys, int maxRecords,
+  public static List<ProducerRecord> parseAtomic(byte[] body, EnvelopeFormat format, boolean textKeys, int maxRecords,
       AtomicFields atomic, HeldMemory memory) {
     return new ProduceParser(body, format, textKeys, null, true, maxRecords, atomic::endRecord, atomic, memory).parse();
   }
@@ -110,7 +113,8 @@ public final class ProduceParser {
       JsonToken token = json.nextToken();
       switch (name) {
         case "records" -> records = token == JsonToken.VALUE_NULL ? records : records(json, token);
-        case "key_schema", "key_schema_id", "value_schema", "value_schema_id" -> requireNoSchema(json, token, name);
+        case "key_schema", "key_schema_id", "value_schema", "value_schema_id" ->
+            envelope.readSchemaField(json, name, memory);
         default -> {
           if (atomic != null && name.equals("commit")) {
             atomic.readCommit(json);
@@ -128,14 +132,6 @@ public final class ProduceParser {
       throw ErrorCode.MALFORMED_BODY.exception("Unknown field '" + unknown + "'.");
     }
     return records;
-  }
-
-  private static void requireNoSchema(JsonParser json, JsonToken token, String name) throws IOException {
-    if (token != JsonToken.VALUE_NULL) {
-      json.skipChildren();
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' requires a schema registry, which is not "
-          + "supported.");
-    }
   }
 
   private List<ProducerRecord> records(JsonParser json, JsonToken token) throws IOException {

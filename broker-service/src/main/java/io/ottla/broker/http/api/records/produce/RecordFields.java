@@ -36,6 +36,7 @@ final class RecordFields {
   private final boolean binaryEvent;
   private final List<Header> headers = new ArrayList<>();
   private final byte @Nullable [] key;
+  private final boolean binaryKey;
   private final byte @Nullable [] eventKey;
   private final long timestamp;
   private final boolean tombstone;
@@ -47,6 +48,7 @@ final class RecordFields {
       addHeaders(request, names.nextElement().toLowerCase(Locale.ROOT));
     }
     key = parseKey(single(request, KEY), single(request, KEY_BASE64));
+    binaryKey = key != null && request.getHeader(KEY_BASE64) != null;
     eventKey = binaryEvent ? CloudEvents.binaryKey(headers) : null;
     timestamp = parseTimestamp(TIMESTAMP, single(request, TIMESTAMP));
     String deliverAt = single(request, DELIVER_AT);
@@ -139,6 +141,11 @@ final class RecordFields {
   /** Returns the key in {@code Record-Key} or {@code Record-Key-Base64}, or null. */
   byte @Nullable [] key() {
     return key;
+  }
+
+  /** Returns whether the key is in {@code Record-Key-Base64}. */
+  boolean hasBinaryKey() {
+    return binaryKey;
   }
 
   /** Returns the {@code partitionkey} of a CloudEvent in binary mode, or null. */

@@ -49,6 +49,7 @@ final class SkippingProduce {
   private final HeldMemory memory;
   /** The failure of a record that exceeded the request's limit for schema validation, and may therefore be valid. */
   private RecordResult.@Nullable Failed unchecked;
+  private RecordResults results = new RecordResults(0);
 
   SkippingProduce(RecordGateway records, @Nullable DeadLetterLines deadLetters, @Nullable String unusable,
       HttpServletRequest request, HttpServletResponse response) {
@@ -115,8 +116,7 @@ final class SkippingProduce {
     }
     int written;
     try {
-      written = writeValid(new ProduceCommand(command.topic(), command.records(), command.acks(), command.timeoutMs(),
-          Validation.ALL_FIRST), lines, guard);
+      written = writeValid(command.withValidation(Validation.ALL_FIRST), lines, guard);
     } catch (OttlaException e) {
       throw INVALID.contains(e.code()) ? ErrorCode.LEADER_NOT_AVAILABLE.exception(problem + " " + e.getMessage()) : e;
     }
@@ -129,7 +129,7 @@ final class SkippingProduce {
   /** Returns the number of written records, and adds the records that the topic rejects to the invalid lines. */
   private int writeValid(ProduceCommand command, SourceLines lines, GuardHeaders guard) {
     long before = memory.bytes();
-    RecordResults results = RecordResults.of(produce(command, guard));
+    results = RecordResults.of(produce(command, guard));
     memory.hold(before); // the batches may have taken all the memory that the dead letters need
     int written = 0;
     boolean mayHaveWritten = false;
@@ -186,7 +186,7 @@ final class SkippingProduce {
       out.raw(JsonBytes.ascii((i == 0 ? "" : ",") + "{\"line\":" + line.line() + ",\"error_code\":"
           + listener.errorCode(HttpError.of(line.code())) + ",\"message\":")).string(line.reason()).raw('}');
     }
-    send(out.raw(JsonBytes.ascii("],\"offsets\":[],\"key_schema_id\":null,\"value_schema_id\":null}")));
+    send(ProduceJson.end(out.raw(JsonBytes.ascii("],\"offsets\":[")), results));
   }
 
   private void send(JsonBytes out) throws IOException {

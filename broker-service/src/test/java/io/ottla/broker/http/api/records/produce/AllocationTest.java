@@ -100,8 +100,8 @@ class AllocationTest {
   private static void parse(int counted, EmbeddedFormat format, byte[] body) {
     List<byte[]> bodies = new ArrayList<>(Stream.generate(body::clone).limit(ROUNDS).toList());
     expect(counted, "parse " + format,
-        () -> ProduceParser.parse(bodies.removeLast(), format, false, null, true, RECORDS, ProduceParserTest.DELAYS,
-            HeldMemory.unlimited()));
+        () -> ProduceParser.parse(bodies.removeLast(), new EnvelopeFormat(format, null), false, null, true, RECORDS,
+            ProduceParserTest.DELAYS, HeldMemory.unlimited()));
   }
 
   @Test
@@ -136,7 +136,8 @@ class AllocationTest {
         (_, _) -> leader,
         MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(8), _ -> {}, EventLoop.NONE);
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
-        EmbeddedFormat.JSON, false, null, true, RECORDS, ProduceParserTest.DELAYS, HeldMemory.unlimited());
+        new EnvelopeFormat(EmbeddedFormat.JSON, null), false, null, true, RECORDS, ProduceParserTest.DELAYS,
+        HeldMemory.unlimited());
     ProduceCommand command = new ProduceCommand("orders", records, Acks.ALL, 10_000);
     expect(315, "produce", () -> ProduceJson.of(gateway.produce(command, HeldMemory.unlimited()), LISTENER));
   }

@@ -38,7 +38,8 @@ final class ProduceParserTest {
   private record Sample(String sent, byte @Nullable [] stored) {}
 
   private static List<ProducerRecord> parse(String body, EmbeddedFormat format) {
-    return ProduceParser.parse(body.getBytes(UTF_8), format, false, null, true, 1_000, DELAYS, HeldMemory.unlimited());
+    return ProduceParser.parse(body.getBytes(UTF_8), new EnvelopeFormat(format, null), false, null, true, 1_000,
+        DELAYS, HeldMemory.unlimited());
   }
 
   @ParameterizedTest

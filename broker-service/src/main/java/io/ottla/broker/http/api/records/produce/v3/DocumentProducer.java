@@ -1,26 +1,33 @@
 package io.ottla.broker.http.api.records.produce.v3;
 
 import io.ottla.broker.http.api.GuardHeaders;
+import io.ottla.broker.http.api.records.produce.SchemaOptions;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.ProduceCommand;
-import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
+import io.ottla.broker.records.produce.RecordResults;
+import io.ottla.broker.records.typed.Encoding;
+import io.ottla.broker.records.typed.RecordEncodings;
+import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.settings.RecordPart;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Produces records to one topic and reports the result of each record. Calls block. This class is thread-safe. */
@@ -30,11 +37,13 @@ final class DocumentProducer {
           ErrorCode.UNSUPPORTED_LEVEL);
 
   private final RecordGateway records;
+  private final SchemaOptions schemas;
   private final String clusterId;
   private final String topic;
   private final int timeoutMs;
 
-  DocumentProducer(RecordGateway records, String clusterId, String topic, int timeoutMs) {
+  DocumentProducer(RecordGateway records, SchemaOptions schemas, String clusterId, String topic, int timeoutMs) {
+    this.schemas = schemas;
     this.records = records;
     this.clusterId = clusterId;
     this.topic = topic;
@@ -58,13 +67,14 @@ final class DocumentProducer {
 
   private List<RecordReport> write(List<RecordDocument> documents,
       Function<ProduceCommand, List<RecordResult>> gateway) {
-    List<ProducerRecord> valid = documents.stream().map(RecordDocument::record).filter(Objects::nonNull).toList();
-    Iterator<RecordResult> results = produce(valid, gateway).iterator();
+    RecordResults results =
+        RecordResults.of(produce(documents.stream().filter(one -> one.record() != null).toList(), gateway));
+    int next = 0;
     List<RecordReport> reports = new ArrayList<>();
     for (RecordDocument document : documents) {
       OttlaException rejection = document.rejection();
       reports.add(rejection == null
-          ? report(document, results.next())
+          ? report(document, results, next++)
           : failed(document.id(), HttpError.of(rejection.code()).errorCode(), rejection.getMessage(), Outcome.REFUSED));
     }
     return reports;
@@ -74,12 +84,14 @@ final class DocumentProducer {
     return records.pollsEnded();
   }
 
-  private List<RecordResult> produce(List<ProducerRecord> valid, Function<ProduceCommand, List<RecordResult>> gateway) {
+  private List<RecordResult> produce(List<RecordDocument> valid, Function<ProduceCommand, List<RecordResult>> gateway) {
     if (valid.isEmpty()) {
       return List.of();
     }
     try {
-      return gateway.apply(new ProduceCommand(topic, valid, Acks.ALL, timeoutMs));
+      return gateway.apply(new ProduceCommand(topic,
+          valid.stream().map(one -> Objects.requireNonNull(one.record())).toList(), Acks.ALL, timeoutMs)
+          .withEncodings(encodings(valid)));
     } catch (OttlaException e) {
       if (KEY_ERRORS.contains(e.code())) {
         throw e;
@@ -88,21 +100,45 @@ final class DocumentProducer {
     }
   }
 
-  private RecordReport report(RecordDocument document, RecordResult result) {
-    return switch (result) {
+  private RecordEncodings encodings(List<RecordDocument> valid) {
+    IntFunction<Encoding> keys = index -> encoding(valid.get(index), RecordPart.KEY);
+    IntFunction<Encoding> values = index -> encoding(valid.get(index), RecordPart.VALUE);
+    return schemas.forEach(keys, values, IntStream.range(0, valid.size())
+        .anyMatch(index -> keys.apply(index).namesSchema() || values.apply(index).namesSchema()));
+  }
+
+  private Encoding encoding(RecordDocument document, RecordPart part) {
+    RecordDocument.Part sent = document.part(part);
+    return sent.schema() == null ? schemas.encoding(part, sent.input())
+        : schemas.encoding(part, sent.input(), sent.schema());
+  }
+
+  private RecordReport report(RecordDocument document, RecordResults results, int index) {
+    return switch (results.get(index)) {
       case RecordResult.Failed(Integer _, ErrorCode code, String message) ->
           failed(document.id(), HttpError.of(code).errorCode(), message, code.outcome());
-      case RecordResult.Written(int partition, long offset, long timestamp) -> {
-        ProducerRecord record = Objects.requireNonNull(document.record());
-        yield new RecordReport.Written(document.id(), document.id() == null ? 200 : null, clusterId, topic, partition,
-            offset, timestamp < 0 ? null : Instant.ofEpochMilli(timestamp).toString(),
-            size(document.keyType(), record.key()), size(document.valueType(), record.value()));
-      }
+      case RecordResult.Written(int partition, long offset, long timestamp) ->
+          new RecordReport.Written(document.id(), document.id() == null ? 200 : null, clusterId, topic, partition,
+              offset, timestamp < 0 ? null : Instant.ofEpochMilli(timestamp).toString(),
+              size(document, RecordPart.KEY, results, index), size(document, RecordPart.VALUE, results, index));
     };
   }
 
-  private static RecordReport.@Nullable Size size(@Nullable String type, byte @Nullable [] bytes) {
-    return type == null ? null : new RecordReport.Size(type, bytes == null ? 0 : bytes.length);
+  private static RecordReport.@Nullable Size size(RecordDocument document, RecordPart part, RecordResults results,
+      int index) {
+    String type = document.part(part).type();
+    if (type == null) {
+      return null;
+    }
+    EncodedRecords encoded = results.encoded();
+    SelectedSchema schema = encoded == null ? null : encoded.schema(index, part);
+    if (encoded == null || schema == null) {
+      byte[] bytes = document.part(part).bytes();
+      return new RecordReport.Size(type, null, null, null, bytes == null ? 0 : bytes.length);
+    }
+    boolean known = results.reportable(schema) != null;
+    return new RecordReport.Size(PartSchema.name(schema.type()), schema.subject(), known ? schema.id() : null,
+        known ? schema.version() : null, encoded.size(index, part));
   }
 
   private static RecordReport failed(@Nullable String id, int code, String message, Outcome outcome) {

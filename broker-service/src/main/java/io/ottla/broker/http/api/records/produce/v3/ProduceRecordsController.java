@@ -12,7 +12,10 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.records.produce.CompactJson;
+import io.ottla.broker.http.api.records.produce.SchemaOptions;
+import io.ottla.broker.http.api.records.produce.SchemaParameters;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.config.NodeConfig;
@@ -54,11 +57,13 @@ public final class ProduceRecordsController {
   private static final int MAX_ID = 80;
 
   private final BrokerView view;
+  private final RegistryFacade registry;
   private final HttpLimits limits;
   private final BodyReader bodies;
   private final RecordStream.Services services;
 
-  ProduceRecordsController(BrokerView view, NodeConfig config, ObjectMapper json) {
+  ProduceRecordsController(BrokerView view, RegistryFacade registry, NodeConfig config, ObjectMapper json) {
+    this.registry = registry;
     this.view = view;
     this.limits = config.http();
     this.bodies = new BodyReader(limits.maxBodyBytes());
@@ -82,6 +87,7 @@ public final class ProduceRecordsController {
       @ExampleObject(name = "everything", summary = "All fields of a record", value = """
           {'partition_id':0,'key':{'type':'BINARY','data':'Zm9v'},'value':{'type':'STRING','data':'hello'},
           'timestamp':'2026-02-05T19:14:42Z','headers':[{'name':'trace','value':'YWJj'}]}""")})
+  @SchemaParameters
   @PostMapping("/records")
   void stream(RecordGateway records, HeldMemory memory, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException, InterruptedException {
@@ -91,13 +97,14 @@ public final class ProduceRecordsController {
     if (!chunked && request.getContentLengthLong() <= 0) {
       throw ErrorCode.EMPTY_BODY.exception("The request body is empty.");
     }
+    DocumentProducer producer = producer(records, topic, request);
     GuardHeaders guard = GuardHeaders.of(request, null);
     if (guard.isPresent()) {
       if (chunked) {
         throw ErrorCode.INVALID_REQUEST.exception("Idempotency-Key cannot protect a stream without Content-Length. "
             + "Send the records with a Content-Length, or remove the key.");
       }
-      produceWithKey(producer(records, topic), guard, memory, request, response);
+      produceWithKey(producer, guard, memory, request, response);
       return;
     }
     AccessCheck check = chunked ? records.openStream(topic) : AccessCheck.NONE;
@@ -106,7 +113,7 @@ public final class ProduceRecordsController {
       if (chunked && request.getHeader("Expect") == null) {
         response.flushBuffer(); // the client may wait for the response headers before it sends a record
       }
-      new RecordStream(request, response.getOutputStream(), producer(records, topic), check, services, memory)
+      new RecordStream(request, response.getOutputStream(), producer, check, services, memory)
           .run(new DocumentReader(body, limits.maxBodyBytes(), memory));
     }
   }
@@ -144,12 +151,14 @@ public final class ProduceRecordsController {
   @ApiDoc(body = ProduceSchemas.ProduceBatchRequest.class, example = """
       {'entries':[{'id':'1','value':{'type':'STRING','data':'hello'}},
       {'id':'2','value':{'type':'BINARY','data':'!'}}]}""")
+  @SchemaParameters
   @PostMapping("/records:batch")
   @ResponseStatus(HttpStatus.MULTI_STATUS)
   BatchReport batch(RecordGateway records, HeldMemory memory, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     records.admitProduce();
     JsonBodyResolver.requireJson(request);
+    DocumentProducer producer = producer(records, topic, request);
     GuardHeaders headers = GuardHeaders.of(request, null);
     byte[] body = bodies.read(request);
     GuardHeaders guard = headers.withBody(request, ProduceRoute.V3_BATCH, body);
@@ -163,7 +172,7 @@ public final class ProduceRecordsController {
     }
     List<RecordReport.Written> successes = new ArrayList<>();
     List<RecordReport.Failed> failures = new ArrayList<>();
-    for (RecordReport report : producer(records, topic).write(documents, memory, guard, response)) {
+    for (RecordReport report : producer.write(documents, memory, guard, response)) {
       switch (report) {
         case RecordReport.Written written -> successes.add(written);
         case RecordReport.Failed failed -> {
@@ -209,7 +218,8 @@ public final class ProduceRecordsController {
     return ErrorCode.INVALID_PRODUCE_BATCH.exception(message);
   }
 
-  private DocumentProducer producer(RecordGateway records, String topic) {
-    return new DocumentProducer(records, view.clusterId(), topic, limits.produceTimeoutMs());
+  private DocumentProducer producer(RecordGateway records, String topic, HttpServletRequest request) {
+    return new DocumentProducer(records, new SchemaOptions(request, registry), view.clusterId(), topic,
+        limits.produceTimeoutMs());
   }
 }

@@ -22,8 +22,15 @@ final class ProduceSchemas {
       @Nullable List<ProducePartHeader> headers){}
 
   @Required({})
-  record ProducePart(@Schema(allowableValues = {"JSON", "STRING", "BINARY"}, defaultValue = "JSON") String type,
-      @Schema(description = "Any JSON value, a string, or a base64 string. Null or absent for none.") Object data){}
+  record ProducePart(
+      @Schema(allowableValues = {"JSON", "STRING", "BINARY", "AVRO", "PROTOBUF", "JSONSCHEMA"},
+          description = "The default is JSON, or the type of the selected schema.") String type,
+      @Schema(description = "Any JSON value, a string, or a base64 string. Null or absent for none.") Object data,
+      @Schema(description = "Without another selection: the subject's latest version.") @Nullable String subject,
+      @Schema(allowableValues = {"TOPIC_NAME", "RECORD_NAME", "TOPIC_RECORD_NAME"},
+          description = "Instead of `subject`. The default is the topic's strategy.") String subjectNameStrategy,
+      @Nullable Integer schemaId, @Nullable Integer schemaVersion,
+      @Schema(description = "A schema of the given `type`, which the broker registers.") @Nullable String schema){}
 
   @Required("name")
   record ProducePartHeader(String name, @Schema(description = "Base64.") @Nullable String value) {}

@@ -5,8 +5,11 @@ import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.records.produce.CompactJson;
 import io.ottla.broker.http.api.records.produce.HeaderFields;
 import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.typed.Encoding.Input;
+import io.ottla.broker.records.typed.SchemaChoice;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Header;
 import io.ottla.formats.Timestamps;
 import io.ottla.formats.json.JsonKey;
@@ -27,12 +30,25 @@ import org.jspecify.annotations.Nullable;
  * @param record the record, or null if it is rejected
  * @param rejection the reason for the rejection, or null if the record is valid
  */
-record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable String valueType,
-    @Nullable ProducerRecord record, @Nullable OttlaException rejection) {
+record RecordDocument(@Nullable String id, Part key, Part value, @Nullable ProducerRecord record,
+    @Nullable OttlaException rejection) {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
   private static final int MAX_EXCERPT_LENGTH = 40;
 
-  private record Part(@Nullable String type, byte @Nullable [] bytes) {}
+  /**
+   * A key or value.
+   *
+   * @param type the type in the report, or null if the record has no such part
+   * @param schema the schema that its fields select, or null
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Part(@Nullable String type, byte @Nullable [] bytes, Input input, @Nullable SchemaChoice schema) {
+    static final Part ABSENT = new Part(null, null, Input.BYTES, null);
+  }
+
+  Part part(RecordPart part) {
+    return part == RecordPart.KEY ? key : value;
+  }
 
   /** Parses a record. Reports an invalid field in {@link #rejection}, and throws if the input is not a JSON object. */
   static RecordDocument read(byte[] json, boolean inBatch) {
@@ -43,7 +59,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
       Integer partition = null;
       Long timestamp = null;
       List<Header> headers = List.of();
-      Part key = new Part(null, null);
+      Part key = Part.ABSENT;
       Part value = key;
       for (Map.Entry<String, byte[]> member : members.entrySet()) {
         byte[] content = member.getValue();
@@ -57,7 +73,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
           default -> throw rejected("Unknown field '" + member.getKey() + "'.");
         }
       }
-      return new RecordDocument(id, key.type(), value.type(),
+      return new RecordDocument(id, key, value,
           new ProducerRecord(partition, timestamp, key.bytes(), value.bytes(), headers), null);
     } catch (OttlaException e) {
       return rejected(id, e);
@@ -65,10 +81,10 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
   }
 
   static RecordDocument rejected(@Nullable String id, OttlaException rejection) {
-    return new RecordDocument(id, null, null, null, rejection);
+    return new RecordDocument(id, Part.ABSENT, Part.ABSENT, null, rejection);
   }
 
-  private static OttlaException rejected(String message) {
+  static OttlaException rejected(String message) {
     return ErrorCode.MALFORMED_BODY.exception("Bad Request: " + message);
   }
 
@@ -87,7 +103,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     });
   }
 
-  private static boolean isNull(byte[] json) {
+  static boolean isNull(byte[] json) {
     return Arrays.equals(json, NULL);
   }
 
@@ -97,7 +113,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
   }
 
   /** Returns the content of a JSON string, or null for any other value. */
-  private static @Nullable String text(byte[] json) {
+  static @Nullable String text(byte[] json) {
     return JsonInput.read(json, parser -> parser.nextToken() == JsonToken.VALUE_STRING ? parser.getText() : null);
   }
 
@@ -105,20 +121,24 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     Map<String, byte[]> members = members(json);
     byte[] data = members.remove("data");
     byte[] given = members.remove("type");
-    String type = given == null || isNull(given) ? "JSON" : String.valueOf(text(given)).toUpperCase(Locale.ROOT);
+    String named = given == null || isNull(given) ? null : String.valueOf(text(given)).toUpperCase(Locale.ROOT);
+    SchemaChoice schema = PartSchema.take(members, named);
     if (!members.isEmpty()) {
-      throw rejected("Unknown field '" + members.keySet().iterator().next()
-          + "': a key or value has 'type' and 'data'; a schema registry is not supported.");
+      throw rejected("Unknown field '" + members.keySet().iterator().next() + "': a key or value has 'type', 'data', "
+          + "'subject', 'subject_name_strategy', 'schema_id', 'schema_version' and 'schema'.");
     }
+    String type = named == null ? "JSON" : named;
     if (data == null || isNull(data)) {
-      return new Part(type, null);
+      return new Part(type, null, Input.BYTES, schema);
     }
-    return new Part(type, switch (type) {
-      case "JSON" -> isKey ? key(data) : data;
-      case "STRING" -> string(data);
-      case "BINARY" -> binary(data);
-      default -> throw rejected("'type' must be JSON, STRING or BINARY; a schema registry is not supported.");
-    });
+    if (schema != null || type.equals("JSON")) {
+      return new Part(type, isKey ? key(data) : data, schema == null ? Input.JSON : Input.PROXY_JSON, schema);
+    }
+    return switch (type) {
+      case "STRING" -> new Part(type, string(data), isKey ? Input.TEXT : Input.BYTES, null);
+      case "BINARY" -> new Part(type, binary(data), Input.BYTES, null);
+      default -> throw rejected("'type' must be JSON, STRING, BINARY, AVRO, PROTOBUF or JSONSCHEMA.");
+    };
   }
 
   /** Returns the canonical form of a JSON key, so that equal JSON values are the same key however they are written. */

@@ -24,9 +24,11 @@ sealed interface RecordReport {
       @Schema(description = "Absent if the record has no value.") @JsonInclude(NON_NULL) @Nullable Size value)
       implements RecordReport {}
 
-  /** The size of a key or a value in bytes. */
+  /** The size of a key or a value in bytes, and its schema if it has one from the registry. */
   @Schema(name = "WrittenSize")
-  record Size(String type, int size) {}
+  record Size(String type, @JsonInclude(NON_NULL) @Nullable String subject,
+      @JsonInclude(NON_NULL) @Nullable Integer schemaId, @JsonInclude(NON_NULL) @Nullable Integer schemaVersion,
+      int size) {}
 
   /** A record that was rejected, or whose outcome is unknown. */
   @Schema(name = "FailedRecord")

@@ -1,0 +1,159 @@
+package io.ottla.broker.http.api.records.produce;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.broker.records.typed.Encoding;
+import io.ottla.broker.records.typed.Encoding.Input;
+import io.ottla.broker.records.typed.RecordEncodings;
+import io.ottla.broker.records.typed.SchemaChoice;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.registry.RegistryLimits;
+import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.settings.RecordPart;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of a body with {@code records}, and the schemas that its fields select. In the formats with schemas, keys
+ * and values are parsed as JSON and encoded later. Each instance belongs to one request.
+ */
+public final class EnvelopeFormat {
+  public static final String AVRO = "application/vnd.kafka.avro.v2+json";
+  public static final String PROTOBUF = "application/vnd.kafka.protobuf.v2+json";
+  public static final String JSON_SCHEMA = "application/vnd.kafka.jsonschema.v2+json";
+
+  private final EmbeddedFormat embedded;
+  /** Null in the formats without schemas. */
+  private final @Nullable SchemaType type;
+  /** The parts whose bytes or text are JSON, although the format is not. */
+  private List<RecordPart> jsonParts = List.of();
+  private @Nullable SchemaChoice keySchema;
+  private @Nullable SchemaChoice valueSchema;
+
+  EnvelopeFormat(EmbeddedFormat embedded, @Nullable SchemaType type) {
+    this.embedded = embedded;
+    this.type = type;
+  }
+
+  /** @throws io.ottla.common.error.OttlaException UNSUPPORTED_V2_MEDIA_TYPE */
+  public static EnvelopeFormat of(HttpServletRequest request) {
+    SchemaType type = switch (MediaTypes.essence(request.getContentType())) {
+      case AVRO -> SchemaType.AVRO;
+      case PROTOBUF -> SchemaType.PROTOBUF;
+      case JSON_SCHEMA -> SchemaType.JSON;
+      default -> null;
+    };
+    return new EnvelopeFormat(
+        type != null ? EmbeddedFormat.JSON : EmbeddedFormat.ofContentType(request.getContentType()), type);
+  }
+
+  /** Applies the query parameter {@code encode}, and returns this format. */
+  EnvelopeFormat withJsonParts(HttpServletRequest request) {
+    String parts = QueryParameters.text(request, "encode");
+    jsonParts = switch (parts) {
+      case null -> List.of();
+      case "key" -> List.of(RecordPart.KEY);
+      case "value" -> List.of(RecordPart.VALUE);
+      case "key,value", "value,key" -> List.of(RecordPart.values());
+      default -> throw ErrorCode.INVALID_QUERY_PARAMETER
+          .exception("Query parameter 'encode' must be key, value or key,value.");
+    };
+    if (parts != null && embedded == EmbeddedFormat.JSON) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER
+          .exception("Query parameter 'encode' applies only to the binary and text formats.");
+    }
+    return this;
+  }
+
+  /** Returns the format in which keys and values are parsed. */
+  EmbeddedFormat embedded() {
+    return embedded;
+  }
+
+  /** Returns whether a key is parsed as text if it is a string. A schema gives the same bytes either way. */
+  boolean hasTextKeys(boolean requested) {
+    return requested && type == null;
+  }
+
+  /** Reads one of the fields {@code key_schema}, {@code key_schema_id} and their counterparts for values. */
+  void readSchemaField(JsonParser json, String name, HeldMemory memory) throws IOException {
+    JsonToken token = json.currentToken();
+    if (token == JsonToken.VALUE_NULL) {
+      return;
+    }
+    if (type == null) {
+      json.skipChildren();
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' requires the Content-Type " + AVRO + ", " + PROTOBUF
+          + " or " + JSON_SCHEMA + ". To encode plain JSON, use the query parameter 'value_schema_id'.");
+    }
+    boolean key = name.startsWith("key");
+    SchemaChoice choice = key ? keySchema : valueSchema;
+    if (name.endsWith("_id")) {
+      choice = SchemaChoice.ofId(type, id(json, name));
+    } else if (token != JsonToken.VALUE_STRING) {
+      throw ErrorCode.INVALID_RECORD_SCHEMA.exception("'" + name + "' must be a string that contains the schema.");
+    } else if (json.getTextLength() > RegistryLimits.MAX_SCHEMA_BYTES) {
+      throw ErrorCode.INVALID_RECORD_SCHEMA
+          .exception("'" + name + "' exceeds the limit of " + RegistryLimits.MAX_SCHEMA_BYTES + " bytes.");
+    } else if (choice == null) { // as in Confluent's REST Proxy, an id takes precedence
+      memory.add(2L * json.getTextLength());
+      choice = SchemaChoice.ofText(type, json.getText());
+    }
+    if (key) {
+      keySchema = choice;
+    } else {
+      valueSchema = choice;
+    }
+  }
+
+  private static int id(JsonParser json, String name) throws IOException {
+    try {
+      return Integer.parseInt(json.getText());
+    } catch (NumberFormatException e) {
+      throw ErrorCode.MALFORMED_BODY.exception("'" + name + "' must be an integer.");
+    }
+  }
+
+  /**
+   * Returns the encodings of the parsed records.
+   *
+   * @throws io.ottla.common.error.OttlaException KEY_SCHEMA_MISSING or VALUE_SCHEMA_MISSING
+   */
+  public RecordEncodings encodings(List<ProducerRecord> records, SchemaOptions options, boolean textKeys) {
+    if (type != null) {
+      return options.forAll(withSchema(type, RecordPart.KEY, keySchema, records, options),
+          withSchema(type, RecordPart.VALUE, valueSchema, records, options));
+    }
+    boolean json = embedded == EmbeddedFormat.JSON;
+    Input key = jsonParts.contains(RecordPart.KEY) || (json && !textKeys) ? Input.JSON
+        : embedded == EmbeddedFormat.BINARY ? Input.BYTES : Input.TEXT;
+    Input value = json || jsonParts.contains(RecordPart.VALUE) ? Input.JSON : Input.BYTES;
+    return options.forAll(options.encoding(RecordPart.KEY, key), options.encoding(RecordPart.VALUE, value));
+  }
+
+  private static Encoding withSchema(SchemaType type, RecordPart part, @Nullable SchemaChoice inBody,
+      List<ProducerRecord> records, SchemaOptions options) {
+    String field = part.label() + "_schema";
+    SchemaChoice inQuery = options.encoding(part, Input.PROXY_JSON).choice();
+    if (inBody != null && inQuery != null) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER
+          .exception("Query parameter '" + field + "_id' cannot be combined with a schema in the body.");
+    }
+    SchemaChoice choice = inQuery != null ? inQuery.requiring(type) : inBody;
+    ProducerRecords all = ProducerRecords.of(records);
+    if (choice == null && IntStream.range(0, all.size()).anyMatch(index -> all.has(index, part))) {
+      throw (part == RecordPart.KEY ? ErrorCode.KEY_SCHEMA_MISSING : ErrorCode.VALUE_SCHEMA_MISSING)
+          .exception("The request has " + part.label() + "s, but neither '" + field + "' nor '" + field + "_id'.");
+    }
+    return options.encoding(part, Input.PROXY_JSON, choice);
+  }
+}

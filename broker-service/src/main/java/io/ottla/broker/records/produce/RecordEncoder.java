@@ -1,0 +1,217 @@
+package io.ottla.broker.records.produce;
+
+import io.ottla.broker.records.produce.EncodedRecords.Problem;
+import io.ottla.broker.records.typed.Encoding;
+import io.ottla.broker.records.typed.JsonEncoder;
+import io.ottla.broker.records.typed.RecordEncodings;
+import io.ottla.broker.records.typed.SchemaSelector;
+import io.ottla.broker.records.typed.SelectedSchema;
+import io.ottla.broker.records.typed.TypedValidation;
+import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.PayloadBudget;
+import io.ottla.broker.schema.Violation;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.RecordPart;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the JSON keys and values of one request, and validates its binary ones against the registry. It collects the
+ * problems of the records instead of failing, because a retry of written records must succeed even if they have become
+ * invalid. Methods block, and throw only temporary errors. Not thread-safe.
+ */
+public final class RecordEncoder {
+  /** In place of a key's schema id: the key keeps the bytes that the client sent. */
+  public static final int NOT_ENCODED = 0;
+  /** In place of a key's schema id: the request or the topic selects the schema. */
+  static final int SELECTED = -1;
+  /** The heap size of a record's entries in the arrays of a pass and of its result. */
+  private static final int RECORD_BYTES = 96;
+  private static final int PROBLEM_BYTES = 100;
+
+  private final RegisteredSchemas schemas;
+  private final ProducerRecords records;
+  private final RecordEncodings encodings;
+  private final IntFunction<TopicImage> topics;
+  private final HeldMemory memory;
+  private final SchemaSelector selector;
+
+  /** @param topics returns the topic of the record at an index */
+  public RecordEncoder(RegisteredSchemas schemas, ProducerRecords records, RecordEncodings encodings,
+      IntFunction<TopicImage> topics, HeldMemory memory) {
+    this.schemas = schemas;
+    this.records = records;
+    this.encodings = encodings;
+    this.topics = topics;
+    this.memory = memory;
+    this.selector = new SchemaSelector(schemas, encodings.registry());
+  }
+
+  public EncodedRecords encode() {
+    return encode(_ -> SELECTED);
+  }
+
+  /** @param keySchemas returns the id with which an earlier attempt has encoded the key at an index */
+  EncodedRecords encode(IntUnaryOperator keySchemas) {
+    return new Pass(keySchemas).run(true);
+  }
+
+  /**
+   * Encodes only the keys, to find the partitions of an earlier attempt. A key with a given id is not validated, so its
+   * topic need not exist.
+   */
+  public EncodedRecords encodeKeys(IntUnaryOperator keySchemas) {
+    return new Pass(keySchemas).run(false);
+  }
+
+  /** One conversion of all records, with a work limit of its own. */
+  private final class Pass {
+    private final IntUnaryOperator keySchemas;
+    private final PayloadBudget budget = new PayloadBudget(memory);
+    private final TypedValidation validation = new TypedValidation(schemas, budget);
+    private final JsonEncoder encoder = new JsonEncoder(selector, budget, memory);
+    private final @Nullable SelectedSchema[] selected = new SelectedSchema[2 * records.size()];
+    private final byte[] @Nullable [] encoded = new byte[2 * records.size()][];
+    private final Map<Integer, Problem> problems = new HashMap<>();
+    /** The records of a large request often fail alike. */
+    private final Map<Problem, Problem> distinct = new HashMap<>();
+    /** The previous record's topic, encoding and schema, if the topic has accepted that schema. */
+    private @Nullable Selection previous;
+    private long growth;
+
+    private record Selection(TopicImage topic, RecordPart part, Encoding encoding, SelectedSchema schema) {}
+
+    Pass(IntUnaryOperator keySchemas) {
+      this.keySchemas = keySchemas;
+    }
+
+    /** Converts all keys first, so that the partitions do not depend on the work that the values take. */
+    EncodedRecords run(boolean complete) {
+      memory.addUpToAll((long) RECORD_BYTES * records.size());
+      try {
+        for (int i = 0; i < records.size(); i++) {
+          convert(i, RecordPart.KEY, complete);
+        }
+        for (int i = 0; complete && i < records.size(); i++) {
+          if (problems.isEmpty() || !problems.containsKey(i)) {
+            convert(i, RecordPart.VALUE, true);
+          }
+        }
+      } finally {
+        encoder.releaseMemory();
+      }
+      if (complete && growth > 0) {
+        encodings.quota().accept(growth);
+      }
+      return new EncodedRecords(stored(), selected, problems);
+    }
+
+    private void convert(int index, RecordPart part, boolean complete) {
+      Encoding encoding = encodings.of(index, part);
+      ByteBuffer data = records.part(index, part);
+      int pinned = part == RecordPart.KEY ? keySchemas.applyAsInt(index) : SELECTED;
+      try {
+        boolean converts = data != null && encoding.converts(part, data, records.headers(index));
+        if (pinned == SELECTED) {
+          convertAsSelected(index, part, encoding, data, converts);
+        } else if (pinned != NOT_ENCODED && data != null && converts) {
+          SelectedSchema schema = selector.pinned(pinned, encoding);
+          selected[EncodedRecords.slot(index, part)] = schema;
+          encode(index, part, encoding, schema, data);
+          if (complete) {
+            validation.requireAccepted(topics.apply(index), part, schema);
+          }
+        } else if (complete) {
+          validation.validate(topics.apply(index), part, data, records.headers(index));
+        }
+      } catch (InvalidPayloadException e) {
+        Violation violation = e.violation();
+        reject(index, new Problem(ErrorCode.SCHEMA_VIOLATION, TypedValidation.describe(part, violation), part,
+            violation));
+      } catch (OttlaException e) {
+        if (e.code().retriable() || e.code().outcome() != Outcome.REFUSED) {
+          throw e;
+        }
+        reject(index, new Problem(e.code(), e.getMessage(), part, null));
+      }
+    }
+
+    private void convertAsSelected(int index, RecordPart part, Encoding encoding, @Nullable ByteBuffer data,
+        boolean converts) {
+      TopicImage topic = topics.apply(index);
+      if (encoding.choice() == null && !(converts && topic.typing().rule(part).isTyped())) {
+        if (encoding.message() != null && data != null) {
+          throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + part.label() + "_message' applies "
+              + "only to JSON that the broker encodes. Add '" + part.label() + "_schema_id', or remove it.");
+        }
+        validation.validate(topic, part, data, records.headers(index));
+        return;
+      }
+      SelectedSchema schema = acceptedSchema(index, topic, part, encoding, converts);
+      if (data != null && converts) {
+        encode(index, part, encoding, schema, data);
+      } else if (data != null) {
+        validation.validate(schema, part, data, records.headers(index));
+        validation.validate(topic, part, data, records.headers(index));
+      }
+    }
+
+    /** @param converts whether the topic must accept the schema, because the broker encodes with it */
+    @SuppressWarnings("ReferenceEquality") // comparing topics would compare their partitions
+    private SelectedSchema acceptedSchema(int index, TopicImage topic, RecordPart part, Encoding encoding,
+        boolean converts) {
+      Selection last = previous;
+      if (last != null && last.topic() == topic && last.part() == part && last.encoding().equals(encoding)) {
+        selected[EncodedRecords.slot(index, part)] = last.schema();
+        return last.schema();
+      }
+      SelectedSchema schema = selector.select(topic, part, encoding);
+      selected[EncodedRecords.slot(index, part)] = schema;
+      if (converts) {
+        validation.requireAccepted(topic, part, schema);
+        previous = new Selection(topic, part, encoding, schema);
+      }
+      return schema;
+    }
+
+    private void encode(int index, RecordPart part, Encoding encoding, SelectedSchema schema, ByteBuffer json) {
+      try {
+        byte[] bytes = encoder.encode(schema, encoding.input(), json);
+        encoded[EncodedRecords.slot(index, part)] = bytes;
+        growth += bytes.length - json.remaining();
+      } catch (InvalidPayloadException e) {
+        if (encoding.input() != Encoding.Input.PROXY_JSON) {
+          throw e;
+        }
+        throw ErrorCode.INVALID_REQUEST.exception(
+            "The " + part.label() + " cannot be converted with schema " + schema.id() + e.violation().location() + ".");
+      }
+    }
+
+    private void reject(int index, Problem problem) {
+      Problem known = distinct.putIfAbsent(problem, problem);
+      memory.addUpToAll(PROBLEM_BYTES + (known == null ? 2 * PROBLEM_BYTES + 4L * problem.message().length() : 0));
+      problems.put(index, known == null ? problem : known);
+    }
+
+    private ProducerRecords stored() {
+      ProducerRecords stored = new ProducerRecords(records.size());
+      EncodedHeaders headers = new EncodedHeaders();
+      for (int i = 0; i < records.size(); i++) {
+        byte[] key = encoded[EncodedRecords.slot(i, RecordPart.KEY)];
+        byte[] value = encoded[EncodedRecords.slot(i, RecordPart.VALUE)];
+        stored.addReplacing(records, i, key, value, headers.of(records.headers(i), key != null, value != null));
+      }
+      return stored;
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package io.ottla.broker.records.typed;
+
+import io.ottla.broker.registry.AuthorizedRegistry;
+import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.registry.ResolvedSchema;
+import io.ottla.broker.registry.SubjectSchema;
+import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.registry.SubjectVersion;
+import io.ottla.common.metadata.settings.RecordPart;
+import io.ottla.common.metadata.settings.SubjectNameStrategy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the schema selections of one produce request, and memoizes the results, so that all records of the request
+ * get the same latest version. Methods block. Not thread-safe.
+ */
+public final class SchemaSelector {
+  private static final int LATEST_VERSION = -1;
+
+  private final RegisteredSchemas schemas;
+  private final @Nullable AuthorizedRegistry authorized;
+  private final Map<Record, SelectedSchema> selected = new HashMap<>();
+  private final Map<Record, RuntimeException> failed = new HashMap<>();
+
+  private record Wanted(String topic, RecordPart part, Encoding encoding) {}
+
+  private record Pinned(int id, @Nullable String message) {}
+
+  /** @param authorized null if no encoding of the request names a schema */
+  public SchemaSelector(RegisteredSchemas schemas, @Nullable AuthorizedRegistry authorized) {
+    this.schemas = schemas;
+    this.authorized = authorized;
+  }
+
+  /**
+   * Returns the schema for a key or value, and registers it if the request has its text.
+   *
+   * @throws InvalidPayloadException if the request names no schema, and the topic has none for this part
+   * @throws OttlaException INVALID_RECORD_SCHEMA, RECORD_SCHEMA_UNAVAILABLE, NOT_AUTHORIZED or a retriable error
+   */
+  public SelectedSchema select(TopicImage topic, RecordPart part, Encoding encoding) {
+    return memoized(new Wanted(topic.name(), part, encoding), () -> resolve(topic, part, encoding));
+  }
+
+  /** Returns the schema that an earlier attempt of the request has used. Checks no permission. */
+  public SelectedSchema pinned(int id, Encoding encoding) {
+    return memoized(new Pinned(id, encoding.message()), () -> {
+      ResolvedSchema schema = existing(id, schemas.find(id));
+      return new SelectedSchema(id, schema.type(), messagePath(schema.type(), schema.parsed(), encoding), null, null,
+          true);
+    });
+  }
+
+  /** Returns the parsed form of a selected schema. */
+  public ParsedSchema parsed(SelectedSchema schema) {
+    return existing(schema.id(), schemas.known(schema.id())).parsed();
+  }
+
+  /** Returns the subject whose versions an encoding selects, or null if that needs a record name. */
+  public static @Nullable String subject(TopicImage topic, RecordPart part, Encoding encoding) {
+    return subject(topic, part, Objects.requireNonNullElse(encoding.choice(), SchemaChoice.LATEST), encoding.message());
+  }
+
+  private static @Nullable String subject(TopicImage topic, RecordPart part, SchemaChoice choice,
+      @Nullable String recordName) {
+    return choice.subject() != null ? choice.subject()
+        : strategy(topic, part, choice).subject(topic.name(), part, recordName);
+  }
+
+  private static SubjectNameStrategy strategy(TopicImage topic, RecordPart part, SchemaChoice choice) {
+    return Objects.requireNonNullElse(choice.strategy(), topic.typing().rule(part).strategy());
+  }
+
+  private SelectedSchema memoized(Record key, Supplier<SelectedSchema> resolution) {
+    SelectedSchema known = selected.get(key);
+    if (known != null) {
+      return known;
+    }
+    RuntimeException failure = failed.get(key);
+    if (failure == null) {
+      try {
+        SelectedSchema schema = resolution.get();
+        selected.put(key, schema);
+        return schema;
+      } catch (OttlaException e) {
+        failure = forProduce(e);
+      } catch (InvalidPayloadException e) {
+        failure = e;
+      }
+      failed.put(key, failure);
+    }
+    throw failure;
+  }
+
+  /** Converts an error of the registry to the error of a produce request that has written no record. */
+  private static OttlaException forProduce(OttlaException e) {
+    ErrorCode code = switch (e.code()) {
+      case INVALID_SCHEMA, INVALID_REGISTRY_SCHEMA, SCHEMA_TOO_LARGE -> ErrorCode.INVALID_RECORD_SCHEMA;
+      case NOT_AUTHORIZED, AUTHENTICATION_FAILED, UNSUPPORTED_LEVEL, INTERNAL, BUSY, THROTTLED -> e.code();
+      default -> e.code().retriable() || e.code().outcome() != Outcome.REFUSED ? ErrorCode.CONTROLLER_NOT_AVAILABLE
+          : ErrorCode.RECORD_SCHEMA_UNAVAILABLE;
+    };
+    return code == e.code() ? e : code.exception(e.getMessage());
+  }
+
+  private SelectedSchema resolve(TopicImage topic, RecordPart part, Encoding encoding) {
+    SchemaChoice choice = Objects.requireNonNullElse(encoding.choice(), SchemaChoice.LATEST);
+    if (choice.id() != null) {
+      return byId(topic, part, encoding, choice, choice.id());
+    }
+    SubjectSchema found = choice.text() != null ? registered(topic, part, encoding, choice, choice.text())
+        : byVersion(topic, part, encoding, choice);
+    ResolvedSchema schema = found.schema();
+    requireType(choice, schema);
+    return new SelectedSchema(schema.id(), schema.type(), messagePath(schema.type(), schema.parsed(), encoding),
+        found.subject(), found.version(), !choice.isLatest() || found.version() == 1);
+  }
+
+  private SelectedSchema byId(TopicImage topic, RecordPart part, Encoding encoding, SchemaChoice choice, int id) {
+    ResolvedSchema schema = registry().resolve(id);
+    requireType(choice, schema);
+    List<Integer> path = messagePath(schema.type(), schema.parsed(), encoding);
+    String subject = subject(topic, part, choice, recordName(schema.parsed(), path));
+    Integer version = schemas.image().versionsOf(id).stream()
+        .filter(one -> !one.deleted() && one.subject().equals(subject)).map(SubjectVersion::version).findFirst()
+        .orElse(null);
+    if (choice.subject() != null || choice.strategy() != null) {
+      // Checks the permission first, so that the error reveals nothing about another user's subject.
+      registry().requireReadable(named(subject, part));
+      if (version == null) {
+        throw unavailable("Schema " + id + " is not a live version of the subject " + subject + ".");
+      }
+    }
+    return new SelectedSchema(id, schema.type(), path, version == null ? null : subject, version, true);
+  }
+
+  private SubjectSchema registered(TopicImage topic, RecordPart part, Encoding encoding, SchemaChoice choice,
+      String text) {
+    SchemaType type = Objects.requireNonNull(choice.type());
+    String subject = subject(topic, part, choice, null);
+    if (subject == null) {
+      ParsedSchema parsed = registry().parse(type, text);
+      subject = subject(topic, part, choice, recordName(parsed, messagePath(type, parsed, encoding)));
+    }
+    return registry().registerText(named(subject, part), type, text);
+  }
+
+  private SubjectSchema byVersion(TopicImage topic, RecordPart part, Encoding encoding, SchemaChoice choice) {
+    String subject = subject(topic, part, choice, encoding.message());
+    if (encoding.namesSchema()) {
+      return registry().resolve(named(subject, part), Objects.requireNonNullElse(choice.version(), LATEST_VERSION));
+    }
+    if (subject == null) {
+      throw new InvalidPayloadException("", "the topic's subjects are named after records; select a schema with the "
+          + "query parameter " + part.label() + "_schema_id or " + part.label() + "_message");
+    }
+    SubjectSchema latest = schemas.latest(subject);
+    if (latest == null) {
+      throw new InvalidPayloadException("", "the subject " + subject + " has no live version; register a schema");
+    }
+    return latest;
+  }
+
+  private static List<Integer> messagePath(SchemaType type, ParsedSchema schema, Encoding encoding) {
+    String message = encoding.message();
+    try {
+      // The name of another type's record has only selected the subject.
+      boolean namesRecord =
+          type != SchemaType.PROTOBUF && message != null && message.equals(recordName(schema, List.of()));
+      return schema.messagePath(namesRecord ? null : message);
+    } catch (InvalidPayloadException e) {
+      throw unavailable("Cannot select a message of the schema" + e.violation().location() + ".");
+    }
+  }
+
+  private static @Nullable String recordName(ParsedSchema schema, List<Integer> path) {
+    try {
+      return schema.codec(path).recordName();
+    } catch (InvalidPayloadException e) {
+      throw unavailable("The schema cannot encode records" + e.violation().location() + ".");
+    }
+  }
+
+  private static String named(@Nullable String subject, RecordPart part) {
+    if (subject == null) {
+      throw unavailable("The subject name strategy of the " + part.label() + " needs the name of a record. Select a "
+          + "schema that has a name by its id, or specify the query parameter " + part.label() + "_message.");
+    }
+    return subject;
+  }
+
+  private static void requireType(SchemaChoice choice, ResolvedSchema schema) {
+    if (choice.type() != null && choice.type() != schema.type()) {
+      throw unavailable("Schema " + schema.id() + " has the type " + schema.type() + ", but the request needs "
+          + choice.type() + ".");
+    }
+  }
+
+  private static ResolvedSchema existing(int id, @Nullable ResolvedSchema schema) {
+    if (schema == null) {
+      throw unavailable("Schema " + id + " has been deleted permanently.");
+    }
+    return schema;
+  }
+
+  private static OttlaException unavailable(String message) {
+    return ErrorCode.RECORD_SCHEMA_UNAVAILABLE.exception(message);
+  }
+
+  private AuthorizedRegistry registry() {
+    return Objects.requireNonNull(authorized, "an encoding names a schema, but the request has no registry");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ottla.broker.records.typed;
+
+import org.jspecify.annotations.NullMarked;
