@@ -108,6 +108,11 @@ final class Cluster {
     return admin.describeCluster().nodes().get().stream().map(node -> pids.get(node.id())).toList();
   }
 
+  List<Long> controllerPids() throws Exception {
+    List<Long> brokers = brokerPids();
+    return pids.values().stream().filter(pid -> !brokers.contains(pid)).toList();
+  }
+
   /** Returns the CPU time that the running controllers and brokers have used. */
   Duration cpuTime() {
     return pids.values().stream().flatMap(pid -> ProcessHandle.of(pid).stream())

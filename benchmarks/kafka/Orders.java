@@ -35,7 +35,7 @@ final class Orders {
     }
   }
 
-  private static String value(int order, int customer, Random random) {
+  static String value(int order, int customer, Random random) {
     StringBuilder value = new StringBuilder(START).append(order).append(",\"customer\":").append(customer)
         .append(",\"created\":\"2026-03-01T12:00:00Z\",\"paid\":true,\"currency\":\"EUR\",\"address\":{\"street\":\"")
         .append(random.nextInt(200)).append(" Station Road\",\"city\":\"Leeds\",\"country\":\"GB\"},\"items\":[");
