@@ -28,6 +28,16 @@ export const SETTING_DOCS = {
     values: "an integer from -131072 to 22 (level)",
     choices: [],
   },
+  "confluent.key.schema.validation": {
+    description: "Confluent's name: `true` raises `key.schema.validation` from `none` to `id`. Requires metadata level 4.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
+  "confluent.value.schema.validation": {
+    description: "Confluent's name: `true` raises `value.schema.validation` from `none` to `id`. Requires metadata level 4.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
   "delete.retention.ms": {
     description: "The minimum time for which a compacted topic retains a tombstone (a key without a value), or a transaction marker whose records are gone.",
     values: "an integer of at least 0 (milliseconds)",
@@ -72,6 +82,16 @@ export const SETTING_DOCS = {
     description: "The number of log bytes between two entries of the offset index.",
     values: "an integer from 0 to 2147483647 (bytes)",
     choices: [],
+  },
+  "key.schema.validation": {
+    description: "With `id`, each key needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON. Requires metadata level 4.",
+    values: "one of none, id, full",
+    choices: ["none", "id", "full"],
+  },
+  "key.subject.name.strategy": {
+    description: "The subject of a key: `TOPIC-key`, the record's full name, or `TOPIC-` and that name. Requires metadata level 4.",
+    values: "one of TOPIC_NAME, RECORD_NAME, TOPIC_RECORD_NAME",
+    choices: ["TOPIC_NAME", "RECORD_NAME", "TOPIC_RECORD_NAME"],
   },
   "leader.replication.throttled.replicas": {
     description: "The replicas that Kafka throttles at the leader. leader.replication.throttled.replicas has no effect here: brokers throttle every replica that is being added or rebuilt.",
@@ -222,5 +242,15 @@ export const SETTING_DOCS = {
     description: "Whether the last known leader can be elected when no replica is known to hold all committed records. An empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
     values: "one of nothing, none, last-known-leader",
     choices: ["", "none", "last-known-leader"],
+  },
+  "value.schema.validation": {
+    description: "With `id`, each value needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON. Requires metadata level 4.",
+    values: "one of none, id, full",
+    choices: ["none", "id", "full"],
+  },
+  "value.subject.name.strategy": {
+    description: "The subject of a value: `TOPIC-value`, the record's full name, or `TOPIC-` and that name. Requires metadata level 4.",
+    values: "one of TOPIC_NAME, RECORD_NAME, TOPIC_RECORD_NAME",
+    choices: ["TOPIC_NAME", "RECORD_NAME", "TOPIC_RECORD_NAME"],
   },
 };
