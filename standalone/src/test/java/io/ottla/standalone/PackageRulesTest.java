@@ -127,8 +127,8 @@ class PackageRulesTest {
   void theBrokersPurePackagesUseOnlyTheLanguageAndAFewLibraries() {
     DescribedPredicate<JavaClass> allowed = resideInAnyPackage("java.lang..", "java.util", "java.util.concurrent..",
         "java.util.function", "java.util.stream", "java.util.zip", "java.io", "java.nio", "java.nio.channels",
-        "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "com.google.re2j",
-        "com.fasterxml.jackson.annotation", "io.ottla..");
+        "java.nio.charset", "java.math", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..",
+        "com.google.re2j", "com.fasterxml.jackson.annotation", "io.ottla..");
     // Clients' patterns need RE2/J. The filter parser has only constant patterns.
     classes().that(pure()).and().resideInAPackage(BROKER + ".").and().doNotHaveSimpleName("FilterParser").should()
         .onlyDependOnClassesThat(allowed).check(CLASSES);
