@@ -46,7 +46,8 @@ class TopicLogConfigsTest {
       LongStream.of(0, 1 << 10, 1 << 20, Integer.MAX_VALUE, Long.MAX_VALUE - 1, TopicConfigs.LEAST_MAX_MESSAGE_BYTES)
           .flatMap(around -> LongStream.rangeClosed(around - 4, around + 1)).mapToObj(Long::toString),
       Stream.of("true", "false", "", "0.5", "delete", "compact", "compact,delete", "producer", "none", "uncompressed",
-          "gzip", "snappy", "lz4", "zstd", "CreateTime", "LogAppendTime", "last-known-leader"))
+          "gzip", "snappy", "lz4", "zstd", "CreateTime", "LogAppendTime", "last-known-leader", "id", "full",
+          "RECORD_NAME"))
       .toList();
 
   static Stream<ConfigKey> settings() {
