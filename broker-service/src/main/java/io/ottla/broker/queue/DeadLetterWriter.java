@@ -299,6 +299,7 @@ final class DeadLetterWriter {
     // A client's key cannot contain a space, so it never collides with this one.
     String key = store.definition().queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder();
     return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
-        Validation.WITHOUT_SCHEMA, new ProduceGuard(new ProduceGuard.IdempotencyKey(key, 0), null)), held).getFirst();
+        Validation.WITHOUT_SCHEMA).guardedBy(new ProduceGuard(new ProduceGuard.IdempotencyKey(key, 0), null)), held)
+        .getFirst();
   }
 }

@@ -3,10 +3,12 @@ package io.ottla.broker.http.api.records.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.http.api.StartedInterceptor;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
@@ -66,7 +68,7 @@ class LargeChunkTest {
     try (HeldMemory memory = budget.open(MemoryUse.PRODUCE)) {
       request.setAttribute("io.ottla.memory", memory);
       request.setContent(body);
-      new BodyProduceController(view, new StartedInterceptor(view, (_, _) -> {}), DEFAULTS)
+      new BodyProduceController(view, new StartedInterceptor(view, (_, _) -> {}), mock(RegistryFacade.class), DEFAULTS)
           .produce(broker.gateway(), SingleBroker.TOPIC, request, response);
       assertThat(memory.bytes()).isGreaterThan(body.length);
     }
