@@ -38,8 +38,11 @@ public final class TypedValidation {
   private boolean caughtUp;
   private @Nullable OttlaException outdated;
 
-  /** @param codec null if the payload is not validated */
-  private record Accepted(UUID topicId, Rule rule, int id, @Nullable UUID guid, SchemaType type,
+  /**
+   * @param storedId the schema's id, also if the record identifies the schema by its guid
+   * @param codec null if the payload is not validated
+   */
+  private record Accepted(UUID topicId, Rule rule, int id, @Nullable UUID guid, int storedId, SchemaType type,
       List<Integer> messagePath, @Nullable PayloadCodec codec) {
     boolean covers(TopicImage topic, Rule current, Frame frame) {
       return id == frame.id() && Objects.equals(guid, frame.guid()) && topicId.equals(topic.id())
@@ -65,13 +68,14 @@ public final class TypedValidation {
     }
     Frame frame = WireFormat.read(data, headers, part == RecordPart.KEY);
     Accepted schema = accepted[part.ordinal()];
-    Frame.Body body = schema != null && schema.covers(topic, rule, frame) ? frame.body(schema.type()) : null;
+    Frame.Body body =
+        schema != null && schema.covers(topic, rule, frame) ? body(frame, schema.type(), schema.storedId()) : null;
     if (schema == null || body == null || !body.messagePath().equals(schema.messagePath())) {
       List<StoredSchema> candidates = candidates(frame);
       StoredSchema first = candidates.getFirst();
-      body = frame.body(first.type());
+      body = body(frame, first.type(), first.id());
       requireLive(topic, part, candidates.stream().map(StoredSchema::id).toList(), body.messagePath());
-      schema = new Accepted(topic.id(), rule, frame.id(), frame.guid(), first.type(), body.messagePath(),
+      schema = new Accepted(topic.id(), rule, frame.id(), frame.guid(), first.id(), first.type(), body.messagePath(),
           rule.validation() == Validation.FULL ? codec(first.id(), body.messagePath()) : null);
       accepted[part.ordinal()] = schema;
     }
@@ -86,7 +90,7 @@ public final class TypedValidation {
     if (candidates(frame).stream().noneMatch(one -> one.id() == schema.id())) {
       throw invalid("the data was not written with schema " + schema.id() + ", which the request selects");
     }
-    Frame.Body body = frame.body(schema.type());
+    Frame.Body body = body(frame, schema.type(), schema.id());
     codec(schema.id(), body.messagePath()).validate(body.payload(), budget);
   }
 
@@ -126,6 +130,10 @@ public final class TypedValidation {
     // A record name is not shown, because the client may lack the permission to read the schema.
     throw invalid("schema " + id + " is not a live version of the subject "
         + (strategy == SubjectNameStrategy.TOPIC_NAME ? subject : "that the strategy " + strategy + " selects"));
+  }
+
+  private Frame.Body body(Frame frame, SchemaType type, int id) {
+    return frame.body(type, path -> codec(id, path));
   }
 
   private PayloadCodec codec(int id, List<Integer> messagePath) {
