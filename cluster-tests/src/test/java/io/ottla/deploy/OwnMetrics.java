@@ -155,7 +155,7 @@ final class OwnMetrics {
         new AtomicInteger(), new QueueOwners(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
             "controller.quorum.bootstrap.servers", "127.0.0.1:1")).security()),
         new Ed25519(),
-            new Decodings(unasked(BrokerView.class), RegisteredSchemas.of(unasked(BrokerView.class)), (_, _) -> true));
+        new Decodings(unasked(BrokerView.class), RegisteredSchemas.of(unasked(BrokerView.class)), (_, _) -> true));
     new QueueMetrics(registry, new QueueCoordinators(services, unasked(StateTopic.class), Scheduler.THREADS, () -> 0));
     var _ = QueueMetrics.attemptCounter(registry);
   }

@@ -212,7 +212,7 @@ public final class QueueAdmin {
     Webhook webhook = push == null ? null
         : new Webhook(push.url(), push.timeoutMs(), Webhook.State.ACTIVE,
             Objects.requireNonNullElseGet(push.secret(), () -> WebhookSignature.newSecret(shared.random())), null, 0)
-                .decoding(push.decode());
+            .decoding(push.decode());
     String label =
         start instanceof QueueStart.AtTime(long time) ? Long.toString(time) : ((QueueStart.Named) start).name();
     if (start.equals(QueueStart.RESTORE)) {
@@ -353,7 +353,7 @@ public final class QueueAdmin {
     changeWebhook(AlterQueueRequest.Action.ROTATE_SECRET, name,
         old -> new Webhook(old.url(), old.timeoutMs(), old.state(),
             secret, keepOldMs == 0 ? null : old.secret(), shared.wallClock().getAsLong() + keepOldMs)
-                .decoding(old.decode()));
+            .decoding(old.decode()));
     return secret;
   }
 

@@ -55,7 +55,7 @@ public final class FakeQueues implements AutoCloseable {
         (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
         new QueueRules(), new QueueMemory(64 << 20), budget, this::now, random, Scheduler.THREADS,
         new LongAdder(), new AtomicInteger(), new QueueOwners(OwnerFixtures.SECURED), new Ed25519(),
-            new Decodings(view, RegisteredSchemas.of(view), (_, _) -> true)),
+        new Decodings(view, RegisteredSchemas.of(view), (_, _) -> true)),
         new HostedStateTopic(InternalTopic.QUEUES, view, _ -> leadership), (_, task) -> task.run(),
         () -> now().monotonicMs());
   }

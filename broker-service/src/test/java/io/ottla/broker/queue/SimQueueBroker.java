@@ -112,7 +112,7 @@ public final class SimQueueBroker implements BrokerView {
         (subscription, webhook, content, message) -> webhooks.send(subscription, webhook, content, message),
         rules, memory, MemoryBudget.unlimited(), time, randomSource(), scheduler, new LongAdder(),
         new AtomicInteger(), owners, signatures,
-            new Decodings(this, RegisteredSchemas.of(this), (reader, id) -> mayReadSchema.test(reader, id)));
+        new Decodings(this, RegisteredSchemas.of(this), (reader, id) -> mayReadSchema.test(reader, id)));
     return new QueueCoordinators(services, new HostedStateTopic(InternalTopic.QUEUES, this, _ -> log.lead()), scheduler,
         () -> time.get().monotonicMs());
   }

@@ -100,7 +100,7 @@ final class Registrations {
     };
     cluster.calls().<Answer<R>>call(from, to, TIMEOUT_MS,
         reply -> Requests.answer(reply, () -> to.controller().administer(request), Function.identity()), handler,
-        handler::accept);
+        answer -> handler.accept(answer));
   }
 
   /** Checks all responses against each other, and against the metadata of the healed cluster. */

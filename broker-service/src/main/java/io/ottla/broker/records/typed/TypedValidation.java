@@ -19,7 +19,9 @@ import io.ottla.common.metadata.settings.TopicTyping.Rule;
 import io.ottla.common.metadata.settings.TopicTyping.Validation;
 import io.ottla.common.record.Header;
 import java.nio.ByteBuffer;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,7 @@ public final class TypedValidation {
   private final RegisteredSchemas schemas;
   private final PayloadBudget budget;
   /** By part, the schema of the previous record, which the next record usually has too. */
-  private final @Nullable Accepted[] accepted = new Accepted[RecordPart.values().length];
+  private final Map<RecordPart, Accepted> accepted = new EnumMap<>(RecordPart.class);
   private boolean caughtUp;
   private @Nullable OttlaException outdated;
 
@@ -67,7 +69,7 @@ public final class TypedValidation {
       return;
     }
     Frame frame = WireFormat.read(data, headers, part == RecordPart.KEY);
-    Accepted schema = accepted[part.ordinal()];
+    Accepted schema = accepted.get(part);
     Frame.Body body =
         schema != null && schema.covers(topic, rule, frame) ? body(frame, schema.type(), schema.storedId()) : null;
     if (schema == null || body == null || !body.messagePath().equals(schema.messagePath())) {
@@ -77,7 +79,7 @@ public final class TypedValidation {
       requireLive(topic, part, candidates.stream().map(StoredSchema::id).toList(), body.messagePath());
       schema = new Accepted(topic.id(), rule, frame.id(), frame.guid(), first.id(), first.type(), body.messagePath(),
           rule.validation() == Validation.FULL ? codec(first.id(), body.messagePath()) : null);
-      accepted[part.ordinal()] = schema;
+      accepted.put(part, schema);
     }
     if (schema.codec() != null) {
       schema.codec().validate(body.payload(), budget);

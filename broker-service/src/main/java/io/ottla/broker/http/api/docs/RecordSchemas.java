@@ -64,7 +64,7 @@ public final class RecordSchemas {
   @Required({"record", "path", "message"})
   record SchemaViolation(@Schema(description = "The record's index in the request, counted from 0.") int record,
       @Schema(allowableValues = "key", description = "Absent if the violation is in the value.") String part,
-      @Schema(description = "A JSON Pointer into the key or value.") String path, String message){}
+      @Schema(description = "A JSON Pointer into the key or value.") String path, String message) {}
 
   public record ProduceRequest(@ArraySchema(minItems = 1) List<ProduceRecord> records,
       @Schema(description = WITH_SCHEMA + "the schema to register for the keys.") @Nullable String keySchema,

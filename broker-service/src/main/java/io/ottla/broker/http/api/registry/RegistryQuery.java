@@ -111,7 +111,7 @@ final class RegistryQuery {
       case "true" -> true;
       case "false" -> false;
       default ->
-        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be true or false.");
+          throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be true or false.");
     };
   }
 

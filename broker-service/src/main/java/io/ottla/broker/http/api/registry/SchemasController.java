@@ -47,9 +47,9 @@ public final class SchemasController {
       content = {@Content(mediaType = MediaTypes.REGISTRY,
           schema = @Schema(types = {"object", "array", "string", "boolean"})),
           @Content(mediaType = MediaTypes.REGISTRY_UNVERSIONED,
-          schema = @Schema(types = {"object", "array", "string", "boolean"})),
+              schema = @Schema(types = {"object", "array", "string", "boolean"})),
           @Content(mediaType = MediaTypes.JSON,
-          schema = @Schema(types = {"object", "array", "string", "boolean"}))})
+              schema = @Schema(types = {"object", "array", "string", "boolean"}))})
   @RegistryQuery.SubjectHint
   @RegistryQuery.Format
   @GetMapping("/schemas/ids/{id}/schema")

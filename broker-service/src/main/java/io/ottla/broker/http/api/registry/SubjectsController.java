@@ -47,9 +47,9 @@ public final class SubjectsController {
   @ApiDoc(body = RegistrySchemaRequest.class,
       errors = ErrorResponse.INCOMPATIBLE_SCHEMA,
       examples = {@ExampleObject(name = "first",
-      summary = "An Avro record", value = RegistryJson.FIRST_SCHEMA),
+          summary = "An Avro record", value = RegistryJson.FIRST_SCHEMA),
           @ExampleObject(name = "second",
-      summary = "A compatible change", value = RegistryJson.SECOND_SCHEMA)})
+              summary = "A compatible change", value = RegistryJson.SECOND_SCHEMA)})
   @RegistryQuery.Normalize
   @RegistryQuery.Format
   @PostMapping("/subjects/{subject}/versions")
@@ -112,9 +112,9 @@ public final class SubjectsController {
       content = {@Content(mediaType = MediaTypes.REGISTRY,
           schema = @Schema(types = {"object", "array", "string", "boolean"})),
           @Content(mediaType = MediaTypes.REGISTRY_UNVERSIONED,
-          schema = @Schema(types = {"object", "array", "string", "boolean"})),
+              schema = @Schema(types = {"object", "array", "string", "boolean"})),
           @Content(mediaType = MediaTypes.JSON,
-          schema = @Schema(types = {"object", "array", "string", "boolean"}))})
+              schema = @Schema(types = {"object", "array", "string", "boolean"}))})
   @RegistryQuery.Deleted
   @RegistryQuery.Format
   @GetMapping("/subjects/{subject}/versions/{version}/schema")

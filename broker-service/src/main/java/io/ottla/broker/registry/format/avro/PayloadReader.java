@@ -43,7 +43,8 @@ final class PayloadReader {
   void skip(AvroType declared, int depth) {
     AvroType type = declared.kind == AvroType.Kind.UNION ? readBranch(declared) : declared;
     switch (type.kind) {
-      case NULL, UNION -> {}
+      case NULL, UNION -> {
+      }
       case BOOLEAN -> readBoolean();
       case INT -> readInt();
       case LONG -> readLong();

@@ -140,7 +140,8 @@ final class Resolution {
               "the reader's " + reader.describe() + " has no default, and lacks the writer's symbols " + missing);
         }
       }
-      default -> {}
+      default -> {
+      }
     }
   }
 

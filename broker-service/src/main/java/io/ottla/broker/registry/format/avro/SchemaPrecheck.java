@@ -114,7 +114,8 @@ final class SchemaPrecheck {
         case "array" -> scanElement(type.path("items"), namespace, owner, depth + 1);
         case "map" -> scanElement(type.path("values"), namespace, owner, depth + 1);
         case "record", "error", "enum", "fixed" -> scanDefinition(type, namespace, owner, depth);
-        default -> {}
+        default -> {
+        }
       }
     }
   }
@@ -138,7 +139,8 @@ final class SchemaPrecheck {
     switch (type.path("type").asText()) {
       case "enum" -> type.path("symbols")
           .forEach(symbol -> checkName(text(symbol, "a symbol of " + name + " is not a string"), name));
-      case "fixed" -> {}
+      case "fixed" -> {
+      }
       default -> {
         node.depth = Math.max(node.depth, 1);
         for (JsonNode field : type.path("fields")) {

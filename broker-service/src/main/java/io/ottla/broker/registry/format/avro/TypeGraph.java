@@ -78,7 +78,8 @@ final class TypeGraph {
       case MAP -> type.children = new AvroType[] {convert(schema.getValueType())};
       case RECORD -> addFields(schema, type);
       case UNION -> addBranches(schema, type);
-      default -> {}
+      default -> {
+      }
     }
     return type;
   }

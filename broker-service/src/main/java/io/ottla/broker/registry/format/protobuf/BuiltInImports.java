@@ -51,7 +51,8 @@ final class BuiltInImports {
       }
       """;
 
-  private BuiltInImports() {}
+  private BuiltInImports() {
+  }
 
   /** Returns a file of the Protobuf library. A reference cannot replace it, because options depend on its identity. */
   static @Nullable FileDescriptor compiled(String path) {

@@ -17,7 +17,8 @@ final class DescriptorParser {
   /** The fields and options of the innermost message are nested further. */
   private static final int MAX_RECURSION = SchemaText.MAX_DEPTH + 10;
 
-  private DescriptorParser() {}
+  private DescriptorParser() {
+  }
 
   /** Every declaration in .proto text has a character that base64 lacks. */
   static boolean isDescriptor(String text) {

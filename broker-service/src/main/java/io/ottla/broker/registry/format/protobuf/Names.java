@@ -22,7 +22,8 @@ final class Names {
       .filter(type -> type != TYPE_MESSAGE && type != TYPE_GROUP && type != TYPE_ENUM)
       .collect(Collectors.toUnmodifiableMap(Names::keyword, type -> type));
 
-  private Names() {}
+  private Names() {
+  }
 
   static FieldDescriptorProto.@Nullable Type scalar(String keyword) {
     return SCALARS.get(keyword);

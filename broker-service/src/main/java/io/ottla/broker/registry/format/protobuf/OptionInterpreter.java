@@ -93,7 +93,7 @@ final class OptionInterpreter {
       case String text -> ByteString.copyFromUtf8(text);
       case ByteString bytes -> bytes;
       case EnumValueDescriptor constant ->
-        new Word(constant.getIndex() < 0 ? Integer.toString(constant.getNumber()) : constant.getName());
+          new Word(constant.getIndex() < 0 ? Integer.toString(constant.getNumber()) : constant.getName());
       default -> new Word(switch (field.getType()) {
         case UINT32, FIXED32 -> Integer.toUnsignedString((Integer) value);
         case UINT64, FIXED64 -> Long.toUnsignedString((Long) value);

@@ -10,7 +10,8 @@ import java.util.function.BiFunction;
 
 /** Visits the options of every declaration in a file. */
 final class OptionWalker {
-  private OptionWalker() {}
+  private OptionWalker() {
+  }
 
   /** Replaces each options message with the result of {@code rewriter}, which also gets the name of its scope. */
   static void rewrite(FileDescriptorProto.Builder file, BiFunction<String, Message, Message> rewriter) {

@@ -23,7 +23,8 @@ final class SourceOptions {
   /** An identifier or a number, which is printed without quotes. */
   record Word(String text) {}
 
-  private SourceOptions() {}
+  private SourceOptions() {
+  }
 
   static UninterpretedOption option(String name, boolean isExtension, String value) {
     return UninterpretedOption.newBuilder().addName(namePart(name, isExtension)).setAggregateValue(value).build();

@@ -20,7 +20,9 @@ final class SymbolTable {
   private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_]\\w*");
 
   enum Kind {
-    MESSAGE, ENUM, EXTENSION
+    MESSAGE,
+    ENUM,
+    EXTENSION
   }
 
   record Symbol(String fullName, Kind kind) {}

@@ -4,7 +4,6 @@ import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -82,7 +81,7 @@ final class FileSketch {
       return field.setLabel(Label.LABEL_REPEATED).setTypeName(entryName);
     }
     return type.equals(type.toLowerCase(Locale.ROOT))
-        ? field.setType(Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)))
+        ? field.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)))
         : field.setTypeName(type);
   }
 

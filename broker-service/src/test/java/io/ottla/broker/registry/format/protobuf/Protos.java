@@ -18,7 +18,8 @@ import java.util.Map;
 final class Protos {
   static final String PROTO3 = "syntax = \"proto3\";\n";
 
-  private Protos() {}
+  private Protos() {
+  }
 
   static ProtobufSchema parse(String text) {
     return parse(text, Map.of());

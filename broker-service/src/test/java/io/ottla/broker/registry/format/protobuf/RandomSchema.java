@@ -15,7 +15,13 @@ final class RandomSchema {
       "Int64Value", "BytesValue", "FloatValue");
 
   private enum Shape {
-    SINGULAR, OPTIONAL, REQUIRED, REPEATED, MAP, FIRST_ONEOF, SECOND_ONEOF
+    SINGULAR,
+    OPTIONAL,
+    REQUIRED,
+    REPEATED,
+    MAP,
+    FIRST_ONEOF,
+    SECOND_ONEOF
   }
 
   private record Field(int number, String name, Shape shape, String type, String key) {}

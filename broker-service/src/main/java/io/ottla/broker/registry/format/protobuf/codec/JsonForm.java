@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** How the JSON mapping represents a message. All forms except {@link #OBJECT} belong to well-known types. */
 enum JsonForm {
-  OBJECT, ANY, TIMESTAMP, DURATION, FIELD_MASK, VALUE,
+  OBJECT,
+  ANY,
+  TIMESTAMP,
+  DURATION,
+  FIELD_MASK,
+  VALUE,
   /** The value of the message's only field: the wrappers, {@code Struct} and {@code ListValue}. */
   UNWRAPPED;
 

@@ -22,7 +22,8 @@ final class JsonScalars {
   private static final int DIGITS_THAT_FIT_A_LONG = 18;
   private static final Pattern NUMBER = Pattern.compile("-?\\d++(\\.\\d++)?([eE][+-]?\\d{1,9})?");
 
-  private JsonScalars() {}
+  private JsonScalars() {
+  }
 
   /** Returns the value of a field that is no string, bytes or message. A float or double is returned as bits. */
   static long number(Field field, JsonParser in) throws IOException {

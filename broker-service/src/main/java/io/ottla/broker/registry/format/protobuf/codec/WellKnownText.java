@@ -17,7 +17,8 @@ final class WellKnownText {
 
   record Time(long seconds, long nanos) {}
 
-  private WellKnownText() {}
+  private WellKnownText() {
+  }
 
   static String timestamp(Time time) {
     checkTimestamp(time);

@@ -49,7 +49,7 @@ class RecordsJsonTest {
     }
     RecordsJson response = RecordsJson.of("orders", List.of(new PartitionRecords(0, List.of()),
         new PartitionRecords(1, records.subList(0, 7)), new PartitionRecords(10, records.subList(7, 500))), format,
-            null,
+        null,
         HeldMemory.unlimited());
     ByteArrayOutputStream client = new ByteArrayOutputStream();
     response.writeTo(client);
