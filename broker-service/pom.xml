@@ -38,7 +38,7 @@
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
     <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <!-- The libraries of the web console. -->
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit</artifactId></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId></dependency>

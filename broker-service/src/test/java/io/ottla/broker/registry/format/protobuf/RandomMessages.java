@@ -16,7 +16,7 @@ final class RandomMessages {
   private static final List<String> STRINGS = List.of("", "a", "é€\uD83D\uDE00", "\"\\/\n\0\u001f", "x".repeat(130));
   private static final long[] LONGS = {0, 1, -1, 127, 128, Integer.MIN_VALUE, Integer.MAX_VALUE, Long.MIN_VALUE,
       Long.MAX_VALUE};
-  private static final double[] DOUBLES = {0, 0.1, Double.NaN, Double.NEGATIVE_INFINITY, Double.MIN_VALUE,
+  private static final double[] DOUBLES = {0, -0.0, 0.1, Double.NaN, Double.NEGATIVE_INFINITY, Double.MIN_VALUE,
       Float.MAX_VALUE};
 
   private final Random random;

@@ -12,7 +12,6 @@ import com.google.protobuf.WrappersProto;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** How the JSON mapping represents a message. All forms except {@link #OBJECT} belong to well-known types. */
 enum JsonForm {
@@ -25,25 +24,16 @@ enum JsonForm {
   /** The value of the message's only field: the wrappers, {@code Struct} and {@code ListValue}. */
   UNWRAPPED;
 
-  private static final String PACKAGE = "google.protobuf";
+  /** The member of an {@code Any} that holds the type URL. */
+  static final String TYPE_MEMBER = "@type";
+  static final Map<String, Descriptor> WELL_KNOWN = Declarations
+      .of(List.of(AnyProto.getDescriptor(), DurationProto.getDescriptor(), EmptyProto.getDescriptor(),
+          FieldMaskProto.getDescriptor(), StructProto.getDescriptor(), TimestampProto.getDescriptor(),
+          WrappersProto.getDescriptor()))
+      .messages().stream().collect(Collectors.toUnmodifiableMap(Descriptor::getFullName, type -> type));
 
-  /** Loads the library's classes only for a schema that needs them. */
-  private static final class WellKnown {
-    static final Map<String, Descriptor> TYPES = Declarations
-        .of(List.of(AnyProto.getDescriptor(), DurationProto.getDescriptor(), EmptyProto.getDescriptor(),
-            FieldMaskProto.getDescriptor(), StructProto.getDescriptor(), TimestampProto.getDescriptor(),
-            WrappersProto.getDescriptor()))
-        .messages().stream().collect(Collectors.toUnmodifiableMap(Descriptor::getFullName, type -> type));
-  }
-
-  static @Nullable Descriptor wellKnownType(String fullName) {
-    return fullName.startsWith(PACKAGE) ? WellKnown.TYPES.get(fullName) : null;
-  }
-
-  /** A schema can define a type with a well-known name and other fields, which is an ordinary message. */
   static JsonForm of(Descriptor message) {
-    Descriptor known = wellKnownType(message.getFullName());
-    if (known == null || !signature(known).equals(signature(message))) {
+    if (!WELL_KNOWN.containsKey(message.getFullName())) {
       return OBJECT;
     }
     return switch (message.getName()) {
@@ -57,12 +47,19 @@ enum JsonForm {
     };
   }
 
+  /** Returns whether a type has a well-known name and other fields. {@code JsonFormat} compares only the name. */
+  static boolean isRedefined(Descriptor message) {
+    Descriptor known = WELL_KNOWN.get(message.getFullName());
+    return known != null && !signature(known).equals(signature(message));
+  }
+
   private static List<Object> signature(Descriptor message) {
     return List.of(message.isExtendable(), message.getFields().stream().map(JsonForm::signature).toList());
   }
 
   private static List<Object> signature(FieldDescriptor field) {
-    return List.of(field.getNumber(), field.getType(), field.toProto().getTypeName(), field.toProto().getLabel(),
-        field.isMapField(), field.hasPresence(), field.toProto().hasOneofIndex());
+    return List.of(field.getNumber(), field.getName(), field.getType(), field.isRequired(), Field.typeName(field),
+        field.isRepeated(),
+        field.isMapField(), field.hasPresence(), field.getContainingOneof() != null);
   }
 }

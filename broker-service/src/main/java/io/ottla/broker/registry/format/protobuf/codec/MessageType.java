@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,44 +14,67 @@ import org.jspecify.annotations.Nullable;
 
 /** The lookup tables for one message type. Extensions that the schema or its imports declare count as fields. */
 final class MessageType {
-  /** The default recursion limit of Protobuf's libraries. The entry of a map counts as a message. */
-  static final int MAX_DEPTH = 100;
+  /** The recursion limit of Protobuf's libraries. The entry of a map counts as a message. */
+  private static final int MAX_DEPTH = 100;
 
   final Descriptor descriptor;
   final JsonForm form;
   /** In the order of their numbers. */
   final Field[] fields;
   final List<Field> requiredFields = new ArrayList<>();
-  final int oneofCount;
+  final boolean isMapEntry;
+  /** The estimated size of a {@code DynamicMessage} and its builder, without their values. */
+  final int bytesPerMessage;
+  /** The library visits every declared field of each message. */
+  final int stepsPerMessage;
+  /** The library can sort a message's fields again for each value. */
+  final int stepsPerValue;
   private final int[] numbers;
   private final Map<String, Field> byName = new HashMap<>();
+  /** The reason why {@code JsonFormat} would lose data or print invalid JSON for this type, if it would. */
+  private @Nullable String jsonProblem;
 
-  MessageType(Descriptor descriptor, List<FieldDescriptor> extensions, MessageTypes types) {
+  MessageType(Descriptor descriptor, Collection<FieldDescriptor> extensions, MessageTypes types) {
     this.descriptor = descriptor;
     this.form = JsonForm.of(descriptor);
-    this.oneofCount = descriptor.getOneofCount();
-    Map<Integer, FieldDescriptor> byNumber = new TreeMap<>();
-    descriptor.getFields().forEach(field -> byNumber.put(field.getNumber(), field));
-    extensions.forEach(field -> byNumber.putIfAbsent(field.getNumber(), field));
-    Map<String, Integer> owners = new HashMap<>();
-    descriptor.getFields().forEach(field -> owners.put(field.getName(), field.getNumber()));
-    fields = new Field[byNumber.size()];
-    int index = 0;
-    for (FieldDescriptor source : byNumber.values()) {
-      String name = source.isExtension() ? "[" + source.getFullName() + "]" : source.getName();
-      // If two fields have the same JSON name, such as a_b and aB, one of them keeps its original name.
-      boolean hasJsonName = !source.isExtension()
-          && owners.computeIfAbsent(source.getJsonName(), _ -> source.getNumber()) == source.getNumber();
-      Field field = new Field(source, index, source.isRequired() ? requiredFields.size() : -1, name,
-          hasJsonName ? source.getJsonName() : name, types);
-      fields[index++] = field;
-      byName.put(field.name, field);
-      byName.put(field.jsonName, field);
+    this.isMapEntry = descriptor.getOptions().getMapEntry();
+    Map<Integer, Field> byNumber = new TreeMap<>();
+    for (FieldDescriptor source : descriptor.getFields()) {
+      Field field = new Field(source, source.isRequired() ? requiredFields.size() : -1, types);
       if (source.isRequired()) {
         requiredFields.add(field);
       }
+      byNumber.put(source.getNumber(), field);
+      addName(field.name, field);
+      addName(source.getJsonName(), field);
+      if (descriptor.isExtensionNumber(source.getNumber())) {
+        jsonProblem = "the field " + field.name + " is in an extension range";
+      }
     }
-    numbers = Arrays.stream(fields).mapToInt(field -> field.number).toArray();
+    for (FieldDescriptor source : extensions) {
+      Field field = new Field(source, -1, types);
+      byNumber.put(source.getNumber(), field);
+      addName(field.name, field);
+    }
+    if (JsonForm.isRedefined(descriptor)) {
+      jsonProblem = "it has the name of a well-known type, but other fields";
+    } else if (descriptor.getOptions().getMessageSetWireFormat()) {
+      jsonProblem = "it has the option message_set_wire_format";
+    }
+    fields = byNumber.values().toArray(Field[]::new);
+    numbers = byNumber.keySet().stream().mapToInt(Integer::intValue).toArray();
+    bytesPerMessage = 240 + 8 * descriptor.getOneofCount();
+    stepsPerMessage = 10 + fields.length / 2;
+    stepsPerValue = 4 + fields.length / 16;
+  }
+
+  private void addName(String name, Field field) {
+    Field other = byName.put(name, field);
+    if (other != null && !other.descriptor.equals(field.descriptor)) {
+      jsonProblem = "the fields " + other.name + " and " + field.name + " have the same JSON name";
+    } else if (name.equals(JsonForm.TYPE_MEMBER) || name.chars().anyMatch(c -> c < ' ' || c == '"' || c == '\\')) {
+      jsonProblem = "the json_name of the field " + field.name + " is reserved or needs escaping";
+    }
   }
 
   @Nullable
@@ -70,6 +94,12 @@ final class MessageType {
 
   String fullName() {
     return descriptor.getFullName();
+  }
+
+  void checkHasJsonForm() {
+    if (jsonProblem != null) {
+      throw new InvalidPayloadException("", "the message " + fullName() + " has no JSON form, because " + jsonProblem);
+    }
   }
 
   static void checkDepth(int depth) {

@@ -1,6 +1,7 @@
 /**
- * Validates Protobuf payloads, and converts them to and from Protobuf's JSON mapping. The conversions stream between
- * the two encodings without building messages, so their memory is bounded and their errors have a location.
+ * Validates Protobuf payloads, and converts them to and from JSON with the library's {@code DynamicMessage} and
+ * {@code JsonFormat}. The other classes check the library's input, because the library has no memory limit, changes
+ * some invalid values instead of rejecting them, and reports no location.
  */
 @NullMarked
 package io.ottla.broker.registry.format.protobuf.codec;

@@ -1,0 +1,288 @@
+package io.ottla.broker.registry.format.protobuf.codec;
+
+import static com.google.protobuf.Descriptors.FieldDescriptor.JavaType.MESSAGE;
+import static io.ottla.broker.registry.format.protobuf.codec.JsonForm.TYPE_MEMBER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.PayloadBudget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A streaming pass over a JSON value, which checks it and charges the cost of {@code JsonFormat}'s parser. That parser
+ * builds a tree without a limit, and its errors have no JSON Pointer. It also accepts malformed JSON, ignores trailing
+ * text and the extra members of an {@code Any}, and keeps only the last of two members with the same name. Each method
+ * starts at the first token of its value and ends at the last.
+ */
+final class JsonCheck {
+  /** Jackson's shared table of names would retain the keys of maps, which clients choose. */
+  private static final JsonFactory JSON = JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+      .streamReadConstraints(StreamReadConstraints.builder().maxNameLength(Integer.MAX_VALUE).build()).build();
+  /** The copies of the text and of its strings, with up to two bytes per character. */
+  private static final int BYTES_PER_JSON_BYTE = 10;
+  /** A node of Gson's tree, and the value in the message. */
+  private static final int BYTES_PER_VALUE = 130;
+  private static final int BYTES_PER_MEMBER = 150;
+  private static final int BYTES_PER_LIST = 200;
+  /** The parser builds a table of names for each type. */
+  private static final int BYTES_PER_DECLARED_FIELD = 100;
+
+  private final MessageTypes types;
+  private final CharBuffer json;
+  private final JsonParser in;
+  private final PayloadBudget budget;
+  private final Set<MessageType> seenTypes = new HashSet<>();
+  /** The text for the library, up to the position {@link #copied} of the input. */
+  private final StringBuilder checked;
+  private int copied;
+
+  private JsonCheck(MessageTypes types, CharBuffer json, JsonParser in, PayloadBudget budget) {
+    this.types = types;
+    this.json = json;
+    this.in = in;
+    this.budget = budget;
+    this.checked = new StringBuilder(json.limit());
+  }
+
+  /** Returns the same value, with its numbers in a form that the library reads exactly. */
+  static String check(MessageTypes types, MessageType type, ByteBuffer utf8, PayloadBudget budget) {
+    budget.spend(1 + utf8.remaining() / 2);
+    budget.allocate((long) BYTES_PER_JSON_BYTE * utf8.remaining());
+    CharBuffer json = CharBuffer.allocate(utf8.remaining());
+    if (UTF_8.newDecoder().decode(utf8.duplicate(), json, true).isError()) {
+      throw new InvalidPayloadException("", "it is not valid UTF-8");
+    }
+    try (JsonParser in = JSON.createParser(json.array(), 0, json.flip().limit())) {
+      if (in.nextToken() == null) {
+        throw new InvalidPayloadException("", "it is empty, which is not valid JSON");
+      }
+      JsonCheck check = new JsonCheck(types, json, in, budget);
+      check.message(type, 1);
+      if (in.nextToken() != null) {
+        throw new InvalidPayloadException("", "it has more than one JSON value");
+      }
+      check.copyUpTo(json.limit());
+      return check.checked.toString();
+    } catch (JsonProcessingException e) {
+      throw new InvalidPayloadException("", "it is not valid JSON: " + e.getOriginalMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void message(MessageType type, int depth) throws IOException {
+    enter(type, depth);
+    switch (type.form) {
+      case OBJECT -> members(type, depth, false);
+      case UNWRAPPED -> field(type.fields[0], depth);
+      case TIMESTAMP -> JsonScalars.checkTimestamp(in);
+      case DURATION -> JsonScalars.checkDuration(in);
+      case FIELD_MASK -> {
+        budget.allocate((long) BYTES_PER_VALUE * in.getTextLength());
+        JsonScalars.checkFieldMask(in);
+      }
+      case VALUE -> dynamicValue(type, depth);
+      case ANY -> any(depth);
+    }
+  }
+
+  private void enter(MessageType type, int depth) {
+    MessageType.checkDepth(depth);
+    type.checkHasJsonForm();
+    budget.spend(type.stepsPerMessage);
+    budget.allocate(type.bytesPerMessage + (seenTypes.add(type) ? BYTES_PER_DECLARED_FIELD * type.fields.length : 0));
+  }
+
+  private void members(MessageType type, int depth, boolean isInAny) throws IOException {
+    expect(JsonToken.START_OBJECT, "an object");
+    Map<Field, Boolean> isSet = new HashMap<>();
+    Map<OneofDescriptor, Field> oneofs = new HashMap<>();
+    boolean expectsType = isInAny;
+    for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+      budget.spend(type.stepsPerValue);
+      budget.allocate(BYTES_PER_MEMBER);
+      JsonToken token = in.nextToken();
+      if (expectsType && name.equals(TYPE_MEMBER)) {
+        expectsType = false;
+        continue;
+      }
+      try {
+        Field field = type.field(name);
+        if (field == null) {
+          throw new InvalidPayloadException("", "the message " + type.fullName() + " has no such field");
+        }
+        boolean hasValue = token != JsonToken.VALUE_NULL || acceptsNull(field);
+        if (isSet.put(field, hasValue) != null) {
+          throw new InvalidPayloadException("", "the field occurs twice");
+        }
+        if (hasValue) {
+          OneofDescriptor oneof = field.descriptor.getContainingOneof();
+          Field other = oneof == null ? null : oneofs.put(oneof, field);
+          if (other != null) {
+            throw new InvalidPayloadException("", "the field " + other.name + " of the same oneof is already set");
+          }
+          field(field, depth);
+        }
+      } catch (InvalidPayloadException e) {
+        throw e.within(name);
+      }
+    }
+    for (Field field : type.requiredFields) {
+      if (!isSet.getOrDefault(field, false)) {
+        throw field.missing();
+      }
+    }
+  }
+
+  /** Returns whether null is a value of the field, as opposed to the absence of a value. */
+  private static boolean acceptsNull(Field field) {
+    return !field.repeated
+        && (field.isNullValue || (field.descriptor.getJavaType() == MESSAGE && field.message().form == JsonForm.VALUE));
+  }
+
+  private void field(Field field, int depth) throws IOException {
+    budget.allocate(field.repeated ? BYTES_PER_LIST : 0);
+    if (field.map) {
+      map(field.message(), depth + 1);
+    } else if (field.repeated) {
+      expect(JsonToken.START_ARRAY, "an array");
+      for (int index = 0; in.nextToken() != JsonToken.END_ARRAY; index++) {
+        try {
+          value(field, depth);
+        } catch (InvalidPayloadException e) {
+          throw e.within(index);
+        }
+      }
+    } else {
+      value(field, depth);
+    }
+  }
+
+  private void map(MessageType entry, int depth) throws IOException {
+    expect(JsonToken.START_OBJECT, "an object");
+    Set<String> keys = new HashSet<>();
+    for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
+      in.nextToken();
+      try {
+        enter(entry, depth);
+        budget.allocate(BYTES_PER_MEMBER);
+        JsonScalars.checkKey(entry.fields[0], key);
+        if (!keys.add(key)) {
+          throw new InvalidPayloadException("", "the key occurs twice");
+        }
+        value(entry.fields[1], depth);
+      } catch (InvalidPayloadException e) {
+        throw e.within(key);
+      }
+    }
+  }
+
+  private void value(Field field, int depth) throws IOException {
+    budget.spend(5);
+    budget.allocate(BYTES_PER_VALUE);
+    if (field.descriptor.getJavaType() == MESSAGE) {
+      message(field.message(), depth + 1);
+      return;
+    }
+    int start = (int) in.currentTokenLocation().getCharOffset();
+    String replacement = JsonScalars.check(field, in);
+    if (replacement != null) {
+      budget.allocate((long) BYTES_PER_JSON_BYTE * Math.max(0, replacement.length() - in.getTextLength()));
+      copyUpTo(start);
+      checked.append(replacement);
+      copied = (int) in.currentLocation().getCharOffset();
+    }
+  }
+
+  private void copyUpTo(int end) {
+    checked.append(json.array(), copied, end - copied);
+  }
+
+  private void dynamicValue(MessageType type, int depth) throws IOException {
+    switch (in.currentToken()) {
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> JsonScalars.checkDynamicNumber(type.fields[1], in);
+      case VALUE_STRING -> JsonScalars.string(in);
+      case START_OBJECT -> value(type.fields[4], depth);
+      case START_ARRAY -> value(type.fields[5], depth);
+      default -> {
+        // Null and booleans are always valid.
+      }
+    }
+  }
+
+  private void any(int depth) throws IOException {
+    expect(JsonToken.START_OBJECT, "an object");
+    String url = findTypeUrl();
+    if (url == null) {
+      if (in.nextToken() != JsonToken.END_OBJECT) {
+        throw new InvalidPayloadException("", "a google.protobuf.Any needs the member \"@type\" with a type URL");
+      }
+      return;
+    }
+    JsonScalars.checkText(url);
+    MessageType content = types.typeOfUrl(url);
+    if (content.form == JsonForm.OBJECT) {
+      enter(content, depth + 1);
+      members(content, depth + 1, true);
+    } else {
+      valueOfAny(content, depth + 1);
+    }
+  }
+
+  /** Looks ahead with a second parser, because "@type" can follow the members that it explains. */
+  private @Nullable String findTypeUrl() throws IOException {
+    int start = (int) in.currentTokenLocation().getCharOffset();
+    try (JsonParser ahead = JSON.createParser(json.array(), start, json.limit() - start)) {
+      ahead.nextToken();
+      String name;
+      while ((name = ahead.nextFieldName()) != null && !name.equals(TYPE_MEMBER)) {
+        ahead.nextToken();
+        ahead.skipChildren();
+      }
+      budget.spend(10 + ahead.currentLocation().getCharOffset() / 8);
+      return name == null ? null : ahead.nextTextValue();
+    }
+  }
+
+  /** A type with a JSON form of its own is in the member "value". */
+  private void valueOfAny(MessageType content, int depth) throws IOException {
+    budget.allocate(2L * (BYTES_PER_MEMBER + BYTES_PER_VALUE));
+    Set<String> expected = new HashSet<>(Set.of(TYPE_MEMBER, "value"));
+    for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+      in.nextToken();
+      try {
+        if (!expected.remove(name)) {
+          throw new InvalidPayloadException("", "an Any with this type has only \"@type\" and \"value\", once each");
+        }
+        if (name.equals("value")) {
+          message(content, depth);
+        }
+      } catch (InvalidPayloadException e) {
+        throw e.within(name);
+      }
+    }
+    if (!expected.isEmpty()) {
+      throw new InvalidPayloadException("/value", "an Any with this type needs the member \"value\"");
+    }
+  }
+
+  private void expect(JsonToken token, String description) {
+    if (in.currentToken() != token) {
+      throw JsonScalars.expected(description, in);
+    }
+  }
+}
