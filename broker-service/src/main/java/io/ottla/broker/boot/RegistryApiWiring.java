@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.registry.CompatibilityController;
 import io.ottla.broker.http.api.registry.RegistryBodies;
+import io.ottla.broker.http.api.registry.RegistryCopyController;
 import io.ottla.broker.http.api.registry.RegistrySettingsController;
 import io.ottla.broker.http.api.registry.SchemasController;
 import io.ottla.broker.http.api.registry.SubjectsController;
@@ -14,7 +15,7 @@ import org.springframework.context.annotation.Import;
 /** Spring configuration of the schema registry's routes. */
 @Configuration(proxyBeanMethods = false)
 @Import({SubjectsController.class, SchemasController.class, CompatibilityController.class,
-    RegistrySettingsController.class})
+    RegistrySettingsController.class, RegistryCopyController.class})
 class RegistryApiWiring {
   @Bean
   RegistryBodies registryBodies(NodeConfig config) {

@@ -184,7 +184,7 @@ public final class AuthorizedRegistry {
     SchemaContent content = image.schema(id).filter(stored -> matcher.matches(stored, candidate))
         .map(StoredSchema::content).orElseGet(candidate::canonical);
     return send(new RegisterSchemaRequest(subject, content, image.revisions(subject, content.references()), id,
-        submission.version(), submission.guid()));
+        submission.version(), submission.guid(), submission.force()));
   }
 
   private RegisteredVersion send(RegisterSchemaRequest request) {

@@ -12,6 +12,7 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
 import io.ottla.common.wire.admin.AlterRegistryModeRequest;
 import io.ottla.common.wire.admin.DeleteSubjectRequest;
+import io.ottla.common.wire.admin.RaiseSchemaIdRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,11 @@ public final class RegistryAdmin {
     RegistryMode before = mode(schemas.image(), subject, false);
     cluster.administer(new AlterRegistryModeRequest(subject, null, false));
     return before;
+  }
+
+  public void raiseNextId(int nextId) {
+    requireAlterable(null);
+    cluster.administer(new RaiseSchemaIdRequest(nextId));
   }
 
   static void requireLevel(AuthorizedAdmin cluster) {

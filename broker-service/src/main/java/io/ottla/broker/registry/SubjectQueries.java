@@ -84,6 +84,14 @@ public final class SubjectQueries {
             .map(version -> RegisteredVersion.of(image, version)));
   }
 
+  /** Works without the controllers, so that a backup does not depend on them. */
+  public RegistryExport export() {
+    if (schemas.image().revision() > 0) {
+      schemas.tryCatchUp();
+    }
+    return RegistryExport.of(schemas.image(), access, context.caller());
+  }
+
   /** Returns a schema, also if all its versions are soft-deleted. */
   public StoredSchema schema(int id) {
     StoredSchema found = schemas.query(image -> image.schema(id)).orElseThrow(() -> RegistryErrors.noSchema(id));

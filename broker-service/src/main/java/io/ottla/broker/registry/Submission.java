@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param id the id of an import
  * @param version the version of an import, or the version that the client expects
  * @param guid the guid of an import
+ * @param force whether an import is also permitted in the mode READWRITE
  */
 public record Submission(SchemaContent content, @Nullable Boolean normalize, @Nullable Integer id,
-    @Nullable Integer version, @Nullable UUID guid) {
+    @Nullable Integer version, @Nullable UUID guid, boolean force) {
   public static Submission of(SchemaType type, String text, SchemaReference... references) {
-    return new Submission(new SchemaContent(type, text, List.of(references), null), null, null, null, null);
+    return new Submission(new SchemaContent(type, text, List.of(references), null), null, null, null, null, false);
   }
 }

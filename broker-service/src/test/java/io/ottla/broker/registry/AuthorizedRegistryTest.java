@@ -176,7 +176,8 @@ class AuthorizedRegistryTest {
     admin.delete("s", null, false);
     admin.delete("s", null, true);
     admin.setMode(null, RegistryMode.IMPORT, false);
-    registry.register("s", new Submission(Submission.of(SchemaType.AVRO, "\"string\"").content(), null, 1, 1, null));
+    registry.register("s", new Submission(Submission.of(SchemaType.AVRO, "\"string\"").content(), null, 1, 1, null,
+        false));
 
     assertThat(registry.resolve(1).parsed().canonicalText()).isEqualTo("\"string\"");
   }

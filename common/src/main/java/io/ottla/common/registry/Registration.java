@@ -69,7 +69,9 @@ final class Registration {
   }
 
   private RegistryChange<RegisterSchemaResponse> importAs(int id) {
-    if (registry.effectiveMode(subject.name()) != RegistryMode.IMPORT) {
+    if (request.force()) {
+      RegistryRules.requireWritable(registry, subject.name());
+    } else if (registry.effectiveMode(subject.name()) != RegistryMode.IMPORT) {
       throw notPermitted("A schema may have an id only in the mode IMPORT, but subject " + subject.name()
           + " is in the mode " + registry.effectiveMode(subject.name()) + ".");
     }

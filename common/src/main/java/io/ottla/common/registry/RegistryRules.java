@@ -17,6 +17,7 @@ import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
 import io.ottla.common.wire.admin.AlterRegistryModeRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import io.ottla.common.wire.admin.DeleteSubjectRequest;
+import io.ottla.common.wire.admin.RaiseSchemaIdRequest;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import io.ottla.common.wire.admin.RegistryRequest;
 import java.util.Collection;
@@ -45,6 +46,7 @@ public final class RegistryRules {
       case DeleteSubjectRequest delete -> new Deletion(image, delete).decide();
       case AlterRegistryConfigRequest alter -> alterConfig(image, alter);
       case AlterRegistryModeRequest alter -> alterMode(image, alter);
+      case RaiseSchemaIdRequest raise -> raiseNextId(image, raise.nextId());
     };
     if (!change.records().isEmpty() && !(request instanceof DeleteSubjectRequest)) {
       requireWithinTotal(image, change.records());
@@ -75,6 +77,15 @@ public final class RegistryRules {
       }
     }
     return configure(image, scope, scope.config(), request.mode());
+  }
+
+  private static RegistryChange<AlterTopicConfigsResponse> raiseNextId(MetadataImage image, long nextId) {
+    if (nextId <= image.registry().nextId()) {
+      return new RegistryChange<>(List.of(), new AlterTopicConfigsResponse(image.index()));
+    }
+    requireWritable(image.registry(), null);
+    return new RegistryChange<>(List.of(new MetadataRecord.NextSchemaId(nextId)),
+        new AlterTopicConfigsResponse(image.index() + 1));
   }
 
   private static RegistryChange<AlterTopicConfigsResponse> configure(MetadataImage image, Subject scope,

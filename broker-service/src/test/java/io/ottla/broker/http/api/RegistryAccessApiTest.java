@@ -57,6 +57,9 @@ class RegistryAccessApiTest {
     assertThat(call("bob", "POST " + MONEY_PATH, body(MONEY, ""))).contains("'id':1");
     assertThat(call("bob", "POST /subjects/b1-value/versions", pinned)).contains("'id':2");
     assertThat(call("bob", "GET /schemas/ids/1/subjects", "")).isEqualTo("[]");
+    call("admin", "PUT /mode/shop%2Fmoney", "{\"mode\":\"READONLY\"}");
+    assertThat(call("bob", "GET /schemas/export", "")).contains("'id':1", "'id':2", "'hiddenIds':[3]")
+        .doesNotContain("'id':3", "READONLY");
     for (String request : List.of("GET /schemas/ids/3", "GET " + MONEY_PATH + "/versions/2",
         "GET " + MONEY_PATH + "/versions", "POST /subjects/b1-value/versions", "DELETE /subjects/b1-value",
         "DELETE /config/b1-value", "DELETE /mode")) {
@@ -72,6 +75,7 @@ class RegistryAccessApiTest {
       assertThat(server.get("alice", path).body()).as(path).contains(DENIED).doesNotContain("b1", "money");
     }
     assertThat(call("alice", "GET /schemas", "")).isEqualTo("[]");
+    assertThat(call("alice", "GET /schemas/export", "")).isEqualTo("{'nextId':3,'subjects':[],'hiddenIds':[1,2]}");
     for (String fields : List.of(REFERENCE, REFERENCE + ",'id':9")) {
       assertThat(call("alice", "POST /compatibility/subjects/a-1-value/versions", body(PRICED, fields)))
           .isEqualTo(DENIED);
@@ -86,6 +90,7 @@ class RegistryAccessApiTest {
       assertThat(audit.of("changed")).singleElement().asString().contains("User:alice", "a-1-value")
           .doesNotContain("cents");
     }
-    assertThat(call("alice", "POST /subjects/a-2-value/versions", body(MONEY, ",'id':1"))).isEqualTo(DENIED);
+    assertThat(call("alice", "POST /subjects/a-2-value/versions?force=true", body(MONEY, ",'id':1")))
+        .isEqualTo(DENIED);
   }
 }

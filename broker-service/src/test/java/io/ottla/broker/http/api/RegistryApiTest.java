@@ -80,7 +80,7 @@ class RegistryApiTest {
   void everyExampleWorksFromTopToBottom() throws Exception {
     List<ApiDocument.Operation> operations =
         ApiServer.document().operations().stream().filter(RegistryApiTest::isAboutRegistry).toList();
-    assertThat(operations).hasSize(31);
+    assertThat(operations).hasSize(33);
     for (ApiDocument.Operation operation : operations) {
       List<String> bodies = operation.bodies().stream().map(Map.Entry::getValue).toList();
       for (String body : bodies.isEmpty() ? List.of("") : bodies) {

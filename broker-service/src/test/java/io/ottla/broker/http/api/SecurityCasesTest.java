@@ -168,7 +168,7 @@ class SecurityCasesTest {
         // These lists contain only the resources that the caller may describe.
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
         "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions", "listGroups", "consoleOverview",
-        "consoleTopics", "consolePartitions", "listSubjects", "listRegisteredSchemas",
+        "consoleTopics", "consolePartitions", "listSubjects", "listRegisteredSchemas", "exportRegistry",
         // The registry's global settings are public. RegistryAccessApiTest covers the ids, which do not exist here.
         "listSchemaTypes", "listSchemaContexts", "describeRegistryConfig", "describeRegistryMode",
         "describeRegisteredSchema", "registeredSchemaText", "describeSchemaByGuid", "listSchemaSubjects",

@@ -39,6 +39,7 @@ import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import io.ottla.common.wire.admin.DeleteSubjectRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.EndSessionsRequest;
+import io.ottla.common.wire.admin.RaiseSchemaIdRequest;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
@@ -224,6 +225,7 @@ public final class AclEnforcer {
         register.content().references()
             .forEach(reference -> require(image, client, DESCRIBE, ResourceType.SUBJECT, reference.subject()));
       }
+      case RaiseSchemaIdRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
       case DeleteSubjectRequest _ -> require(image, client, DELETE, ResourceType.SUBJECT, subject);
       case AlterRegistryConfigRequest _,AlterRegistryModeRequest _ ->
           require(image, client, ALTER_CONFIGS, ResourceType.SUBJECT, subject);

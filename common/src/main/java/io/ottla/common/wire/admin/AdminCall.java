@@ -30,6 +30,7 @@ public enum AdminCall {
   ALTER_REGISTRY_CONFIG("/cluster/v1/registry/config", AlterRegistryConfigRequest.class,
       AlterTopicConfigsResponse.class),
   ALTER_REGISTRY_MODE("/cluster/v1/registry/mode", AlterRegistryModeRequest.class, AlterTopicConfigsResponse.class),
+  RAISE_SCHEMA_ID("/cluster/v1/registry/next-id", RaiseSchemaIdRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
 
   private final String path;

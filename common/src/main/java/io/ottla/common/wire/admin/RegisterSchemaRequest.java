@@ -15,13 +15,21 @@ import org.jspecify.annotations.Nullable;
  * @param id the id to import the schema with, or null if the request is not an import
  * @param version the version to import, or outside an import the version that the client expects; null for the next
  * @param guid the guid to import, or null to derive it from the content
+ * @param force whether an import is also permitted in the mode READWRITE
  */
 public record RegisterSchemaRequest(String subject, SchemaContent content, Revisions revisions, @Nullable Integer id,
-    @Nullable Integer version, @Nullable UUID guid) implements RegistryRequest<RegisterSchemaResponse> {
+    @Nullable Integer version, @Nullable UUID guid, boolean force)
+    implements
+      RegistryRequest<RegisterSchemaResponse> {
   public RegisterSchemaRequest {
     requireNonNull(subject, "subject");
     requireNonNull(content, "content");
     requireNonNull(revisions, "revisions");
+  }
+
+  public RegisterSchemaRequest(String subject, SchemaContent content, Revisions revisions, @Nullable Integer id,
+      @Nullable Integer version, @Nullable UUID guid) {
+    this(subject, content, revisions, id, version, guid, false);
   }
 
   public RegisterSchemaRequest(String subject, SchemaContent content, Revisions revisions) {

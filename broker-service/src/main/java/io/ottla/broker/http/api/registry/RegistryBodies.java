@@ -67,7 +67,8 @@ public final class RegistryBodies {
     int id = integer(body.path("id"), "The field 'id'", ErrorCode.INVALID_REGISTRY_SCHEMA);
     int version = integer(body.path("version"), "The field 'version'", ErrorCode.INVALID_SUBJECT_VERSION);
     Submission submission = new Submission(content, RegistryQuery.optionalFlag(request, "normalize"),
-        id > 0 ? id : null, version > 0 ? version : null, guid(body.path("guid")));
+        id > 0 ? id : null, version > 0 ? version : null, guid(body.path("guid")),
+        RegistryQuery.flag(request, "force"));
     warnOfOthers(body, SCHEMA_FIELDS, response);
     return submission;
   }
@@ -105,6 +106,16 @@ public final class RegistryBodies {
     }
     warnOfOthers(body, Set.of("mode"), response);
     return mode;
+  }
+
+  int nextId(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    JsonNode body = read(request, ErrorCode.INVALID_REGISTRY_SCHEMA);
+    int nextId = integer(body.path("nextId"), "The field 'nextId'", ErrorCode.INVALID_REGISTRY_SCHEMA);
+    if (nextId < 1) {
+      throw invalid("The field 'nextId' is required, and must be at least 1.");
+    }
+    warnOfOthers(body, Set.of("nextId"), response);
+    return nextId;
   }
 
   private JsonNode read(HttpServletRequest request, ErrorCode invalid) throws IOException {

@@ -31,7 +31,7 @@ final class RegistryQuery {
   /** The prefixes with which Confluent's clients select the default context, or all contexts. */
   private static final Pattern CONTEXT_PREFIX = Pattern.compile("^:[.*]:");
   /** The heap size of an element of a list, without the texts that it shares with the metadata. */
-  private static final int ELEMENT_BYTES = 64;
+  static final int ELEMENT_BYTES = 64;
 
   private RegistryQuery() {
   }
@@ -94,6 +94,11 @@ final class RegistryQuery {
   @Parameter(name = "force", in = ParameterIn.QUERY, schema = @Schema(implementation = Boolean.class),
       description = "Allow `IMPORT` although live versions exist.")
   @interface Force {}
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "force", in = ParameterIn.QUERY, schema = @Schema(implementation = Boolean.class),
+      description = "Import a schema with its `id` also in the mode `READWRITE`.")
+  @interface ForceImport {}
 
   /** Declares the parameter that Confluent's clients also send for the global scope, where it changes nothing. */
   @Retention(RetentionPolicy.RUNTIME)

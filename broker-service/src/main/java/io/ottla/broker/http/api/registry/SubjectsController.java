@@ -52,6 +52,7 @@ public final class SubjectsController {
               summary = "A compatible change", value = RegistryJson.SECOND_SCHEMA)})
   @RegistryQuery.Normalize
   @RegistryQuery.Format
+  @RegistryQuery.ForceImport
   @PostMapping("/subjects/{subject}/versions")
   RegistryVersion register(AuthorizedRegistry registry, SubjectQueries queries, @PathVariable String subject,
       HttpServletRequest request, HttpServletResponse response) throws IOException {

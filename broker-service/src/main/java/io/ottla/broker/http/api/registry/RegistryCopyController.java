@@ -1,0 +1,93 @@
+package io.ottla.broker.http.api.registry;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.RecordShapes;
+import io.ottla.broker.http.api.registry.RegistryJson.RegistryConfigChange;
+import io.ottla.broker.http.api.registry.RegistryJson.RegistryVersion;
+import io.ottla.broker.registry.RegistryAdmin;
+import io.ottla.broker.registry.RegistryExport;
+import io.ottla.broker.registry.SubjectQueries;
+import io.ottla.common.metadata.registry.RegistryMode;
+import io.ottla.common.metadata.registry.StoredSchema;
+import io.ottla.common.metadata.registry.Subject;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Serves the two routes that an exact copy of the registry needs, and that Confluent's API lacks. */
+@RestController
+@RequestMapping(produces = {MediaTypes.REGISTRY, MediaTypes.REGISTRY_UNVERSIONED, MediaTypes.JSON})
+@Tag(name = RegistryJson.TAG)
+public final class RegistryCopyController {
+  private final RegistryBodies bodies;
+
+  public RegistryCopyController(RegistryBodies bodies) {
+    this.bodies = bodies;
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  @RecordShapes.Required({"nextId", "subjects", "hiddenIds"})
+  record RegistrySnapshot(@JsonProperty("nextId") @Schema(description = "The ID of the next new schema.") long nextId,
+      @Nullable RegistryConfigChange config, @Nullable RegistryMode mode, List<RegistrySubject> subjects,
+      @JsonProperty("hiddenIds") @Schema(description = "The IDs of the omitted schemas.") List<Integer> hiddenIds) {}
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  @RecordShapes.Required({"subject", "versions"})
+  record RegistrySubject(String subject, @Nullable RegistryConfigChange config, @Nullable RegistryMode mode,
+      List<RegistryVersion> versions) {}
+
+  @ApiDoc(example = "{'nextId':2}")
+  @RecordShapes.Required({"nextId"})
+  record RegistryNextId(@JsonProperty("nextId") int nextId) {}
+
+  @Operation(operationId = "exportRegistry", summary = "Export the registry",
+      description = "Returns the versions that the caller may read, including soft-deleted ones. A config or a mode "
+          + "is present only where it is set.")
+  @ApiResponse(responseCode = "200", description = "A consistent snapshot.")
+  @GetMapping("/schemas/export")
+  RegistrySnapshot export(SubjectQueries queries, HttpServletRequest request) {
+    RegistryExport export = queries.export();
+    ApiFilter.memory(request).add(RegistryQuery.ELEMENT_BYTES
+        * (export.hiddenIds().size() + export.subjects().stream().mapToLong(one -> 1L + one.versions().size()).sum()));
+    List<RegistrySubject> subjects = export.subjects().stream()
+        .map(one -> new RegistrySubject(one.name(), config(one.settings()), mode(one.settings()),
+            one.versions().stream().map(version -> RegistryVersion.of(version, StoredSchema::text)).toList()))
+        .toList();
+    return new RegistrySnapshot(export.nextId(), config(export.global()), mode(export.global()), subjects,
+        export.hiddenIds());
+  }
+
+  @Operation(operationId = "raiseNextSchemaId", summary = "Raise the next schema ID",
+      description = "New schemas get at least this ID. The request never lowers the next ID.")
+  @ApiResponse(responseCode = "200", description = "The field of the request.")
+  @ApiDoc(body = RegistryNextId.class, example = "{'nextId':2}")
+  @PutMapping("/schemas/next-id")
+  RegistryNextId raiseNextId(RegistryAdmin admin, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    int nextId = bodies.nextId(request, response);
+    admin.raiseNextId(nextId);
+    return new RegistryNextId(nextId);
+  }
+
+  private static @Nullable RegistryConfigChange config(@Nullable Subject scope) {
+    return scope == null || scope.config().isEmpty() ? null : RegistryConfigChange.of(scope.config());
+  }
+
+  private static @Nullable RegistryMode mode(@Nullable Subject scope) {
+    return scope == null ? null : scope.mode().orElse(null);
+  }
+}
