@@ -30,10 +30,10 @@ class SchemasCommandTest {
 
   @Test
   void registerTakesTheTypeFromTheNameAndResolvesReferences() throws IOException {
-    Path file = Files.writeString(home.resolve("Order.PROTO"), "\ufeffmessage A {\r\n}", StandardCharsets.UTF_16LE);
+    Path file = Files.writeString(home.resolve("Order.PROTO"), "\ufeffmessage A { //\r\r\n}", StandardCharsets.UTF_16LE);
     SERVER.answer("/subjects/shop%2Fmoney.proto/versions/latest", "{\"version\":3}");
     SERVER.stubFor(post("/subjects/o-value/versions").withRequestBody(equalToJson("""
-        {"schemaType":"PROTOBUF","schema":"message A {\\n}","references":[
+        {"schemaType":"PROTOBUF","schema":"message A { //\\n\\n}","references":[
           {"name":"m.proto","subject":"shop/money.proto","version":3},{"name":"b","subject":"x:y","version":2}]}"""))
         .willReturn(okJson("{\"id\":7,\"version\":2}")));
     assertThat(run("register o-value " + file + " --reference m.proto=shop/money.proto --reference b=x:y:2").lines())

@@ -55,8 +55,9 @@ final class SchemaFile {
 
   /** Reads the file, and returns the schema body of a request. */
   ObjectNode body(Console console, Registry registry) {
+    // A lone CR does not end a Protobuf comment, which would then hide the rest of the file.
     ObjectNode body = Json.object().put("schemaType", type().name())
-        .put("schema", TextFile.read(console, file, MAX_FILE_BYTES, "a schema may have 1 MiB"));
+        .put("schema", TextFile.read(console, file, MAX_FILE_BYTES, "a schema may have 1 MiB").replace('\r', '\n'));
     for (String text : references) {
       Matcher reference = REFERENCE.matcher(text);
       if (!reference.matches()) {
