@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,12 +51,14 @@ class BackupRegistryTest {
   }
 
   @BeforeEach
-  void backUp() {
+  void fillTheSource() {
     source.add("money", 1, 1, "m");
     source.add("t-value", 1, 2, "t", "money").put("deleted", true);
     source.add("shop.Order", 1, 9, "o");
     source.add("unrelated", 1, 4, "u");
-    source.levels.putAll(Map.of("", "FULL", "money", "NONE"));
+    source.levels.putAll(Map.of("", "FULL", "money", "NONE", "planned", "FORWARD"));
+    source.normalizing.add("t-value");
+    source.nextId = 12;
     source.modes.putAll(Map.of("", "READONLY", "money", "READONLY"));
     serve(source);
     SERVER.answer(C + "/broker-configs", "{\"data\":[]}");
@@ -69,15 +72,16 @@ class BackupRegistryTest {
     SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":1}");
     SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/records")).withHeader("Accept", containing("binary"))
         .willReturn(okJson("[{\"topic\":\"t\",\"value\":\"" + STORED + "\",\"partition\":0,\"offset\":0}]")));
-    Outcome backup = run("backup");
-    assertThat(backup.out()).as(backup.err()).contains("the backup contains 4 schema versions in 4 subjects");
+  }
 
+  private Outcome restore(String... options) {
     serve(target);
     SERVER.answer(C + "/topics", "{\"data\":[]}");
     SERVER.stubFor(post(C + "/topics").willReturn(okJson("{}")));
     SERVER.stubFor(post(C + "/topics/t/configs:alter").willReturn(okJson("{}")));
     SERVER.stubFor(
         post(urlPathEqualTo("/topics/t")).willReturn(okJson("{\"offsets\":[{\"partition\":0,\"offset\":0}]}")));
+    return run("restore", options);
   }
 
   @AfterEach
@@ -93,7 +97,10 @@ class BackupRegistryTest {
 
   @Test
   void aFullRestoreHasTheWholeRegistryAndValidatesOnlyLaterRecords() {
-    Outcome outcome = run("restore");
+    assertThat(run("backup").out()).contains("the backup contains 4 schema versions in 5 subjects");
+    Outcome outcome = restore();
+    assertThat(target.nextId).as("above the permanently deleted ids").isEqualTo(12);
+    assertThat(target.normalizing).containsExactly("t-value");
     assertThat(outcome.lines()).as(outcome.err()).containsExactly("restored 4 schema versions", "restored 1 topics");
     assertThat(target.contents()).isEqualTo(source.contents());
     assertThat(target.levels).isEqualTo(source.levels);
@@ -106,20 +113,23 @@ class BackupRegistryTest {
 
   @Test
   void oneTopicNeedsOnlyItsSubjectsTheirReferencesAndTheSchemasOfItsRecords() {
+    run("backup");
     target.add("mine", 1, 4, "has the id of the unrelated schema");
     target.add("money", 1, 1, "m");
-    Outcome outcome = run("restore", "--topic", "t");
+    Outcome outcome = restore("--topic", "t");
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
     assertThat(target.contents()).containsExactly("mine v1 id4", "money v1 id1", "shop.Order v1 id9",
         "t-value v1 id2 deleted");
+    assertThat(target.nextId).isEqualTo(12);
     assertThat(target.levels).isEmpty();
     assertThat(target.modes).isEmpty();
   }
 
   @Test
   void nothingIsRestoredIfAnIdBelongsToAnotherSchemaOrTheLevelIsTooLow() {
+    run("backup");
     target.add("mine", 1, 9, "x");
-    Outcome conflict = run("restore", "--topic", "t");
+    Outcome conflict = restore("--topic", "t");
     assertThat(conflict.exitCode()).isEqualTo(ExitCode.CONFLICT);
     assertThat(conflict.err()).contains("nothing was restored: id 9 of shop.Order", "--without-schemas");
     SERVER.answer(C + "/features", "{\"data\":[{\"level\":3}]}");
@@ -129,5 +139,35 @@ class BackupRegistryTest {
     SERVER.answer(C + "/features", "{\"data\":[{\"level\":4}]}");
     assertThat(run("restore", "--without-schemas").lines()).containsExactly("restored 1 topics");
     assertThat(target.writes).isEmpty();
+  }
+
+  @Test
+  void aHiddenSubjectThatNoRecordNeedsIsOnlyReported() {
+    source.hidden.add("unrelated");
+    Outcome backup = run("backup");
+    assertThat(backup.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(backup.err()).contains("the backup omits 1 schemas");
+  }
+
+  @Test
+  void aBackupIsIncompleteIfARecordNeedsAHiddenSubject() throws IOException {
+    source.hidden.add("shop.Order");
+    Outcome backup = run("backup");
+    assertThat(backup.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(backup.err()).contains("records of topic t need an omitted schema (id 9)");
+
+    Path cluster = home.resolve("backup/cluster.json");
+    Files.writeString(cluster, Files.readString(cluster).replaceFirst("(\"cluster_id\" : \")", "$1other-"));
+    target.add("mine", 1, 9, "x");
+    assertThat(restore("--topic", "t").err()).contains("the backup lacks schemas of the records of topic t",
+        "this cluster will decode them with its own schema 9");
+  }
+
+  @Test
+  void aBrokerWithoutARegistryHasACompleteBackup() {
+    source.isOttla = false;
+    Outcome backup = run("backup");
+    assertThat(backup.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(backup.out() + backup.err()).doesNotContain("schema");
   }
 }

@@ -22,13 +22,17 @@ import java.util.stream.Stream;
 
 /**
  * A schema registry with the rules that an import depends on: modes, references and soft deletion. It stores a text
- * without its spaces, and lists two subjects on each page.
+ * without its spaces, and lists two subjects on each page. Only an Ottla broker has the export.
  */
 final class FakeRegistry implements AutoCloseable {
   private static final int PAGE = 2;
   /** By subject; the empty name is the global one. */
   final Map<String, String> modes = new TreeMap<>();
   final Map<String, String> levels = new TreeMap<>();
+  final Set<String> normalizing = new TreeSet<>();
+  final Set<String> hidden = new TreeSet<>();
+  volatile boolean isOttla = true;
+  volatile int nextId = 1;
   final List<String> writes = new ArrayList<>();
   final Set<String> authorizations = new TreeSet<>();
   /** The number of writes after which every write fails. */
@@ -54,6 +58,7 @@ final class FakeRegistry implements AutoCloseable {
       json.withArrayProperty("references").addObject().put("name", name).put("subject", name).put("version", 1);
     }
     versions.add(json);
+    nextId = Math.max(nextId, id + 1);
     return json;
   }
 
@@ -85,7 +90,7 @@ final class FakeRegistry implements AutoCloseable {
       result = 50_001;
     } else {
       writes.add(method + " " + String.join("/", path) + (body.has("id") ? " " + body.path("id") : ""));
-      result = write(method, path, subject, body);
+      result = write(method, path, subject, query, body);
     }
     // Without this, the delayed acknowledgement of the headers would stall each response on a reused connection.
     exchange.getResponseHeaders().add("Connection", "close");
@@ -100,12 +105,17 @@ final class FakeRegistry implements AutoCloseable {
     List<ObjectNode> found = of(subject, query.contains("deleted=true")).toList();
     return switch (path.getFirst()) {
       case "v3" -> Map.of("data", List.of(Map.of("cluster_id", "c1", "level", 4)));
-      case "config" -> levels.containsKey(subject) ? Map.of("compatibilityLevel", levels.get(subject)) : 40_408;
-      case "mode" -> modes.containsKey(subject) ? Map.of("mode", modes.get(subject)) : 40_409;
+      case "config" -> normalizing.contains(subject)
+          ? Map.of("compatibilityLevel", levels.getOrDefault(subject, levels.get("")), "normalize", true)
+          : levels.containsKey(subject) ? Map.of("compatibilityLevel", levels.get(subject)) : 40_408;
+      case "schemas" -> switch (path.get(1)) {
+        case "export" -> isOttla ? export() : 40_400;
+        case "ids" -> Map.of("maxId", nextId - 1);
+        default -> List.of("AVRO");
+      };
       default -> switch (path.size()) {
         case 1 -> versions.stream().map(one -> one.path("subject").asText()).distinct().sorted()
             .skip(query.contains("offset=") ? Long.parseLong(query.replaceAll("\\D", "")) : 0).limit(PAGE).toList();
-        case 2 -> List.of("AVRO");
         case 3 -> found.isEmpty() ? 40_401 : found.stream().map(one -> one.path("version")).toList();
         default -> found.stream().filter(one -> one.path("version").asText().equals(path.get(3)))
             .<Object>map(one -> one.deepCopy().without("deleted")).findFirst().orElse(40_402);
@@ -113,14 +123,44 @@ final class FakeRegistry implements AutoCloseable {
     };
   }
 
-  private Object write(String method, List<String> path, String subject, JsonNode body) {
+  private ObjectNode export() {
+    ObjectNode export = withSettings(Json.object().put("nextId", nextId), "");
+    Set<String> subjects = new TreeSet<>(normalizing);
+    Stream.of(levels, modes).forEach(settings -> subjects.addAll(settings.keySet()));
+    versions.forEach(one -> subjects.add(one.path("subject").asText()));
+    subjects.remove("");
+    for (String subject : subjects) {
+      if (hidden.contains(subject)) {
+        of(subject, true).forEach(one -> export.withArrayProperty("hiddenIds").add(one.path("id")));
+      } else {
+        withSettings(export.withArrayProperty("subjects").addObject().put("subject", subject), subject)
+            .putArray("versions").addAll(of(subject, true).toList());
+      }
+    }
+    return export;
+  }
+
+  private ObjectNode withSettings(ObjectNode json, String subject) {
+    if (levels.containsKey(subject))
+      json.withObjectProperty("config").put("compatibility", levels.get(subject));
+    if (normalizing.contains(subject))
+      json.withObjectProperty("config").put("normalize", true);
+    return modes.containsKey(subject) ? json.put("mode", modes.get(subject)) : json;
+  }
+
+  private Object write(String method, List<String> path, String subject, String query, JsonNode body) {
     String mode = modes.getOrDefault(subject, modes.getOrDefault("", "READWRITE"));
     if (path.getFirst().equals("mode")) {
-      modes.compute(subject, (_, _) -> body.has("mode") ? body.path("mode").asText() : null);
-    } else if (mode.equals("READONLY") || (method.equals("POST") && !mode.equals("IMPORT"))) {
+      modes.put(subject, body.path("mode").asText());
+    } else if (mode.equals("READONLY") || (method.equals("POST") && !query.equals("force=true"))) {
       return 42_205;
+    } else if (path.getFirst().equals("schemas")) {
+      nextId = body.path("nextId").asInt();
     } else if (path.getFirst().equals("config")) {
-      levels.put(subject, body.path("compatibility").asText());
+      if (body.has("compatibility"))
+        levels.put(subject, body.path("compatibility").asText());
+      if (body.has("normalize"))
+        normalizing.add(subject);
     } else if (method.equals("DELETE")) {
       if (path.get(3).equals("1") && versions.stream().anyMatch(one -> !isDeleted(one) && references(one, subject)))
         return 42_206;

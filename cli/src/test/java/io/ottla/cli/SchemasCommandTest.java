@@ -30,7 +30,8 @@ class SchemasCommandTest {
 
   @Test
   void registerTakesTheTypeFromTheNameAndResolvesReferences() throws IOException {
-    Path file = Files.writeString(home.resolve("Order.PROTO"), "\ufeffmessage A { //\r\r\n}", StandardCharsets.UTF_16LE);
+    Path file =
+        Files.writeString(home.resolve("Order.PROTO"), "\ufeffmessage A { //\r\r\n}", StandardCharsets.UTF_16LE);
     SERVER.answer("/subjects/shop%2Fmoney.proto/versions/latest", "{\"version\":3}");
     SERVER.stubFor(post("/subjects/o-value/versions").withRequestBody(equalToJson("""
         {"schemaType":"PROTOBUF","schema":"message A { //\\n\\n}","references":[

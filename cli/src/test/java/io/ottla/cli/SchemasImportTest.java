@@ -8,6 +8,7 @@ import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +38,8 @@ class SchemasImportTest {
     source.add("shop/money.proto", 1, 7, "m");
     source.levels.putAll(Map.of("", "FULL", "a-value", "NONE"));
     source.modes.put("", "READONLY");
+    source.isOttla = false;
+    source.nextId = 25;
   }
 
   @AfterEach
@@ -63,19 +66,58 @@ class SchemasImportTest {
     assertThat(target.contents()).isEqualTo(source.contents());
     assertThat(target.levels).isEqualTo(source.levels);
     assertThat(target.modes).isEmpty();
-    assertThat(target.writes).filteredOn(write -> write.startsWith("POST")).as("the highest id is reserved early")
-        .startsWith("POST subjects/shop/money.proto/versions 7", "POST subjects/a-value/versions 20");
+    assertThat(target.writes).as("the ids are reserved first").startsWith("PUT schemas/next-id");
+    assertThat(target.nextId).as("the source has deleted its highest ids").isEqualTo(25);
 
     target.writes.clear();
     assertThat(run().out()).as("although the target prints texts differently").startsWith("imported 0 of 4");
     assertThat(target.writes).isEmpty();
 
     source.add("a-value", 5, 21, "a 3", "old").put("deleted", true);
-    target.modes.putAll(Map.of("", "READONLY", "a-value", "READONLY"));
+    source.levels.put("", "BACKWARD");
+    target.modes.put("a-value", "READONLY");
+    Outcome readOnly = run();
+    assertThat(readOnly.exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(readOnly.err()).contains("version 5 of a-value (id 21) was not imported");
+    assertThat(target.levels).as("the default level replaces another one").isEqualTo(source.levels);
+    target.modes.put("a-value", "READWRITE");
     assertThat(run("--json").out()).contains("\"imported\":1,\"soft_deleted\":1,\"configs\":0,\"problems\":[]");
     assertThat(target.contents()).isEqualTo(source.contents());
-    assertThat(target.modes).isEqualTo(Map.of("", "READONLY", "a-value", "READONLY"));
     assertThat(source.writes).isEmpty();
+  }
+
+  @Test
+  void aLiveVersionMayReferToADeletedOne() {
+    source.add("b-value", 1, 22, "b", "old");
+    Outcome outcome = run();
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(target.contents()).isEqualTo(source.contents());
+  }
+
+  @Test
+  void anInheritedLevelDoesNotBecomeTheSubjectsOwn() {
+    source.normalizing.addAll(List.of("old", "a-value"));
+    run();
+    assertThat(target.normalizing).isEqualTo(source.normalizing);
+    assertThat(target.levels).isEqualTo(source.levels);
+
+    source.levels.put("a-value", "FULL");
+    run();
+    assertThat(target.levels).as("an own level must not stay behind").isEqualTo(source.levels);
+  }
+
+  @Test
+  void anOttlaSourceAlsoHasSubjectsWithoutVersionsAndReportsHiddenOnes() {
+    source.isOttla = true;
+    source.levels.put("planned", "FORWARD");
+    source.add("secret", 1, 30, "s");
+    source.hidden.add("secret");
+    Outcome outcome = run();
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(outcome.err()).contains("1 schemas were not imported");
+    assertThat(target.levels).isEqualTo(source.levels);
+    assertThat(target.modes).isEmpty();
+    assertThat(target.nextId).isEqualTo(31);
   }
 
   @Test
@@ -83,15 +125,15 @@ class SchemasImportTest {
   void interruptedRunsAreCompletedByTheNext() {
     Outcome outcome;
     int runs = 0;
+    target.modes.put("old", "READWRITE");
     do {
-      // Three writes are the least that make progress: the mode, the config and a version.
-      target.writeLimit = target.writes.size() + 3;
+      target.writeLimit = target.writes.size() + 1;
       outcome = run();
+      assertThat(target.modes).isEqualTo(Map.of("old", "READWRITE"));
     } while (outcome.exitCode() != ExitCode.OK && ++runs < 20);
     assertThat(runs).isBetween(2, 19);
     assertThat(target.contents()).isEqualTo(source.contents());
     assertThat(target.levels).isEqualTo(source.levels);
-    assertThat(target.modes).as("no subject stays in the mode IMPORT").isEmpty();
   }
 
   @Test

@@ -61,7 +61,7 @@ public final class Backup {
   }
 
   /** Writes the backup to a directory, which must be empty or not exist, and returns the command's exit code. */
-  public int write(Path path) throws IOException, InterruptedException {
+  public int write(Path path, boolean withSchemas) throws IOException, InterruptedException {
     BackupDirectory directory = BackupDirectory.create(path);
     ObjectNode cluster = Json.object().put("format", BackupDirectory.format())
         .put("cluster_id", client.clusterId())
@@ -98,7 +98,8 @@ public final class Backup {
       }
     }
     // The schemas are copied after the records, so that they include the schema of every record.
-    StoredRegistry.Saved registry = StoredRegistry.save(console, client, cluster);
+    StoredRegistry.Saved registry =
+        withSchemas ? StoredRegistry.save(console, client, directory, cluster) : StoredRegistry.Saved.NOTHING;
     List<StoredQueue> storedQueues = queues.addTo(cluster);
     directory.complete(cluster);
     console.print("backed up " + described.size() + " topics and " + cluster.path("groups").size() + " groups");

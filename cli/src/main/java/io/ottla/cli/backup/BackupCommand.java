@@ -25,6 +25,8 @@ public final class BackupCommand extends ClientCommand {
   private Path directory = Path.of("");
   @Option(names = "--without-users", description = "Exclude users, API keys, ACLs and quotas.")
   private boolean withoutUsers;
+  @Option(names = "--without-schemas", description = "Exclude the schema registry.")
+  private boolean withoutSchemas;
   @Option(names = "--transaction-wait", paramLabel = "DURATION", converter = Durations.class, defaultValue = "2m",
       description = "How long to wait for the transactions that are open when the backup starts (default: 2m).")
   private Duration transactionWait = Duration.ZERO;
@@ -33,7 +35,7 @@ public final class BackupCommand extends ClientCommand {
   public Integer call() throws InterruptedException {
     try {
       return new Backup(console(), client(), withoutUsers ? null : server.credentials(context()), transactionWait)
-          .write(directory);
+          .write(directory, !withoutSchemas);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the backup failed: " + e.getMessage());
     }

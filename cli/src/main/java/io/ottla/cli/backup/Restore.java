@@ -94,11 +94,11 @@ public final class Restore {
     StoredRegistry registry = StoredRegistry.check(console, client, directory, cluster, wanted, options);
     boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
     ObjectNode missing = users ? restoreAcls(cluster) : Json.object();
-    registry.restore();
     if (whole) {
       restoreDefaults(configs(cluster.path("configs")), options.replicationFactor(),
           existing.stream().anyMatch(topic -> !topic.internal()));
     }
+    registry.restore(); // after the defaults, which include the registry's size limit
     TopicRestore topicRestore = topicRestore(directory, cluster, options);
     PausedTopics paused = new PausedTopics(console, topicRestore, path, cluster, queues);
     List<String> waiting = new ArrayList<>();

@@ -4,78 +4,124 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
-import io.ottla.cli.produce.RecordLineParser;
 import io.ottla.cli.schemas.RegistryCopy;
 import io.ottla.cli.schemas.RegistryImport;
-import io.ottla.cli.schemas.RegistryReader;
-import io.ottla.cli.schemas.SchemaVersion;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
-import io.ottla.formats.text.Lines;
+import io.ottla.cli.terminal.Json;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The schema registry in a backup. A restore checks it before any change, and imports it before the topics. */
 final class StoredRegistry {
-  /** The field of {@code cluster.json}. It is absent if the registry was empty, and in older backups. */
+  /** The field of {@code cluster.json}. It is absent if the registry was never used, and in older backups. */
   private static final String FIELD = "registry";
+  /** The field of a topic in {@code cluster.json} that is true if the backup lacks a schema of its records. */
+  private static final String LACKS_SCHEMAS = "lacks_schemas";
   private static final String WITHOUT_SCHEMAS = "add --without-schemas to restore the records without their schemas";
 
   private final Console console;
   private final @Nullable RegistryImport pending;
 
   /** @param summary describes the saved schemas, or is empty if there are none */
-  record Saved(String summary, boolean complete) {}
+  record Saved(String summary, boolean complete) {
+    static final Saved NOTHING = new Saved("", true);
+  }
 
   private StoredRegistry(Console console, @Nullable RegistryImport pending) {
     this.console = console;
     this.pending = pending;
   }
 
-  /** Adds the registry to a backup. If it cannot be read, the records that are already copied are still kept. */
-  static Saved save(Console console, ClusterClient client, ObjectNode cluster) {
-    Registry registry = new Registry(client, client.timeout());
+  /**
+   * Adds the registry to a backup that already has its topics. Like a topic, a subject is omitted if the user may not
+   * describe it. The backup is then incomplete only if one of its records needs that subject.
+   */
+  static Saved save(Console console, ClusterClient client, BackupDirectory directory, ObjectNode cluster)
+      throws IOException {
+    RegistryCopy copy;
     try {
-      RegistryCopy copy = registry.exists() ? new RegistryReader(registry, true).read() : null;
-      if (copy == null || copy.isEmpty()) {
-        return new Saved("", true);
-      }
-      cluster.set(FIELD, copy.toJson());
-      return new Saved(copy.summary(), true);
+      // A broker whose version predates the registry returns 404.
+      copy = RegistryCopy.of(new Registry(client, client.timeout()).find(Registry.EXPORT).orElseGet(Json::object));
     } catch (CommandFailure failure) {
       console.printErr("the backup does not include the schema registry: " + failure.text());
       return new Saved("", false);
     }
+    if (!copy.isEmpty()) {
+      cluster.set(FIELD, copy.toJson());
+    }
+    boolean complete = true;
+    if (!copy.hiddenIds().isEmpty()) {
+      console.printErr("the backup omits " + copy.hiddenIds().size() + " schemas, whose subjects the user may not "
+          + "describe");
+      for (JsonNode topic : cluster.path("topics")) {
+        UsedSchemas used = UsedSchemas.scan(directory, name(topic), copy, copy.hiddenIds());
+        if (!used.ids().isEmpty() || used.hasUnknownGuid()) {
+          ((ObjectNode) topic).put(LACKS_SCHEMAS, true);
+          console.printErr("records of topic " + name(topic) + " need an omitted schema"
+              + (used.ids().isEmpty() ? "" : " (id " + used.ids().first() + ")")
+              + "; grant DESCRIBE on its subject, or add --without-schemas to exclude the registry intentionally");
+          complete = false;
+        }
+      }
+    }
+    return new Saved(copy.subjects().isEmpty() ? "" : copy.summary(), complete);
   }
 
   /** Fails if the cluster cannot take the selected topics' schemas or validation settings. Changes nothing. */
   static StoredRegistry check(Console console, ClusterClient client, BackupDirectory directory, JsonNode cluster,
       List<JsonNode> topics, Restore.Options options) throws IOException {
     Registry registry = new Registry(client, client.timeout());
-    if (topics.stream().anyMatch(topic -> RestoredSettings.VALIDATING.stream().anyMatch(topic.path("configs")::has))) {
+    List<String> typed = topics.stream()
+        .filter(topic -> RestoredSettings.VALIDATING.stream().anyMatch(topic.path("configs")::has))
+        .map(StoredRegistry::name).toList();
+    if (!typed.isEmpty()) {
       registry.requireLevel("the backup contains typed topics, so nothing was restored");
     }
     if (!options.withSchemas() || !cluster.has(FIELD)) {
       return new StoredRegistry(console, null);
     }
+    List<String> lacking =
+        topics.stream().filter(topic -> topic.has(LACKS_SCHEMAS)).map(StoredRegistry::name).toList();
+    lacking.forEach(topic -> console.printErr("warning: the backup lacks schemas of the records of topic " + topic));
     RegistryCopy all = RegistryCopy.of(cluster.path(FIELD));
-    RegistryCopy wanted = options.only().isEmpty() ? all : all.select(subjectsOf(options.only(), all, directory));
-    if (wanted.isEmpty()) {
+    boolean whole = options.only().isEmpty();
+    RegistryCopy wanted = whole ? all : all.select(subjectsOf(options.only(), all, directory));
+    if (!whole && wanted.subjects().isEmpty() && typed.isEmpty() && lacking.isEmpty()) {
       return new StoredRegistry(console, null);
     }
     try {
       registry.requireLevel("the backup contains registered schemas");
-      return new StoredRegistry(console,
-          new RegistryImport(registry, wanted, RegistryImport.Purpose.RESTORE, console::printErr));
+      RegistryImport pending = new RegistryImport(registry, wanted, RegistryImport.Purpose.RESTORE, console::printErr);
+      if (!cluster.path("cluster_id").asText().equals(client.clusterId())) {
+        warnOfReusedIds(console, directory, typed, all, pending.target());
+      }
+      return new StoredRegistry(console, pending);
     } catch (CommandFailure failure) {
       throw explained("nothing was restored: ", failure);
     }
+  }
+
+  /** The backup cannot show whether the schema of such an id differs, because it lacks that schema. */
+  private static void warnOfReusedIds(Console console, BackupDirectory directory, List<String> topics,
+      RegistryCopy stored, RegistryCopy target) throws IOException {
+    Set<Integer> foreign = new HashSet<>(target.ids());
+    foreign.removeAll(stored.ids());
+    foreign.removeIf(id -> id >= stored.nextId());
+    for (String topic : foreign.isEmpty() ? List.<String>of() : topics) {
+      for (int id : UsedSchemas.scan(directory, topic, stored, foreign).ids()) {
+        console.printErr("warning: records of topic " + topic + " have the schema id " + id + ", which is not in the "
+            + "backup; this cluster will decode them with its own schema " + id);
+      }
+    }
+  }
+
+  private static String name(JsonNode topic) {
+    return topic.path("name").asText();
   }
 
   /** Imports the missing schemas. Fails unless all are imported, because a record is useless without its schema. */
@@ -105,21 +151,13 @@ final class StoredRegistry {
       throws IOException {
     Set<String> subjects = new HashSet<>();
     topics.forEach(topic -> subjects.addAll(List.of(topic + "-key", topic + "-value")));
-    // Removing from the known ids bounds the memory, whatever the records contain.
-    Set<Integer> unusedIds = all.versions().map(SchemaVersion::id).collect(Collectors.toCollection(HashSet::new));
-    Set<String> unusedGuids = all.versions().map(SchemaVersion::guid).collect(Collectors.toCollection(HashSet::new));
-    for (String topic : topics) {
-      try (InputStream records = directory.readRecords(topic)) {
-        Lines lines = new Lines(records, false);
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
-          RecordLineParser.findSchemas(line, unusedIds::remove, guid -> unusedGuids.remove(guid.toString()));
-        }
-      }
+    Set<Integer> others = new HashSet<>(all.ids());
+    others.removeAll(all.select(subjects).ids());
+    for (String topic : others.isEmpty() ? List.<String>of() : topics) {
+      Set<Integer> used = UsedSchemas.scan(directory, topic, all, others).ids();
+      all.versions().filter(version -> used.contains(version.id()))
+          .forEach(version -> subjects.add(version.key().subject()));
     }
-    Set<Integer> covered = all.select(subjects).versions().map(SchemaVersion::id).collect(Collectors.toSet());
-    all.versions().filter(version -> !covered.contains(version.id()))
-        .filter(version -> !unusedIds.contains(version.id()) || !unusedGuids.contains(version.guid()))
-        .forEach(version -> subjects.add(version.key().subject()));
     return subjects;
   }
 }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A client for Confluent's Schema Registry API, as brokers and other registries serve it. Thread-safe. */
 public final class Registry {
+  /** Ottla's route for a consistent snapshot of all that the user may read. */
+  public static final String EXPORT = "/schemas/export";
   static final int REQUIRED_LEVEL = 4;
   private static final String UPGRADE = "upgrade all nodes, then run `ottla features upgrade`";
   private static final long FIRST_PAUSE_MS = 100;

@@ -88,8 +88,7 @@ public final class ConsumeCommand extends ClientCommand {
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
         new Request(topic, chosen(topic, described.getFirst().json()), fromBeginning, offset, follow || atEnd, max,
-            values,
-            uncommitted, nearest, format))
+            values, uncommitted, nearest, format))
         .run();
   }
 

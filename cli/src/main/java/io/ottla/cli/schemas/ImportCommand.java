@@ -62,13 +62,12 @@ final class ImportCommand extends ClientCommand {
     ClusterClient sourceClient = new ClusterClient(List.of(url), server.timeout(), _ -> {}, sourceCredentials());
     Registry target = new Registry(client(), server.timeout());
     target.requireLevel("nothing was imported");
-    RegistryReader reader = new RegistryReader(new Registry(sourceClient, server.timeout()), false);
+    RegistryReader reader = new RegistryReader(new Registry(sourceClient, server.timeout()));
     RegistryCopy source = read(url, reader);
     RegistryImport copy = compare(target, source);
     RegistryImport.Result result = dryRun ? copy.preview() : copy.apply();
-    List<String> problems = Stream.concat(reader.unreadable().stream()
-        .map(version -> RegistryImport.printable(version + " was not imported: the source lists it, but returns 404")),
-        result.problems().stream()).toList();
+    List<String> problems = Stream.concat(reader.omissions().stream(), result.problems().stream())
+        .map(RegistryImport::printable).toList();
     problems.forEach(problem -> console().printErr("ottla: " + problem));
     if (json) {
       ObjectNode summary = Json.object().put("dry_run", dryRun).put("subjects", source.subjects().size())

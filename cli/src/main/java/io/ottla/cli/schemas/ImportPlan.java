@@ -4,20 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.schemas.RegistryCopy.Settings;
 import io.ottla.cli.schemas.RegistryCopy.Subject;
+import io.ottla.cli.schemas.RegistryImport.Purpose;
 import io.ottla.cli.schemas.SchemaVersion.VersionKey;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -27,7 +29,11 @@ import java.util.stream.Collectors;
  * before anything is written. A plan never removes a schema permanently, and is empty once it has been applied.
  */
 final class ImportPlan {
-  private static final Set<String> SUPPORTED_CONFIGS = Set.of("compatibility", "normalize", "compatibilityPolicy");
+  /** The key of the global settings, which no subject has as its name. */
+  static final String GLOBAL = "";
+  private static final String LEVEL = "compatibility";
+  private static final ObjectNode DEFAULT_CONFIG =
+      Json.object().put(LEVEL, "BACKWARD").put("normalize", false).put("compatibilityPolicy", "STRICT");
   private static final int REPORTED_CONFLICTS = 5;
 
   private final RegistryCopy source;
@@ -35,45 +41,73 @@ final class ImportPlan {
   private final List<SchemaVersion> additions = new ArrayList<>();
   private final List<SchemaVersion> deletions = new ArrayList<>();
   private final Map<String, ObjectNode> configs = new LinkedHashMap<>();
-  private final ObjectNode globalConfig;
+  private final Map<String, String> modes = new LinkedHashMap<>();
   private final List<String> omissions = new ArrayList<>();
   private final List<VersionKey> stayDeleted = new ArrayList<>();
 
   /**
-   * @param replacesConfigs whether the source's configs replace those that the target already has
    * @param isSameSchema decides whether a source's and a target's version with different bodies are the same schema
    * @throws CommandFailure if an id or a version belongs to another schema in the target
    */
-  ImportPlan(RegistryCopy source, RegistryCopy target, boolean replacesConfigs,
+  ImportPlan(RegistryCopy source, RegistryCopy target, Purpose purpose,
       BiPredicate<SchemaVersion, SchemaVersion> isSameSchema) {
     this.source = source;
     this.target = target;
     List<SchemaVersion> ordered = order();
     requireNoConflict(ordered, isSameSchema);
     for (SchemaVersion version : ordered) {
-      Optional<SchemaVersion> existing = target.version(version.key());
-      boolean alreadyDeleted = existing.filter(SchemaVersion::deleted).isPresent();
-      if (existing.isEmpty()) {
+      SchemaVersion existing = target.version(version.key()).orElse(null);
+      if (existing == null) {
         additions.add(version);
-      }
-      if (version.deleted() && !alreadyDeleted) {
+      } else if (version.deleted() && !existing.deleted()) {
         deletions.add(version);
-      } else if (!version.deleted() && alreadyDeleted) {
+      } else if (!version.deleted() && existing.deleted()) {
         stayDeleted.add(version.key());
       }
     }
-    for (Subject subject : source.subjects().values()) {
-      Subject existing = target.subjects().get(subject.name());
-      if (!isInContext(subject) && (replacesConfigs || existing == null)) {
-        ObjectNode config = changes(subject.name(), subject.settings(),
-            existing == null ? Settings.none() : existing.settings());
-        if (!config.isEmpty()) {
-          configs.put(subject.name(), config);
-        }
-      }
+    if (purpose == Purpose.MIGRATE) {
+      replaceConfigs();
+    } else {
+      addMissingSettings();
     }
-    globalConfig = replacesConfigs || target.global().config().isEmpty()
-        ? changes("the registry", source.global(), target.global()) : Json.object();
+  }
+
+  private void replaceConfigs() {
+    ObjectNode global = DEFAULT_CONFIG.deepCopy().setAll(target.global().config());
+    changeConfig(GLOBAL, source.global().config(), global);
+    JsonNode globalLevel = Objects.requireNonNullElse(source.global().config().get(LEVEL), global.get(LEVEL));
+    source.subjects().values().stream().filter(subject -> !isInContext(subject.name())).forEach(subject -> {
+      ObjectNode existing = target.settings(subject.name()).config().deepCopy();
+      if (subject.settings().mayInheritLevel()) {
+        existing.putIfAbsent(LEVEL, globalLevel);
+      }
+      changeConfig(subject.name(), subject.settings().config(), existing);
+    });
+  }
+
+  private void addMissingSettings() {
+    if (target.global().config().isEmpty()) {
+      changeConfig(GLOBAL, source.global().config(), Json.object());
+    }
+    for (Subject subject : source.subjects().values()) {
+      if (!target.subjects().containsKey(subject.name())) {
+        changeConfig(subject.name(), subject.settings().config(), Json.object());
+      }
+      addMissingMode(subject.name(), subject.settings(), target.settings(subject.name()));
+    }
+    addMissingMode(GLOBAL, source.global(), target.global());
+  }
+
+  private void addMissingMode(String scope, Settings wanted, Settings existing) {
+    if (!wanted.mode().isEmpty() && existing.mode().isEmpty()) {
+      modes.put(scope, wanted.mode());
+    }
+  }
+
+  /** Returns the id to which the target's next id must be raised, if it is lower. */
+  OptionalLong nextId() {
+    long wanted = Math.min(source.nextId(), Integer.MAX_VALUE);
+    return wanted > target.nextId() ? OptionalLong.of(wanted) : OptionalLong.empty();
   }
 
   /** Returns the versions to import, each after those that it refers to. */
@@ -81,17 +115,18 @@ final class ImportPlan {
     return additions;
   }
 
-  /** Returns the versions to soft-delete after the import, each before those that it refers to. */
+  /** Returns the target's versions that the source has soft-deleted, each before those that it refers to. */
   List<SchemaVersion> deletions() {
     return deletions.reversed();
   }
 
+  /** Returns the fields to set, by subject or {@link #GLOBAL}. */
   Map<String, ObjectNode> configs() {
     return configs;
   }
 
-  ObjectNode globalConfig() {
-    return globalConfig;
+  Map<String, String> modes() {
+    return modes;
   }
 
   /** Returns a description of each part of the source that the target cannot represent. */
@@ -104,25 +139,20 @@ final class ImportPlan {
     return stayDeleted;
   }
 
-  private static boolean isInContext(Subject subject) {
-    return subject.name().startsWith(":.");
+  private static boolean isInContext(String subject) {
+    return subject.startsWith(":.");
   }
 
-  /**
-   * Sorts the versions topologically. The highest id comes first, after its references, so that a concurrent
-   * registration in the target gets an id above all that are still to be imported.
-   */
+  /** Sorts the versions topologically. */
   private List<SchemaVersion> order() {
     List<SchemaVersion> ordered = new ArrayList<>();
     Set<VersionKey> visited = new HashSet<>();
-    for (Subject subject : source.subjects().values().stream()
-        .sorted(Comparator.comparingInt(Subject::highestId).reversed()).toList()) {
-      if (isInContext(subject)) {
+    for (Subject subject : source.subjects().values()) {
+      if (isInContext(subject.name())) {
         omissions.add(subject.name() + " was not imported: contexts, which have their own ids, are not supported");
-        continue;
+      } else {
+        subject.versions().values().forEach(version -> visit(version, visited, ordered));
       }
-      subject.versions().values().stream().sorted(Comparator.comparingInt(SchemaVersion::id).reversed())
-          .forEach(version -> visit(version, visited, ordered));
     }
     return ordered;
   }
@@ -135,7 +165,7 @@ final class ImportPlan {
     }
     while (!path.isEmpty()) {
       Optional<SchemaVersion> next = path.element().references().stream()
-          .filter(key -> !visited.contains(key) && !key.subject().startsWith(":."))
+          .filter(key -> !visited.contains(key) && !isInContext(key.subject()))
           .flatMap(key -> source.version(key).stream()).findFirst();
       if (next.isPresent()) {
         visited.add(next.get().key());
@@ -168,19 +198,20 @@ final class ImportPlan {
     }
   }
 
-  private ObjectNode changes(String owner, Settings wanted, Settings existing) {
-    ObjectNode changes = Json.object();
-    for (Map.Entry<String, JsonNode> field : wanted.config().properties()) {
-      JsonNode value = field.getValue();
-      if (SUPPORTED_CONFIGS.contains(field.getKey())) {
-        if (!value.equals(existing.config().get(field.getKey()))) {
-          changes.set(field.getKey(), value);
+  private void changeConfig(String scope, ObjectNode wanted, ObjectNode existing) {
+    wanted.forEachEntry((name, value) -> {
+      if (DEFAULT_CONFIG.has(name)) {
+        if (!value.equals(existing.get(name))) {
+          configs.computeIfAbsent(scope, _ -> Json.object()).set(name, value);
         }
       } else if (!value.isBoolean()) {
         // Flags such as validateFields only affect the checks of new schemas, and registries report their defaults.
-        omissions.add("the setting " + field.getKey() + " of " + owner + " was not imported: it is not supported");
+        omissions.add("the setting " + name + " of " + describe(scope) + " was not imported: it is not supported");
       }
-    }
-    return changes;
+    });
+  }
+
+  static String describe(String scope) {
+    return scope.equals(GLOBAL) ? "the registry" : scope;
   }
 }

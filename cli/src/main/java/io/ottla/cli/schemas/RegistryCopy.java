@@ -11,31 +11,37 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A snapshot of a schema registry: its subjects, their versions including the soft-deleted ones, and its settings. */
-public record RegistryCopy(Settings global, SortedMap<String, Subject> subjects) {
-  static final String IMPORT = "IMPORT";
-
+/**
+ * A snapshot of a schema registry: its subjects, their versions including the soft-deleted ones, and its settings.
+ *
+ * @param nextId is above every id that the registry is known to have used, including permanently deleted ones
+ * @param hiddenIds the ids of the schemas that are missing because the user may not read them
+ */
+public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subject> subjects, Set<Integer> hiddenIds) {
   /**
-   * The settings that a subject has itself, or the global settings that differ from the defaults.
+   * The settings of a subject, or the global settings.
    *
    * @param config the fields of a request to {@code PUT /config}
    * @param mode an empty string if none is set
+   * @param mayInheritLevel whether the config's compatibility level may be the global one, and not the subject's own
    */
-  public record Settings(ObjectNode config, String mode) {
+  public record Settings(ObjectNode config, String mode, boolean mayInheritLevel) {
     static Settings none() {
-      return new Settings(Json.object(), "");
+      return of(Json.object());
     }
 
     private static Settings of(JsonNode json) {
       return new Settings(json.path("config") instanceof ObjectNode config ? config : Json.object(),
-          json.path("mode").asText(""));
+          json.path("mode").asText(""), false);
     }
 
-    boolean isEmpty() {
+    private boolean isEmpty() {
       return config.isEmpty() && mode.isEmpty();
     }
 
@@ -48,13 +54,9 @@ public record RegistryCopy(Settings global, SortedMap<String, Subject> subjects)
   }
 
   /** A subject with its versions by number. */
-  public record Subject(String name, Settings settings, NavigableMap<Integer, SchemaVersion> versions) {
-    int highestId() {
-      return versions.values().stream().mapToInt(SchemaVersion::id).max().orElse(0);
-    }
-  }
+  public record Subject(String name, Settings settings, NavigableMap<Integer, SchemaVersion> versions) {}
 
-  /** Parses the result of {@link #toJson}. A missing node is an empty registry. */
+  /** Parses a broker's export, or the result of {@link #toJson}. A missing node is an empty registry. */
   public static RegistryCopy of(JsonNode json) {
     SortedMap<String, Subject> subjects = new TreeMap<>();
     for (JsonNode subject : json.path("subjects")) {
@@ -66,11 +68,12 @@ public record RegistryCopy(Settings global, SortedMap<String, Subject> subjects)
       }
       subjects.put(name, new Subject(name, Settings.of(subject), versions));
     }
-    return new RegistryCopy(Settings.of(json), subjects);
+    return new RegistryCopy(json.path("nextId").asLong(1), Settings.of(json), subjects,
+        json.path("hiddenIds").valueStream().map(JsonNode::asInt).collect(Collectors.toSet()));
   }
 
   public ObjectNode toJson() {
-    ObjectNode json = global.addTo(Json.object());
+    ObjectNode json = global.addTo(Json.object().put("nextId", nextId));
     ArrayNode list = json.putArray("subjects");
     for (Subject subject : subjects.values()) {
       ArrayNode versions = subject.settings().addTo(list.addObject().put("subject", subject.name()))
@@ -81,29 +84,39 @@ public record RegistryCopy(Settings global, SortedMap<String, Subject> subjects)
   }
 
   public boolean isEmpty() {
-    return global.isEmpty() && subjects.isEmpty();
+    return nextId == 1 && global.isEmpty() && subjects.isEmpty();
   }
 
   public Stream<SchemaVersion> versions() {
     return subjects.values().stream().flatMap(subject -> subject.versions().values().stream());
   }
 
+  public Set<Integer> ids() {
+    return versions().map(SchemaVersion::id).collect(Collectors.toSet());
+  }
+
+  Settings settings(String subject) {
+    return Optional.ofNullable(subjects.get(subject)).map(Subject::settings).orElseGet(Settings::none);
+  }
+
   Optional<SchemaVersion> version(VersionKey key) {
     return Optional.ofNullable(subjects.get(key.subject())).map(subject -> subject.versions().get(key.version()));
   }
 
-  /** Returns these subjects and all that they refer to, without the global settings. Unknown names are ignored. */
+  /** Returns these subjects and all that they refer to, without modes or global settings. Ignores unknown names. */
   public RegistryCopy select(Collection<String> names) {
     SortedMap<String, Subject> selected = new TreeMap<>();
     Deque<String> pending = new ArrayDeque<>(names);
     while (!pending.isEmpty()) {
       Subject subject = subjects.get(pending.pop());
-      if (subject != null && selected.put(subject.name(), subject) == null) {
+      if (subject != null && !selected.containsKey(subject.name())) {
+        Settings settings = new Settings(subject.settings().config(), "", false);
+        selected.put(subject.name(), new Subject(subject.name(), settings, subject.versions()));
         subject.versions().values().stream().map(SchemaVersion::references).flatMap(List::stream)
             .forEach(reference -> pending.push(reference.subject()));
       }
     }
-    return new RegistryCopy(Settings.none(), selected);
+    return new RegistryCopy(nextId, Settings.none(), selected, Set.of());
   }
 
   public String summary() {

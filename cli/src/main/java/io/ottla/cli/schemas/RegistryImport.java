@@ -4,48 +4,35 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Reply;
-import io.ottla.cli.schemas.RegistryCopy.Subject;
 import io.ottla.cli.schemas.SchemaVersion.VersionKey;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
- * Copies a registry into the cluster with its ids. Only the subject that is being written is in the mode
- * {@code IMPORT}, so that clients can use the other subjects. Every step is idempotent, and a later run completes an
- * interrupted one.
+ * Copies a registry into the cluster with its ids. It needs no change of a mode, so clients can use the registry
+ * meanwhile. Every step is idempotent, and a later run completes an interrupted one.
  */
 public final class RegistryImport {
   private static final int NOT_PERMITTED = 42_205;
 
   private final Registry registry;
-  private final RegistryCopy source;
   private final RegistryCopy target;
-  private final Purpose purpose;
   private final ImportPlan plan;
   private final Consumer<String> notices;
-  private final List<String> problems = new ArrayList<>();
-  private final Map<String, ObjectNode> pendingConfigs;
-  private final Set<String> finished = new HashSet<>();
-  private @Nullable OpenSubject open;
+  private final List<String> problems;
 
   public enum Purpose {
     /** The source's configs replace the cluster's. Its modes are not copied, because a source is often read-only. */
     MIGRATE,
-    /** The source's configs and modes apply only where the cluster has none. */
+    /** The cluster's subjects keep their configs. The global config and the modes apply where the cluster has none. */
     RESTORE
   }
-
-  /** The subject that is in the mode {@code IMPORT}, and its own mode afterwards: an empty string for none. */
-  private record OpenSubject(String name, String finalMode) {}
 
   /**
    * The changes of a run.
@@ -61,14 +48,15 @@ public final class RegistryImport {
    */
   public RegistryImport(Registry registry, RegistryCopy source, Purpose purpose, Consumer<String> notices) {
     this.registry = registry;
-    this.source = source;
-    this.target = new RegistryReader(registry, true).read();
-    this.purpose = purpose;
-    this.notices = text -> notices.accept(printable(text));
-    this.plan = new ImportPlan(source, target, purpose == Purpose.MIGRATE,
-        (wanted, existing) -> isSameSchema(registry, wanted, existing));
-    this.pendingConfigs = new HashMap<>(plan.configs());
-    plan.omissions().forEach(text -> problems.add(printable(text)));
+    this.target = RegistryCopy.of(registry.get(Registry.EXPORT));
+    this.notices = notices;
+    this.plan = new ImportPlan(source, target, purpose, (wanted, existing) -> isSameSchema(registry, wanted, existing));
+    this.problems = new ArrayList<>(plan.omissions());
+  }
+
+  /** Returns the cluster's registry as it was before the import. */
+  public RegistryCopy target() {
+    return target;
   }
 
   /** Replaces the control characters of a text that comes from another server. */
@@ -86,164 +74,87 @@ public final class RegistryImport {
 
   /** Returns the changes that {@link #apply} would make if the broker accepted every schema. */
   Result preview() {
-    return new Result(plan.additions().size(), plan.deletions().size(),
-        plan.configs().size() + (plan.globalConfig().isEmpty() ? 0 : 1), problems);
+    long deleted = plan.deletions().size() + plan.additions().stream().filter(SchemaVersion::deleted).count();
+    return new Result(plan.additions().size(), (int) deleted, plan.configs().size(), problems);
   }
 
   /** Writes the changes. A schema that the broker rejects is a problem of the result, and does not end the run. */
   public Result apply() {
-    Result result;
-    try {
-      result = write();
-      close();
-    } catch (CommandFailure failure) {
-      closeAfterFailure();
-      throw new CommandFailure(failure.exitCode(), printable(failure.text()), failure.hint());
+    // This comes first, so that a concurrent registration cannot take an id that is still to be imported.
+    plan.nextId().ifPresent(id -> accepted(registry.write("PUT", "/schemas/next-id", Json.object().put("nextId", id)),
+        "the next id was not raised to " + id));
+    // A restore leaves the config of an existing subject alone, so the config must precede the subject's versions.
+    int configs = count(plan.configs().entrySet(), one -> setConfig(one.getKey(), one.getValue()));
+    int deleted = count(plan.deletions(), version -> delete(version.key()));
+    int imported = 0;
+    for (SchemaVersion version : plan.additions()) {
+      if (add(version)) {
+        imported++;
+        // An import may refer to a deleted version, but a version with a live referrer cannot be deleted.
+        deleted += version.deleted() && delete(version.key()) ? 1 : 0;
+      }
     }
-    String globalMode = source.global().mode();
-    if (purpose == Purpose.RESTORE && !globalMode.isEmpty() && target.isEmpty()) {
-      setMode(null, globalMode);
-    }
+    plan.modes().forEach(this::setMode);
     if (!plan.stayDeleted().isEmpty()) {
-      notices.accept(plan.stayDeleted().size() + " versions stay soft-deleted in this cluster, such as "
-          + plan.stayDeleted().getFirst());
+      notices.accept(printable(plan.stayDeleted().size() + " versions stay soft-deleted in this cluster, such as "
+          + plan.stayDeleted().getFirst()));
     }
-    return result;
+    return new Result(imported, deleted, configs, problems);
   }
 
-  private Result write() {
-    Set<VersionKey> rejected = new HashSet<>();
-    for (SchemaVersion version : plan.additions()) {
-      if (!add(version)) {
-        rejected.add(version.key());
-      }
+  private static <T> int count(Collection<T> changes, Predicate<T> write) {
+    int accepted = 0;
+    for (T change : changes) {
+      accepted += write.test(change) ? 1 : 0;
     }
-    int deleted = 0;
-    for (SchemaVersion version : plan.deletions()) {
-      if (!rejected.contains(version.key()) && delete(version.key())) {
-        deleted++;
-      }
-    }
-    for (String subject : source.subjects().keySet()) {
-      Subject existing = target.subjects().get(subject);
-      boolean interrupted = existing != null && existing.settings().mode().equals(RegistryCopy.IMPORT);
-      if (pendingConfigs.containsKey(subject) || (interrupted && !finished.contains(subject))) {
-        open(subject);
-      }
-    }
-    boolean global = !plan.globalConfig().isEmpty() && setConfig(null, plan.globalConfig());
-    if (global) {
-      notices.accept("changed the global config: " + Json.compact(plan.globalConfig()));
-    }
-    return new Result(plan.additions().size() - rejected.size(), deleted, plan.configs().size() + (global ? 1 : 0),
-        problems);
+    return accepted;
   }
 
   private boolean add(SchemaVersion version) {
-    String subject = version.key().subject();
-    if (!open(subject)) {
-      return false;
-    }
-    Reply reply = registry.write("POST", Registry.subjectPath(subject) + "/versions", version.toImport());
-    if (reply.errorCode() == NOT_PERMITTED) {
-      // The comparison misses the ids of subjects that the user may not describe, and concurrent registrations.
-      throw new CommandFailure(ExitCode.CONFLICT,
-          "cannot import " + version.key() + " with id " + version.id() + ": " + reply.errorMessage());
-    }
-    return accepted(reply, version.key() + " (id " + version.id() + ") was not imported");
+    String path = Registry.subjectPath(version.key().subject()) + "/versions?force=true";
+    return accepted(registry.write("POST", path, version.toImport()),
+        version.key() + " (id " + version.id() + ") was not imported");
   }
 
   private boolean delete(VersionKey key) {
-    if (!open(key.subject())) {
-      return false;
-    }
     Reply reply = registry.write("DELETE", Registry.subjectPath(key.subject()) + "/versions/" + key.version(), "");
     // The status 404 means that an earlier attempt or another client has deleted the version.
     return reply.status() == 404 || accepted(reply, key + " was not soft-deleted");
   }
 
-  private boolean setConfig(@Nullable String subject, ObjectNode config) {
-    return accepted(registry.write("PUT", Registry.settingPath("config", subject), config),
-        (subject == null ? "the global config" : "the config of " + subject) + " was not imported");
+  private boolean setConfig(String scope, ObjectNode config) {
+    return set("config", scope, "", config);
+  }
+
+  private void setMode(String scope, String mode) {
+    set("mode", scope, "?force=true", Json.object().put("mode", mode));
+  }
+
+  private boolean set(String kind, String scope, String query, ObjectNode setting) {
+    boolean global = scope.equals(ImportPlan.GLOBAL);
+    boolean set = accepted(registry.write("PUT", Registry.settingPath(kind, global ? null : scope) + query, setting),
+        "the " + kind + " of " + ImportPlan.describe(scope) + " was not imported");
+    if (set && global) {
+      notices.accept("changed the global " + kind + ": " + Json.compact(setting));
+    }
+    return set;
   }
 
   /** Returns false and records a problem if the broker rejects the content. Any other error ends the run. */
   private boolean accepted(Reply reply, String problem) {
-    if (reply.status() == 400 || reply.status() == 413 || reply.status() == 422) {
-      problems.add(printable(problem + ": " + ClusterClient.failure(reply).text()));
-      return false;
-    }
-    registry.checked(reply);
-    return true;
-  }
-
-  /** Puts a subject into the mode {@code IMPORT} and applies its config. Returns false if its name is invalid. */
-  private boolean open(String subject) {
-    if (open != null && open.name().equals(subject)) {
+    if (reply.ok()) {
       return true;
     }
-    close();
-    ObjectNode config = pendingConfigs.remove(subject);
-    Reply current = registry.read(Registry.settingPath("mode", subject));
-    if (current.status() != 404 && !accepted(current, subject + " was not imported")) {
-      return false;
+    CommandFailure failure = ClusterClient.failure(reply);
+    String text = problem + ": " + failure.text();
+    // The mode is READONLY, or the id belongs to a schema that is new or that the user may not read.
+    if (reply.errorCode() == NOT_PERMITTED) {
+      throw new CommandFailure(ExitCode.CONFLICT, printable(text));
     }
-    open = new OpenSubject(subject, finalMode(subject, current.ok() ? current.json().path("mode").asText() : ""));
-    if (!accepted(requestMode(subject, RegistryCopy.IMPORT), subject + " was not imported")) {
-      open = null;
-      return false;
+    if (reply.status() != 400 && reply.status() != 413 && reply.status() != 422) {
+      throw new CommandFailure(failure.exitCode(), printable(text), "run the command again to continue");
     }
-    if (config != null) {
-      setConfig(subject, config);
-    }
-    return true;
-  }
-
-  /** A subject that is already in the mode {@code IMPORT} was left by an interrupted run. */
-  private String finalMode(String subject, String current) {
-    boolean interrupted = current.equals(RegistryCopy.IMPORT);
-    if (!current.isEmpty() && !interrupted) {
-      return current;
-    }
-    Subject stored = source.subjects().get(subject);
-    return purpose == Purpose.RESTORE && stored != null && (interrupted || !target.subjects().containsKey(subject))
-        ? stored.settings().mode() : "";
-  }
-
-  private void close() {
-    OpenSubject subject = open;
-    if (subject == null) {
-      return;
-    }
-    if (subject.finalMode().isEmpty()) {
-      Reply reply = registry.write("DELETE", Registry.settingPath("mode", subject.name()), "");
-      if (reply.status() != 404) {
-        registry.checked(reply);
-      }
-    } else {
-      setMode(subject.name(), subject.finalMode());
-    }
-    finished.add(subject.name());
-    open = null;
-  }
-
-  private void closeAfterFailure() {
-    OpenSubject subject = open;
-    try {
-      close();
-    } catch (CommandFailure failure) {
-      if (subject != null && failure.exitCode() != ExitCode.DENIED) {
-        notices.accept("subject " + subject.name() + " may stay in the mode IMPORT until you run the command again");
-      }
-    }
-  }
-
-  private void setMode(@Nullable String subject, String mode) {
-    registry.checked(requestMode(subject, mode));
-  }
-
-  private Reply requestMode(@Nullable String subject, String mode) {
-    return registry.write("PUT", Registry.settingPath("mode", subject) + "?force=true",
-        Json.object().put("mode", mode));
+    problems.add(text);
+    return false;
   }
 }

@@ -12,9 +12,7 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,31 +23,36 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a whole registry while it stays in use. It sends only GET requests, and only to the routes that all
- * implementations of the API have: {@code GET /schemas} is missing in some, or does not mark soft-deleted versions.
+ * Reads the source of an import while it stays in use, with GET requests only. Unless the source is an Ottla broker,
+ * it reads each version separately, because {@code GET /schemas} is missing in some registries, or does not mark
+ * soft-deleted versions.
  */
-public final class RegistryReader {
+final class RegistryReader {
   private static final int CONCURRENT_SUBJECTS = 4;
   private static final Set<Integer> NOT_IMPLEMENTED = Set.of(404, 405, 501);
-  private static final Map<String, String> DEFAULTS =
-      Map.of("compatibility", "BACKWARD", "normalize", "false", "compatibilityPolicy", "STRICT");
 
   private final Registry registry;
-  private final boolean withModes;
-  private final Queue<VersionKey> unreadable = new ConcurrentLinkedQueue<>();
+  private final Queue<String> omissions = new ConcurrentLinkedQueue<>();
 
-  /** @param withModes whether to read the modes, for which another registry may require more permissions */
-  public RegistryReader(Registry registry, boolean withModes) {
+  RegistryReader(Registry registry) {
     this.registry = registry;
-    this.withModes = withModes;
   }
 
-  /** Returns the versions that were listed but not found, for example because they were deleted in between. */
-  List<VersionKey> unreadable() {
-    return List.copyOf(unreadable);
+  /** Returns a description of each part of the source that exists but could not be read. */
+  List<String> omissions() {
+    return List.copyOf(omissions);
   }
 
-  public RegistryCopy read() {
+  RegistryCopy read() {
+    Reply export = registry.read(Registry.EXPORT);
+    RegistryCopy copy = export.ok() && export.json().has("nextId") ? RegistryCopy.of(export.json()) : readSubjects();
+    if (!copy.hiddenIds().isEmpty()) {
+      omissions.add(copy.hiddenIds().size() + " schemas were not imported: the user may not describe their subjects");
+    }
+    return copy;
+  }
+
+  private RegistryCopy readSubjects() {
     SortedMap<String, Subject> subjects = new TreeMap<>();
     Set<String> pending = names();
     Set<String> requested = new HashSet<>(pending);
@@ -62,14 +65,15 @@ public final class RegistryReader {
           .flatMap(version -> version.references().stream()).map(VersionKey::subject).filter(requested::add)
           .toList());
     }
-    ObjectNode config = config(null);
-    DEFAULTS.forEach((name, value) -> {
-      if (config.path(name).asText().equals(value)) {
-        config.remove(name);
-      }
-    });
-    String mode = mode(null);
-    return new RegistryCopy(new Settings(config, mode.equals("READWRITE") ? "" : mode), subjects);
+    int highestId = subjects.values().stream().flatMap(subject -> subject.versions().values().stream())
+        .mapToInt(SchemaVersion::id).max().orElse(0);
+    return new RegistryCopy(highestUsedId(highestId) + 1L, new Settings(config(null), "", false), subjects, Set.of());
+  }
+
+  /** Some registries report their highest id, which may have been deleted permanently. */
+  private int highestUsedId(int highestListed) {
+    Reply reply = registry.read("/schemas/ids/" + highestListed + "?fetchMaxId=true");
+    return reply.ok() ? Math.max(highestListed, reply.json().path("maxId").asInt()) : highestListed;
   }
 
   /** A registry may limit the length of a list, or ignore the offset, so a page without a new name is the last one. */
@@ -92,9 +96,12 @@ public final class RegistryReader {
     for (int number : all) {
       registry.find(path + "/" + number + "?deleted=true").ifPresentOrElse(
           json -> versions.put(number, version(name, number, json, !live.contains(number))),
-          () -> unreadable.add(new VersionKey(name, number)));
+          () -> omissions
+              .add(new VersionKey(name, number) + " was not imported: the source lists it, but returns 404"));
     }
-    return new Subject(name, new Settings(config(name), mode(name)), versions);
+    // If a subject sets only other fields, the API adds the global compatibility level to its config.
+    ObjectNode config = config(name);
+    return new Subject(name, new Settings(config, "", config.size() > 1), versions);
   }
 
   private static SchemaVersion version(String subject, int number, JsonNode json, boolean deleted) {
@@ -120,21 +127,14 @@ public final class RegistryReader {
   /** Returns a subject's own config, or the global one, with the field names of a {@code PUT}. */
   private ObjectNode config(@Nullable String subject) {
     ObjectNode config = Json.object();
-    setting("config", subject).ifPresent(json -> json.forEachEntry((name, value) -> {
-      if (!value.isNull() && !(value.isContainerNode() && value.isEmpty())) {
-        config.set(name.equals("compatibilityLevel") ? "compatibility" : name, value);
-      }
-    }));
+    Reply reply = registry.read(Registry.settingPath("config", subject));
+    if (!NOT_IMPLEMENTED.contains(reply.status())) {
+      registry.checked(reply).forEachEntry((name, value) -> {
+        if (!value.isNull() && !(value.isContainerNode() && value.isEmpty())) {
+          config.set(name.equals("compatibilityLevel") ? "compatibility" : name, value);
+        }
+      });
+    }
     return config;
-  }
-
-  /** Returns a subject's own mode or the global one, or an empty string if there is none. */
-  private String mode(@Nullable String subject) {
-    return withModes ? setting("mode", subject).map(json -> json.path("mode").asText("")).orElse("") : "";
-  }
-
-  private Optional<JsonNode> setting(String kind, @Nullable String subject) {
-    Reply reply = registry.read(Registry.settingPath(kind, subject));
-    return NOT_IMPLEMENTED.contains(reply.status()) ? Optional.empty() : Optional.of(registry.checked(reply));
   }
 }
