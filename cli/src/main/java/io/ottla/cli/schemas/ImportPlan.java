@@ -106,8 +106,7 @@ final class ImportPlan {
 
   /** Returns the id to which the target's next id must be raised, if it is lower. */
   OptionalLong nextId() {
-    long wanted = Math.min(source.nextId(), Integer.MAX_VALUE);
-    return wanted > target.nextId() ? OptionalLong.of(wanted) : OptionalLong.empty();
+    return source.nextId() > target.nextId() ? OptionalLong.of(source.nextId()) : OptionalLong.empty();
   }
 
   /** Returns the versions to import, each after those that it refers to. */
