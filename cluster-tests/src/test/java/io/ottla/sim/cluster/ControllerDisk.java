@@ -94,6 +94,11 @@ final class ControllerDisk {
     }
 
     @Override
+    public int sizeAt(long index) {
+      return entries.sizeAt(index);
+    }
+
+    @Override
     public List<LogEntry> read(long fromIndex, int maxEntries, int maxBytes) {
       return entries.read(fromIndex, maxEntries, maxBytes);
     }

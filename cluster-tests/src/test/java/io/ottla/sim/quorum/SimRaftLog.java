@@ -64,6 +64,11 @@ public final class SimRaftLog implements RaftLog {
   }
 
   @Override
+  public int sizeAt(long index) {
+    return file.frame(index).entry().sizeInBytes();
+  }
+
+  @Override
   public List<LogEntry> read(long fromIndex, int maxEntries, int maxBytes) {
     Objects.checkIndex(fromIndex - firstIndex(), lastIndex() - firstIndex() + 2);
     var found = new ArrayList<LogEntry>();

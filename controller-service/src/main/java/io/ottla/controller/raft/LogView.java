@@ -125,6 +125,21 @@ public final class LogView {
     return first;
   }
 
+  /** Returns how many of the last durable entries up to {@code index} fit both limits. */
+  int countTail(long index, int maxEntries, long maxBytes) {
+    long last = Math.min(index, durableIndex);
+    long bytes = 0;
+    int count = 0;
+    while (count < maxEntries && last - count >= firstIndex) {
+      bytes += log.sizeAt(last - count);
+      if (bytes > maxBytes) {
+        break;
+      }
+      count++;
+    }
+    return count;
+  }
+
   /** Appends an entry in memory. The driver writes it to disk after the current {@link RaftCore#step}. */
   void append(LogEntry entry) {
     if (entry.index() != lastIndex() + 1 || entry.term() < lastTerm()) {

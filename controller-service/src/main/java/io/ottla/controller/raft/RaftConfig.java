@@ -31,6 +31,8 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
   private static final int TIMEOUT_UNIT_BYTES = 64 * KIB;
+  /** The limit for the total size of the {@link #logTailEntries}. One entry can have several megabytes. */
+  static final int LOG_TAIL_BYTES = 64 * MIB;
 
   /** Timeouts that are shorter than the defaults of a node, for tests and simulations. */
   public static final RaftConfig FAST = new RaftConfig(10, 50, 300, 600, 150, 50, 150, 500, 200, 8, 4 * MIB, 512,

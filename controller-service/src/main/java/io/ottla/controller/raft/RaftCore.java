@@ -223,7 +223,8 @@ public final class RaftCore {
   /** Drops old log entries and snapshots, which is safe only now that the new snapshot is durable. */
   private void snapshotWritten(Snapshot snapshot) {
     LogView log = quorum.log();
-    long upTo = quorum.rules().droppableTo(snapshot.id(), log.durableIndex(), quorum.config().logTailEntries());
+    int tail = log.countTail(snapshot.id().lastIndex(), quorum.config().logTailEntries(), RaftConfig.LOG_TAIL_BYTES);
+    long upTo = quorum.rules().droppableTo(snapshot.id(), log.durableIndex(), tail);
     if (upTo >= log.firstIndex()) {
       quorum.dropLogTo(upTo);
     }

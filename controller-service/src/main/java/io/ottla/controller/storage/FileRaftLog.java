@@ -90,6 +90,11 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   }
 
   @Override
+  public int sizeAt(long at) {
+    return index.sizeAt(at);
+  }
+
+  @Override
   public long durableIndex() {
     return durableIndex;
   }

@@ -85,6 +85,11 @@ final class LogIndex {
     return index == firstIndex - 1 ? crcBefore : crcs[slot(index)];
   }
 
+  /** Returns {@link LogEntry#sizeInBytes()}, which differs from the size of the entry's frame. */
+  synchronized int sizeAt(long index) {
+    return sizes[slot(index)] - Frame.HEADER_BYTES + LogEntry.OVERHEAD_BYTES;
+  }
+
   synchronized long positionOf(long index) {
     return positions[slot(index)];
   }
@@ -175,7 +180,7 @@ final class LogIndex {
     int segment = slotOfSegment(fromIndex);
     long bytes = 0;
     for (int i = (int) (fromIndex - firstIndex); i < count && found.size() < maxEntries; i++) {
-      bytes += sizes[i] - Frame.HEADER_BYTES + LogEntry.OVERHEAD_BYTES;
+      bytes += sizeAt(firstIndex + i);
       if (bytes > maxBytes && !found.isEmpty()) {
         break;
       }

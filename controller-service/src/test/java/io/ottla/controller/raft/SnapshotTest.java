@@ -341,6 +341,20 @@ final class SnapshotTest {
   }
 
   @Test
+  void theTailIsAlsoLimitedInBytes() {
+    var node = new CoreFixture(3, 3);
+    byte[] payload = new byte[RaftConfig.LOG_TAIL_BYTES / 64 - LogEntry.OVERHEAD_BYTES];
+    for (int index = 1; index <= 100; index++) {
+      node.log.append(List.of(new LogEntry(index, 1, EntryType.DATA, payload)));
+    }
+    node.log.flush();
+    node.restart();
+    node.receive(append(node, 3, 100, 1, 100));
+    node.writeSnapshot(90, 10);
+    assertThat(node.log.firstIndex()).isEqualTo(90 - 64 + 1);
+  }
+
+  @Test
   void whatIsCommittedButNotDurableHereIsNotDropped() {
     var node = new CoreFixture(3, 3, 1, 1, 1);
     node.configure(RaftConfigs.withSnapshotLimits(RaftConfig.FAST, 10, 2_000, 0));

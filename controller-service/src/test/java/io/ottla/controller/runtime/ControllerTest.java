@@ -306,6 +306,11 @@ final class ControllerTest {
     }
 
     @Override
+    public int sizeAt(long index) {
+      return log.sizeAt(index);
+    }
+
+    @Override
     public List<LogEntry> read(long fromIndex, int maxEntries, int maxBytes) {
       return log.read(fromIndex, maxEntries, maxBytes);
     }

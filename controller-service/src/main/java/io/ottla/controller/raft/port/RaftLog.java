@@ -28,6 +28,9 @@ public interface RaftLog {
    */
   long termAt(long index);
 
+  /** Returns, without I/O, {@link LogEntry#sizeInBytes()} of the entry at an index in the log. */
+  int sizeAt(long index);
+
   /**
    * Returns, in order, as many entries starting at {@code fromIndex} as fit both limits, and at least one entry if any
    * exists.

@@ -43,6 +43,11 @@ public final class MemoryRaftLog implements RaftLog {
   }
 
   @Override
+  public int sizeAt(long index) {
+    return entries.get(slot(index, entries.size())).sizeInBytes();
+  }
+
+  @Override
   public List<LogEntry> read(long fromIndex, int maxEntries, int maxBytes) {
     var found = new ArrayList<LogEntry>();
     long bytes = 0;

@@ -58,6 +58,7 @@ public abstract class RaftLogContract {
     assertThat(all(log)).isEqualTo(written);
     assertThat(log.termAt(2)).isEqualTo(1);
     assertThat(log.termAt(3)).isEqualTo(4);
+    written.forEach(entry -> assertThat(log.sizeAt(entry.index())).isEqualTo(entry.sizeInBytes()));
   }
 
   @Test
