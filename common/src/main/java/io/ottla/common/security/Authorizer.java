@@ -7,7 +7,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * denied. If {@code allow.everyone.if.no.acl.found} is true, every principal may access a resource that no entry
  * covers. Super users may perform every operation. Instances are immutable, and a new one is built when ACLs change.
  *
- * <p>The entries of a topic also apply to the subjects {@code <topic>-key} and {@code <topic>-value}.
+ * <p>The entries of a topic also apply to the subjects {@code <topic>-key} and {@code <topic>-value}. A caller
+ * that an entry allows to ALTER the cluster can create any entry, and needs no ALLOW entry for subjects. Otherwise the
+ * administrators of a cluster that is older than the schema registry could not use it.
  */
 public final class Authorizer {
   private static final Set<AclOperation> DESCRIBERS = EnumSet.of(AclOperation.DESCRIBE, AclOperation.READ,
@@ -76,7 +77,28 @@ public final class Authorizer {
     if (isSuperUser(caller)) {
       return new Decision(true, null);
     }
-    List<Acl> found = type == ResourceType.SUBJECT ? onSubject(name) : on(type, name);
+    return type == ResourceType.SUBJECT
+        ? decideOnSubject(caller, operation, name)
+        : decide(caller, operation, on(type, name));
+  }
+
+  private Decision decideOnSubject(Caller caller, AclOperation operation, String subject) {
+    List<Acl> found = new ArrayList<>(on(ResourceType.SUBJECT, subject));
+    if (subject.endsWith("-key") || subject.endsWith("-value")) {
+      String topic = subject.substring(0, subject.lastIndexOf('-'));
+      if (AclMistakes.TOPIC_NAME.matcher(topic).matches()) {
+        found.addAll(on(ResourceType.TOPIC, topic));
+      }
+    }
+    Decision decision = decide(caller, operation, found);
+    if (decision.allowed() || decision.by() != null) {
+      return decision;
+    }
+    Decision administrator = decide(caller, AclOperation.ALTER, on(ResourceType.CLUSTER, Acl.CLUSTER_NAME));
+    return administrator.allowed() && administrator.by() != null ? administrator : decision;
+  }
+
+  private Decision decide(Caller caller, AclOperation operation, List<Acl> found) {
     if (found.isEmpty()) {
       return new Decision(allowedWithoutAcls, null);
     }
@@ -101,19 +123,6 @@ public final class Authorizer {
   private List<Acl> on(ResourceType type, String name) {
     Entries ofType = entries.get(type);
     return ofType == null ? List.of() : ofType.of(name);
-  }
-
-  private List<Acl> onSubject(String subject) {
-    List<Acl> found = new ArrayList<>(on(ResourceType.SUBJECT, subject));
-    topicOfSubject(subject).ifPresent(topic -> found.addAll(on(ResourceType.TOPIC, topic)));
-    return found;
-  }
-
-  /** Returns the topic of a subject that is named {@code <topic>-key} or {@code <topic>-value}. */
-  public static Optional<String> topicOfSubject(String subject) {
-    return subject.endsWith("-key") || subject.endsWith("-value")
-        ? Optional.of(subject.substring(0, subject.lastIndexOf('-'))).filter(AclMistakes.TOPIC_NAME.asMatchPredicate())
-        : Optional.empty();
   }
 
   /** Returns whether the caller may perform every operation regardless of the ACLs. */

@@ -44,7 +44,7 @@ final class FeatureControl {
       records.add(new FeatureLevel(MetadataLevel.FEATURE, newest));
     }
     if (newest >= MetadataLevel.SECURITY && administrator != null) {
-      records.addAll(SecurityControl.administrator(administrator, newest));
+      records.addAll(SecurityControl.administrator(administrator));
     }
     return records;
   }

@@ -52,12 +52,12 @@ final class SecurityControl {
     return new SecurityControl(image).alter(request, random);
   }
 
-  /** Returns the records that create a user with all permissions on all resources of a metadata level. */
-  static List<MetadataRecord> administrator(User user, int level) {
+  /** Returns the records that create a user with all permissions on all resources. */
+  static List<MetadataRecord> administrator(User user) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new UserRecord(user));
     for (ResourceType type : ResourceType.values()) {
-      if (type != ResourceType.SUBJECT || level >= MetadataLevel.RELEASE_0_3) {
+      if (type != ResourceType.SUBJECT) { // implied by the permission to alter the cluster
         records.add(new AclRecord(new Acl(type, type == ResourceType.CLUSTER ? Acl.CLUSTER_NAME : Acl.ANY,
             PatternType.LITERAL, "User:" + user.name(), Acl.ANY, AclOperation.ALL, Permission.ALLOW)));
       }

@@ -15,7 +15,6 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
-import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import io.ottla.common.wire.admin.RegisterSchemaResponse;
@@ -75,9 +74,5 @@ class RegistryControlTest {
     assertThatThrownBy(() -> SecurityControl.alter(old, request, new SeededSource(1)))
         .hasMessageContaining("metadata.level 4");
     assertThat(cluster.control.administer(request).records()).containsExactly(new MetadataRecord.AclRecord(acl));
-
-    User admin = new User("admin", "v", true);
-    assertThat(SecurityControl.administrator(admin, 4)).contains(new MetadataRecord.AclRecord(acl));
-    assertThat(SecurityControl.administrator(admin, 3)).doesNotContain(new MetadataRecord.AclRecord(acl));
   }
 }

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.registry;
 
-import io.ottla.common.security.Authorizer;
 import java.util.Optional;
 
 /** The rules for the names of subjects. */
@@ -23,10 +22,5 @@ public final class SubjectNames {
       return Optional.of("Subject " + name + " names a context, and contexts are not supported.");
     }
     return Optional.empty();
-  }
-
-  /** Returns the topic of a subject that is named {@code <topic>-key} or {@code <topic>-value}. */
-  public static Optional<String> topicOf(String subject) {
-    return Authorizer.topicOfSubject(subject);
   }
 }

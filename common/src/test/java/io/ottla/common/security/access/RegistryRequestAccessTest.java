@@ -108,6 +108,19 @@ class RegistryRequestAccessTest {
   }
 
   @Test
+  void aCallerThatMayCreateAclsHasAccessToAllSubjectsUnlessItIsDenied() {
+    Acl everyone = new Acl(ResourceType.CLUSTER, Acl.CLUSTER_NAME, PatternType.LITERAL, "User:*", Acl.ANY,
+        AclOperation.ALL, ALLOW);
+    assertThat(mayWrite("s", acl(ALLOW, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME))).isTrue();
+    assertThat(mayWrite("s", everyone)).isTrue();
+    assertThat(mayWrite("s", everyone, acl(DENY, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME)))
+        .isFalse();
+    assertThat(mayWrite("s", everyone, acl(DENY, WRITE, SUBJECT, "s"))).isFalse();
+    assertThat(mayWrite("t-key", everyone, acl(DENY, WRITE, TOPIC, "t"))).isFalse();
+    assertThat(mayWrite("s", acl(ALLOW, ALTER_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME))).isFalse();
+  }
+
+  @Test
   void eachChangeNeedsItsPermissions() {
     Acl cluster = acl(ALLOW, ALTER_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
     Acl settings = acl(ALLOW, ALTER_CONFIGS, SUBJECT, "s");
