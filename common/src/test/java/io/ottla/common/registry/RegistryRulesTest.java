@@ -249,9 +249,20 @@ class RegistryRulesTest {
   @Test
   void idsAndVersionsDoNotOverflow() {
     registry.mode("a", RegistryMode.IMPORT, false);
-    registry.importAs("a", schema("x"), Integer.MAX_VALUE, Integer.MAX_VALUE, null);
+    registry.image = MetadataFixtures.next(registry.image, new NextSchemaId(Integer.MAX_VALUE + 1L));
+    assertThat(registry.importAs("a", schema("x"), Integer.MAX_VALUE, Integer.MAX_VALUE, null))
+        .isEqualTo("2147483647/2147483647");
     assertThat(List.of(registry.register("b", "y"), registry.importAs("a", schema("y"), 1, null, null)))
         .containsOnly(TOO_LARGE);
+  }
+
+  @Test
+  void anImportCannotUseUpTheIdsOfNewSchemas() {
+    registry.mode("a", RegistryMode.IMPORT, false);
+    assertThat(Stream.of(Integer.MAX_VALUE, RegistryLimits.MAX_IMPORTED_ID + 1, RegistryLimits.MAX_IMPORTED_ID)
+        .map(id -> registry.importAs("a", schema("x"), id, 1, null)))
+        .containsExactly(TOO_LARGE, TOO_LARGE, "2000000000/1");
+    assertThat(registry.register("b", "y")).isEqualTo("2000000001/1");
   }
 
   @Test

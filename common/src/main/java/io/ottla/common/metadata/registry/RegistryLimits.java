@@ -12,6 +12,8 @@ public final class RegistryLimits {
   public static final int MAX_REFERENCES = 200;
   /** The limit for the live and soft-deleted versions of one subject. */
   public static final int MAX_VERSIONS = 10_000;
+  /** The highest id to which an import may raise the counter. About 147 million ids remain for new schemas. */
+  public static final int MAX_IMPORTED_ID = 2_000_000_000;
 
   /** The approximate heap of a schema's objects and index entries, without its strings. */
   private static final int SCHEMA_OVERHEAD = 512;
