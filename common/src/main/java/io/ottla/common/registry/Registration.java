@@ -161,10 +161,12 @@ final class Registration {
       return new RegistryChange<>(List.of(versionRecord),
           new RegisterSchemaResponse(id, version, stored.guid(), image.index() + 1));
     }
-    if (importedGuid != null && registry.schemas(importedGuid).stream().anyMatch(this::decodesDifferently)) {
-      throw notPermitted("The guid " + importedGuid + " belongs to another schema.");
+    // The derived guid does not depend on the type, so one text that is valid in two languages has it twice.
+    UUID derived = content.guid();
+    UUID guid = importedGuid == null ? derived : importedGuid;
+    if (!guid.equals(derived) && registry.schemas(guid).stream().anyMatch(this::decodesDifferently)) {
+      throw notPermitted("The guid " + guid + " belongs to another schema.");
     }
-    UUID guid = importedGuid == null ? content.guid() : importedGuid;
     List<MetadataRecord> records = List.of(RegisteredSchemaRecord.of(id, guid, content), versionRecord);
     requireFitsInEntry(records);
     return new RegistryChange<>(records, new RegisterSchemaResponse(id, version, guid, image.index() + 1));

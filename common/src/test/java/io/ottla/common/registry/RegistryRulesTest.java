@@ -231,6 +231,14 @@ class RegistryRulesTest {
   }
 
   @Test
+  void schemasThatDifferOnlyInTheirTypeCanBeImportedWithTheirGuid() {
+    registry.mode(null, RegistryMode.IMPORT, false);
+    SchemaContent json = new SchemaContent(SchemaType.JSON, "x", List.of(), null);
+    assertThat(List.of(registry.importAs("a", schema("x"), 1, 1, schema("x").guid()),
+        registry.importAs("b", json, 2, 1, json.guid()))).containsExactly("1/1", "2/1");
+  }
+
+  @Test
   void anImportMayReferToASoftDeletedVersionAndRestoreIt() {
     registry.mode(null, RegistryMode.IMPORT, false);
     registry.importAs("a", schema("x"), 5, 1, null);
