@@ -79,11 +79,7 @@ final class Registration {
     if (id < 1) {
       throw ErrorCode.INVALID_REGISTRY_SCHEMA.exception("The id must be at least 1, but is " + id + ".");
     }
-    if (id > RegistryLimits.MAX_IMPORTED_ID && id >= registry.nextId()) {
-      throw ErrorCode.SCHEMA_TOO_LARGE.exception("The id " + id + " is above the limit for imports, "
-          + RegistryLimits.MAX_IMPORTED_ID + ". New schemas get higher ids than all imported ones, and too few would "
-          + "remain. Import the schema with a lower id.");
-    }
+    RegistryRules.requireIdsRemain(registry, id);
     if (version != null && version < 1) {
       throw ErrorCode.INVALID_SUBJECT_VERSION.exception("The version must be at least 1, but is " + version + ".");
     }

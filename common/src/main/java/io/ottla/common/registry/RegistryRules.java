@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RegistrySettingsRecord;
 import io.ottla.common.metadata.registry.RegistryConfig;
 import io.ottla.common.metadata.registry.RegistryImage;
+import io.ottla.common.metadata.registry.RegistryLimits;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.Subject;
 import io.ottla.common.metadata.registry.SubjectNames;
@@ -84,6 +85,7 @@ public final class RegistryRules {
       return new RegistryChange<>(List.of(), new AlterTopicConfigsResponse(image.index()));
     }
     requireWritable(image.registry(), null);
+    requireIdsRemain(image.registry(), nextId - 1);
     return new RegistryChange<>(List.of(new MetadataRecord.NextSchemaId(nextId)),
         new AlterTopicConfigsResponse(image.index() + 1));
   }
@@ -104,6 +106,15 @@ public final class RegistryRules {
       throw ErrorCode.SCHEMA_TOO_LARGE.exception("The schema registry would have " + bytes + " bytes, and "
           + ClusterConfigs.SCHEMA_REGISTRY_MAX_BYTES.name() + " is " + limit
           + ". Permanently delete unused schemas, or raise the setting and the heap of every node.");
+    }
+  }
+
+  /** Rejects an id chosen by a client if it would raise the counter so far that few ids remain. */
+  static void requireIdsRemain(RegistryImage registry, long id) {
+    if (id > RegistryLimits.MAX_IMPORTED_ID && id >= registry.nextId()) {
+      throw ErrorCode.SCHEMA_TOO_LARGE.exception("The id " + id + " is above the limit for imports, "
+          + RegistryLimits.MAX_IMPORTED_ID + ". New schemas get higher ids than all imported ones, and too few would "
+          + "remain. Use a lower id.");
     }
   }
 

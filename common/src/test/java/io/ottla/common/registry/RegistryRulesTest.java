@@ -30,6 +30,7 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
 import io.ottla.common.wire.admin.DeleteSubjectRequest;
+import io.ottla.common.wire.admin.RaiseSchemaIdRequest;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -270,6 +271,7 @@ class RegistryRulesTest {
     assertThat(Stream.of(Integer.MAX_VALUE, RegistryLimits.MAX_IMPORTED_ID + 1, RegistryLimits.MAX_IMPORTED_ID)
         .map(id -> registry.importAs("a", schema("x"), id, 1, null)))
         .containsExactly(TOO_LARGE, TOO_LARGE, "2000000000/1");
+    assertThat(registry.send(new RaiseSchemaIdRequest(Integer.MAX_VALUE))).isEqualTo(TOO_LARGE);
     assertThat(registry.register("b", "y")).isEqualTo("2000000001/1");
   }
 
