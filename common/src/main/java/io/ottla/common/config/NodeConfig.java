@@ -140,7 +140,7 @@ public record NodeConfig(
       int snapshotMs,
       @Name("metadata.log.retained.entries") @DefaultValue("10000") @Positive(message = COUNT)
       @Doc("The number of metadata log entries that are kept even though a snapshot covers them, so that a slightly "
-          + "lagging controller can catch up from the log.")
+          + "lagging controller can catch up from the log. At most 64 MiB of them are kept.")
       int retainedEntries) {}
 
   /** Settings of the broker role and of broker sessions. */

@@ -221,7 +221,7 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** Skips schema ids in a {@link QuorumRecovery}. */
+  /** Skips schema ids in a {@link QuorumRecovery} or a restore. */
   record NextSchemaId(long nextId) implements RegistryRecord {}
 
   /** A change to users, API keys, ACLs or quotas. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
