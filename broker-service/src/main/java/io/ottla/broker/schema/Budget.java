@@ -63,7 +63,7 @@ public final class Budget {
    */
   public void spend(long steps) {
     if (spent + steps > valueLimit) {
-      throw new UnusableInputException("validation exceeds the work limit; simplify the schema or the value");
+      throw UnusableInputException.limit("validation exceeds the work limit; simplify the schema or the value");
     }
     if (spent + steps > requestLimit(granted)) {
       throw spent + steps - spentBeforeBatch > requestLimit(granted - grantedBeforeBatch) ? tooLarge("work")
@@ -105,7 +105,7 @@ public final class Budget {
   }
 
   private static UnusableInputException valueTooLarge() {
-    return new UnusableInputException("validation exceeds the memory limit; send a smaller value");
+    return UnusableInputException.limit("validation exceeds the memory limit; send a smaller value");
   }
 
   public void free(long bytes) {

@@ -152,20 +152,25 @@ final class CompiledSchema {
    * @param level the cluster's metadata level; below 4, other brokers may ignore {@code nullable}, so this one does too
    */
   List<Violation> violations(ByteBuffer value, List<Header> headers, Budget budget, int level) {
-    budget.startValue(value.remaining());
     try {
-      JsonNode tree = JsonValues.parse(value, budget);
-      JsonNode data = isStructuredEvent(headers) ? eventData(tree, budget) : tree;
-      if (!hasNullable || level < MetadataLevel.RELEASE_0_3) {
-        return Evaluation.run(schema, data, budget, Nullability.IGNORED);
-      }
-      List<Violation> violations = Evaluation.run(schema, data, budget, Nullability.APPLIED);
-      // Under oneOf, not or if, nullable can fail a value that the stored schema has accepted at level 3.
-      return violations.isEmpty() || Evaluation.run(schema, data, budget, Nullability.IGNORED).isEmpty() ? List.of()
-          : violations;
+      return evaluate(value, headers, budget, level);
     } catch (SchemaException e) {
       return List.of(new Violation("", String.valueOf(e.getMessage())));
     }
+  }
+
+  /** Like {@link #violations}, but throws {@link SchemaException} if the value is malformed or exceeds a limit. */
+  List<Violation> evaluate(ByteBuffer value, List<Header> headers, Budget budget, int level) {
+    budget.startValue(value.remaining());
+    JsonNode tree = JsonValues.parse(value, budget);
+    JsonNode data = isStructuredEvent(headers) ? eventData(tree, budget) : tree;
+    if (!hasNullable || level < MetadataLevel.RELEASE_0_3) {
+      return Evaluation.run(schema, data, budget, Nullability.IGNORED);
+    }
+    List<Violation> violations = Evaluation.run(schema, data, budget, Nullability.APPLIED);
+    // Under oneOf, not or if, nullable can fail a value that the stored schema has accepted at level 3.
+    return violations.isEmpty() || Evaluation.run(schema, data, budget, Nullability.IGNORED).isEmpty() ? List.of()
+        : violations;
   }
 
   /** Follows the Kafka binding of CloudEvents, in which the content-type header marks the structured mode. */

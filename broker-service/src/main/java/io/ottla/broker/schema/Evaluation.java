@@ -72,7 +72,7 @@ final class Evaluation extends ExecutionContext {
       ScopedValue.where(CURRENT, evaluation).run(() -> schema.validate(evaluation, value));
     } catch (StackOverflowError | ArithmeticException e) {
       // The limits on depth and on patterns apply separately, so both together can still exhaust a small stack.
-      throw new UnusableInputException("it is nested too deeply, or has a number that is too large");
+      throw UnusableInputException.limit("it is nested too deeply, or has a number that is too large");
     }
     List<Error> errors = evaluation.getErrors();
     if (errors.isEmpty()) {
@@ -104,7 +104,7 @@ final class Evaluation extends ExecutionContext {
   @SuppressWarnings("ReferenceEquality") // the placeholder is a single instance
   void evaluate(KeywordValidator keyword, JsonNode value, JsonNode root, NodePath location) {
     if (++depth > MAX_DEPTH) {
-      throw new UnusableInputException("validation nests more than " + MAX_DEPTH + " keywords");
+      throw UnusableInputException.limit("validation nests more than " + MAX_DEPTH + " keywords");
     }
     int listed = getErrors().size();
     int live = liveErrors;

@@ -55,7 +55,7 @@ final class JsonValues {
     } catch (CharacterCodingException e) {
       throw UnusableInputException.notJson("the bytes are not UTF-8");
     } catch (StreamConstraintsException | NumberFormatException e) {
-      throw new UnusableInputException("it is nested too deeply, or has a number or name that is too long");
+      throw UnusableInputException.limit("it is nested too deeply, or has a number or name that is too long");
     } catch (MismatchedInputException e) {
       throw new UnusableInputException("an object has the same name twice" + position(e));
     } catch (IOException e) {

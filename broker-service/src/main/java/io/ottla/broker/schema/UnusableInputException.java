@@ -9,23 +9,38 @@ import com.networknt.schema.SchemaException;
 public final class UnusableInputException extends SchemaException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean syntaxError;
-
-  UnusableInputException(String reason) {
-    this(reason, false);
+  private enum Kind {
+    INVALID,
+    SYNTAX_ERROR,
+    LIMIT
   }
 
-  private UnusableInputException(String reason, boolean syntaxError) {
+  private final Kind kind;
+
+  UnusableInputException(String reason) {
+    this(reason, Kind.INVALID);
+  }
+
+  private UnusableInputException(String reason, Kind kind) {
     super(reason);
-    this.syntaxError = syntaxError;
+    this.kind = kind;
   }
 
   static UnusableInputException notJson(String reason) {
-    return new UnusableInputException("it is not JSON (" + reason + ")", true);
+    return new UnusableInputException("it is not JSON (" + reason + ")", Kind.SYNTAX_ERROR);
+  }
+
+  static UnusableInputException limit(String reason) {
+    return new UnusableInputException(reason, Kind.LIMIT);
   }
 
   boolean isSyntaxError() {
-    return syntaxError;
+    return kind == Kind.SYNTAX_ERROR;
+  }
+
+  /** Returns whether a limit on work, memory or depth ended the work on a value that may be valid. */
+  public boolean isLimit() {
+    return kind == Kind.LIMIT;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ottla.broker.schema;
 
+import com.networknt.schema.SchemaException;
 import io.ottla.common.metadata.MetadataLevel;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -13,19 +14,24 @@ public final class ValueValidator {
     schema = CompiledSchema.of(document);
   }
 
-  /** Returns the first violations of a value, or an empty list. Starts a new value in the budget. */
+  /**
+   * Returns the first violations of a value, or an empty list. Starts a new value in the budget.
+   *
+   * @throws UnusableInputException if the value is not JSON or exceeds a limit
+   */
   public List<Violation> violations(ByteBuffer value, Budget budget) {
-    return schema.violations(value.duplicate(), List.of(), budget, MetadataLevel.RELEASE_0_3);
+    try {
+      return schema.evaluate(value.duplicate(), List.of(), budget, MetadataLevel.RELEASE_0_3);
+    } catch (UnusableInputException e) {
+      throw e;
+    } catch (SchemaException e) {
+      return List.of(new Violation("", String.valueOf(e.getMessage())));
+    }
   }
 
   /** Like {@link #violations}, for a schema that accepts every JSON value. */
-  public static List<Violation> syntaxViolations(ByteBuffer value, Budget budget) {
+  public static void checkSyntax(ByteBuffer value, Budget budget) {
     budget.startValue(value.remaining());
-    try {
-      JsonValues.parse(value.duplicate(), budget);
-      return List.of();
-    } catch (UnusableInputException e) {
-      return List.of(new Violation("", String.valueOf(e.getMessage())));
-    }
+    JsonValues.parse(value.duplicate(), budget);
   }
 }

@@ -7,6 +7,7 @@ import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.PayloadOutput;
 import io.ottla.broker.registry.format.compatibility.jsonschema.SchemaPrinter;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Subschema;
+import io.ottla.broker.schema.UnusableInputException;
 import io.ottla.broker.schema.ValueValidator;
 import io.ottla.broker.schema.Violation;
 import io.ottla.common.error.OttlaException;
@@ -39,7 +40,15 @@ final class JsonSchemaCodec implements PayloadCodec {
   @Override
   public void validate(ByteBuffer payload, PayloadBudget budget) {
     ValueValidator compiled = validator;
-    requireNone((compiled != null ? compiled : compile()).violations(payload, budget.budget()));
+    List<Violation> violations;
+    try {
+      violations = (compiled != null ? compiled : compile()).violations(payload, budget.budget());
+    } catch (UnusableInputException e) {
+      throw rejection(e);
+    }
+    if (!violations.isEmpty()) {
+      throw new InvalidPayloadException(violations.getFirst().path(), violations.getFirst().message());
+    }
   }
 
   @Override
@@ -50,7 +59,11 @@ final class JsonSchemaCodec implements PayloadCodec {
 
   @Override
   public void decode(ByteBuffer payload, JsonMapping mapping, PayloadOutput out, PayloadBudget budget) {
-    requireNone(ValueValidator.syntaxViolations(payload, budget.budget()));
+    try {
+      ValueValidator.checkSyntax(payload, budget.budget());
+    } catch (UnusableInputException e) {
+      throw rejection(e);
+    }
     writeCompact(payload, out);
   }
 
@@ -69,10 +82,9 @@ final class JsonSchemaCodec implements PayloadCodec {
     return compiled;
   }
 
-  private static void requireNone(List<Violation> violations) {
-    if (!violations.isEmpty()) {
-      throw new InvalidPayloadException(violations.getFirst().path(), violations.getFirst().message());
-    }
+  private static InvalidPayloadException rejection(UnusableInputException failure) {
+    String reason = String.valueOf(failure.getMessage());
+    return failure.isLimit() ? InvalidPayloadException.limit(reason) : new InvalidPayloadException("", reason);
   }
 
   /** Copies valid JSON without the white space between its tokens. Numbers and escapes keep their notation. */

@@ -162,7 +162,12 @@ class JsonSchemaFormatTest {
         .mapToObj(i -> "'d%d':{'allOf':[{'$ref':'#/$defs/d%d'},{'$ref':'#/$defs/d%2$d'}]}".formatted(i, i + 1))
         .collect(Collectors.joining(",", "{'$ref':'#/$defs/d0','$defs':{", ",'d40':{'minimum':0}}}")));
 
-    assertThatThrownBy(() -> Schemas.validate(schema, "1")).hasMessageContaining("work limit");
+    assertThatThrownBy(() -> Schemas.validate(schema, "1")).hasMessageContaining("work limit")
+        .isInstanceOfSatisfying(InvalidPayloadException.class, e -> assertThat(e.isLimit()).isTrue());
+    assertThatThrownBy(() -> decode(schema, "[".repeat(10_000)))
+        .isInstanceOfSatisfying(InvalidPayloadException.class, e -> assertThat(e.isLimit()).isTrue());
+    assertThatThrownBy(() -> Schemas.validate(schema, "{"))
+        .isInstanceOfSatisfying(InvalidPayloadException.class, e -> assertThat(e.isLimit()).isFalse());
   }
 
   @Test
