@@ -3,6 +3,8 @@ package io.ottla.broker.registry.format;
 import io.ottla.broker.schema.Budget;
 import io.ottla.broker.schema.UnusableInputException;
 import io.ottla.common.memory.HeldMemory;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Budget} for validating and converting the payloads of one request. A value that exceeds its own limit
@@ -10,11 +12,10 @@ import io.ottla.common.memory.HeldMemory;
  * {@link io.ottla.common.error.OttlaException} with REQUEST_TOO_LARGE or BUSY. Not thread-safe.
  */
 public final class PayloadBudget {
-  private final HeldMemory memory;
   private final Budget budget;
+  private @Nullable Object reused;
 
   public PayloadBudget(HeldMemory memory) {
-    this.memory = memory;
     this.budget = new Budget(memory);
   }
 
@@ -60,8 +61,11 @@ public final class PayloadBudget {
     budget.releaseMemory();
   }
 
-  public HeldMemory memory() {
-    return memory;
+  /** Returns a small object that a codec keeps between the values of a request. Only the latest type is kept. */
+  public <T> T reused(Class<T> type, Function<PayloadBudget, T> factory) {
+    T object = type.isInstance(reused) ? type.cast(reused) : factory.apply(this);
+    reused = object;
+    return object;
   }
 
   /** Returns the underlying budget, for the JSON Schema validator. */

@@ -6,8 +6,11 @@ import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.PayloadOutput;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed Avro schema, which is also its only codec. */
@@ -49,50 +52,54 @@ final class AvroSchema implements ParsedSchema, PayloadCodec {
 
   @Override
   public @Nullable String recordName() {
-    return root.kind == AvroType.Kind.RECORD ? root.name : null;
+    return root.kind == Schema.Type.RECORD ? root.name : null;
   }
 
   @Override
   public void validate(ByteBuffer payload, PayloadBudget budget) {
-    PayloadReader in = reader(payload, budget);
-    if (root.kind == AvroType.Kind.BYTES) {
-      // Serializers write the schema "bytes" without a length.
-      in.takeBinary(root, in.remaining());
-    } else {
-      in.skip(root, 0);
+    try (PayloadReader in = reader(payload, budget)) {
+      if (root.kind == Schema.Type.BYTES) {
+        // Serializers write the schema "bytes" without a length.
+        in.takeBinary(root, in.remaining());
+      } else {
+        in.skip(root, 0);
+      }
+      in.requireEnd();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    in.requireEnd();
   }
 
   @Override
   public void encode(ByteBuffer json, JsonMapping mapping, PayloadOutput out, PayloadBudget budget) {
-    byte[] bytes = start(json, budget);
-    JsonTape tape = new JsonTape(bytes, offset(json), offset(json) + json.remaining(), budget);
+    ByteBuffer input = start(json, budget);
+    int from = input.arrayOffset() + input.position();
+    JsonTape tape = new JsonTape(input.array(), from, from + input.remaining(), budget);
     new JsonToAvro(tape, mapping, out, budget).convert(root);
   }
 
   @Override
   public void decode(ByteBuffer payload, JsonMapping mapping, PayloadOutput out, PayloadBudget budget) {
-    new AvroToJson(reader(payload, budget), mapping, out, budget).convert(root);
+    try (PayloadReader in = reader(payload, budget)) {
+      new AvroToJson(in, mapping, out, budget).convert(root);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static PayloadReader reader(ByteBuffer payload, PayloadBudget budget) {
-    return new PayloadReader(start(payload, budget), offset(payload), offset(payload) + payload.remaining(), budget);
+    ByteBuffer input = start(payload, budget);
+    int from = input.arrayOffset() + input.position();
+    return budget.reused(PayloadReader.class, PayloadReader::new).open(input.array(), from, from + input.remaining());
   }
 
-  /** Starts the budget of a value, and returns an array with its bytes, which is a copy only if necessary. */
-  private static byte[] start(ByteBuffer input, PayloadBudget budget) {
+  /** Starts the budget of a value, and returns the value in a buffer with an array, which is a copy only if needed. */
+  private static ByteBuffer start(ByteBuffer input, PayloadBudget budget) {
     budget.startValue(input.remaining());
     if (input.hasArray()) {
-      return input.array();
+      return input;
     }
     budget.allocate(input.remaining());
-    byte[] copy = new byte[input.remaining()];
-    input.get(input.position(), copy);
-    return copy;
-  }
-
-  private static int offset(ByteBuffer input) {
-    return input.hasArray() ? input.arrayOffset() + input.position() : 0;
+    return ByteBuffer.allocate(input.remaining()).put(input.duplicate()).flip();
   }
 }

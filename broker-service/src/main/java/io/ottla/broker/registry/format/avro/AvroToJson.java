@@ -4,8 +4,10 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.broker.registry.format.PayloadOutput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import org.apache.avro.Schema;
 
 /** Converts one Avro payload to JSON in a single pass. */
 final class AvroToJson {
@@ -24,8 +26,8 @@ final class AvroToJson {
     this.budget = budget;
   }
 
-  void convert(AvroType root) {
-    if (root.kind == AvroType.Kind.BYTES) {
+  void convert(AvroType root) throws IOException {
+    if (root.kind == Schema.Type.BYTES) {
       writeBinary(root, in.remaining());
     } else {
       write(root, 0);
@@ -33,18 +35,18 @@ final class AvroToJson {
     in.requireEnd();
   }
 
-  private void write(AvroType type, int depth) {
+  private void write(AvroType type, int depth) throws IOException {
     switch (type.kind) {
       case NULL -> JsonText.writeAscii("null", out);
       case BOOLEAN -> JsonText.writeAscii(Boolean.toString(in.readBoolean()), out);
       case INT -> writeInteger(type, in.readInt());
       case LONG -> writeInteger(type, in.readLong());
       case FLOAT -> {
-        float value = Float.intBitsToFloat((int) in.readLittleEndian(Float.BYTES));
+        float value = in.readFloat();
         writeAscii(Float.toString(value), !Float.isFinite(value));
       }
       case DOUBLE -> {
-        double value = Double.longBitsToDouble(in.readLittleEndian(Double.BYTES));
+        double value = in.readDouble();
         writeAscii(Double.toString(value), !Double.isFinite(value));
       }
       case BYTES -> writeBinary(type, in.readLength());
@@ -77,7 +79,7 @@ final class AvroToJson {
 
   private int writeString(int length) {
     int from = in.takeString(length);
-    JsonText.writeUtf8(in.bytes, from, from + length, out);
+    JsonText.writeUtf8(in.bytes(), from, from + length, out);
     return from;
   }
 
@@ -85,19 +87,19 @@ final class AvroToJson {
     int from = in.takeBinary(type, length);
     int to = from + length;
     if (!plain) {
-      JsonText.writeLatin1(in.bytes, from, to, out);
+      JsonText.writeLatin1(in.bytes(), from, to, out);
     } else if (type.decimal != null) {
-      writeAscii(type.decimal.format(in.bytes, from, length, budget), true);
+      writeAscii(type.decimal.format(in.bytes(), from, length, budget), true);
     } else {
       out.write('"');
       for (int at = from; at < to; at += BASE64_CHUNK) {
-        out.write(Base64.getEncoder().encode(ByteBuffer.wrap(in.bytes, at, Math.min(BASE64_CHUNK, to - at))));
+        out.write(Base64.getEncoder().encode(ByteBuffer.wrap(in.bytes(), at, Math.min(BASE64_CHUNK, to - at))));
       }
       out.write('"');
     }
   }
 
-  private void writeRecord(AvroType type, int depth) {
+  private void writeRecord(AvroType type, int depth) throws IOException {
     budget.spend(type.fields.length);
     out.write('{');
     for (int i = 0; i < type.fields.length; i++) {
@@ -116,8 +118,8 @@ final class AvroToJson {
     out.write('}');
   }
 
-  private void writeItems(AvroType type, int depth) {
-    boolean isMap = type.kind == AvroType.Kind.MAP;
+  private void writeItems(AvroType type, int depth) throws IOException {
+    boolean isMap = type.kind == Schema.Type.MAP;
     out.write(isMap ? '{' : '[');
     int index = 0;
     for (long count = in.readLong(); count != 0; count = in.readLong()) {
@@ -143,11 +145,11 @@ final class AvroToJson {
     out.write(isMap ? '}' : ']');
   }
 
-  private void writeUnion(AvroType union, int depth) {
+  private void writeUnion(AvroType union, int depth) throws IOException {
     AvroType branch = in.readBranch(union);
     int start = out.size();
     write(branch, depth);
-    if (branch.kind != AvroType.Kind.NULL && (!plain || isAmbiguous(union, branch, start, depth))) {
+    if (branch.kind != Schema.Type.NULL && (!plain || isAmbiguous(union, branch, start, depth))) {
       budget.spend(branch.name.length() / 16 + (out.size() - start) / 256);
       byte[] name = JsonText.quoted(branch.name);
       byte[] opening = new byte[name.length + 2];

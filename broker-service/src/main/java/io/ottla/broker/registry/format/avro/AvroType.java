@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,24 +15,6 @@ import org.jspecify.annotations.Nullable;
  * than the library's {@code Schema}. Only {@link TypeGraph} modifies it, before the graph is published.
  */
 final class AvroType {
-  /** The kinds have the names of the library's {@code Schema.Type}. */
-  enum Kind {
-    NULL,
-    BOOLEAN,
-    INT,
-    LONG,
-    FLOAT,
-    DOUBLE,
-    BYTES,
-    STRING,
-    FIXED,
-    ENUM,
-    ARRAY,
-    MAP,
-    RECORD,
-    UNION
-  }
-
   /** A field of a record. */
   static final class Field {
     final String name;
@@ -52,7 +35,7 @@ final class AvroType {
   private static final Field[] NO_FIELDS = {};
   private static final AvroType[] NO_TYPES = {};
 
-  final Kind kind;
+  final Schema.Type kind;
   /** The full name of a named type, and otherwise the name of the kind. It identifies a branch of a union. */
   final String name;
   /** The full names under which a reader also accepts this type. */
@@ -61,7 +44,8 @@ final class AvroType {
   /** The branches of a union, or the one element type of an array or map. */
   AvroType[] children = NO_TYPES;
   List<String> symbols = List.of();
-  boolean hasDefaultSymbol;
+  @Nullable
+  String defaultSymbol;
   /** The index of each field, symbol or branch by name. */
   Map<String, Integer> indexes = Map.of();
   int fixedSize;
@@ -74,7 +58,7 @@ final class AvroType {
   /** For a union, the JSON kinds for which a bare value does not identify the branch by its kind alone. */
   int contestedKinds;
 
-  AvroType(Kind kind, String name) {
+  AvroType(Schema.Type kind, String name) {
     this.kind = kind;
     this.name = name;
   }
@@ -84,22 +68,18 @@ final class AvroType {
   }
 
   boolean isNamed() {
-    return kind == Kind.RECORD || kind == Kind.ENUM || kind == Kind.FIXED;
-  }
-
-  String simpleName() {
-    return name.substring(name.lastIndexOf('.') + 1);
+    return kind == Schema.Type.RECORD || kind == Schema.Type.ENUM || kind == Schema.Type.FIXED;
   }
 
   /** Returns whether this union has at most one branch other than null. */
   boolean isOptional() {
     return children.length < 2
-        || (children.length == 2 && (children[0].kind == Kind.NULL || children[1].kind == Kind.NULL));
+        || (children.length == 2 && (children[0].kind == Schema.Type.NULL || children[1].kind == Schema.Type.NULL));
   }
 
   /** Returns a short description for messages. */
   String describe() {
-    if (kind == Kind.UNION) {
+    if (kind == Schema.Type.UNION) {
       return Arrays.stream(children).limit(10).map(AvroType::describe)
           .collect(Collectors.joining(", ", "[", children.length > 10 ? ", ...]" : "]"));
     }

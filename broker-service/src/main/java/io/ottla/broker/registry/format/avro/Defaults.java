@@ -1,16 +1,20 @@
 package io.ottla.broker.registry.format.avro;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.PayloadOutput;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.common.memory.HeldMemory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import org.apache.avro.io.Encoder;
+import org.apache.avro.io.EncoderFactory;
 
 /**
  * Validates the defaults of a schema's fields, and converts them to Avro's binary encoding. A default uses Avro's JSON
@@ -26,6 +30,7 @@ final class Defaults {
 
   private final Map<AvroType.Field, Declaration> declarations = new LinkedHashMap<>();
   private final PayloadOutput out = new PayloadOutput(HeldMemory.unlimited(), Integer.MAX_VALUE);
+  private final Encoder encoder = EncoderFactory.get().directBinaryEncoder(out, null);
   private long steps;
   private long totalBytes;
 
@@ -37,8 +42,7 @@ final class Defaults {
   long encodeAll() {
     for (Declaration declaration : declarations.values()) {
       AvroType.Field field = declaration.field();
-      out.reset();
-      if (write(field.type, declaration.value(), 0)) {
+      if (encode(field.type, declaration.value())) {
         field.defaultValue = out.toByteArray();
         totalBytes += out.size();
       } else if (declaration.mustBeValid()) {
@@ -50,24 +54,62 @@ final class Defaults {
     return totalBytes + (long) ARRAY_HEADER_BYTES * declarations.size();
   }
 
+  private boolean encode(AvroType type, JsonNode value) {
+    out.reset();
+    try {
+      return write(type, value, 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Returns false if the value does not fit the type. */
-  private boolean write(AvroType type, JsonNode value, int depth) {
+  private boolean write(AvroType type, JsonNode value, int depth) throws IOException {
     spend(value.isTextual() ? value.textValue().length() : 0);
-    return depth <= SchemaText.MAX_DEPTH && switch (type.kind) {
+    if (depth > SchemaText.MAX_DEPTH || !hasFormOf(type, value)) {
+      return false;
+    }
+    switch (type.kind) {
+      case NULL -> encoder.writeNull();
+      case BOOLEAN -> encoder.writeBoolean(value.booleanValue());
+      case INT, LONG -> encoder.writeLong(value.longValue());
+      case FLOAT -> encoder.writeFloat((float) value.asDouble());
+      case DOUBLE -> encoder.writeDouble(value.asDouble());
+      case STRING -> encoder.writeString(value.textValue());
+      case BYTES -> encoder.writeBytes(value.textValue().getBytes(ISO_8859_1));
+      case FIXED -> {
+        spend(type.fixedSize);
+        // Avro's Java reader pads or truncates the bytes, and published schemas rely on it.
+        encoder.writeFixed(Arrays.copyOf(value.textValue().getBytes(ISO_8859_1), type.fixedSize));
+      }
+      case ENUM -> encoder.writeEnum(type.indexes.getOrDefault(value.textValue(), 0));
+      case ARRAY, MAP -> {
+        return writeItems(type, value, depth + 1);
+      }
+      case RECORD -> {
+        return writeRecord(type, value, depth + 1);
+      }
+      case UNION -> {
+        return writeUnion(type, value, depth);
+      }
+    }
+    return true;
+  }
+
+  /** Checks a scalar completely, and a container without its content. */
+  private static boolean hasFormOf(AvroType type, JsonNode value) {
+    return switch (type.kind) {
       case NULL -> value.isNull();
-      case BOOLEAN -> value.isBoolean() && writeLittleEndian(value.booleanValue() ? 1 : 0, 1);
-      case INT -> value.isIntegralNumber() && value.canConvertToInt() && writeLong(value.longValue());
-      case LONG -> value.isIntegralNumber() && value.canConvertToLong() && writeLong(value.longValue());
-      case FLOAT -> isFloatingPoint(value) && writeLittleEndian(Float.floatToIntBits((float) value.asDouble()), 4);
-      case DOUBLE -> isFloatingPoint(value) && writeLittleEndian(Double.doubleToLongBits(value.asDouble()), 8);
-      case STRING -> value.isTextual() && writeBytes(value.textValue().getBytes(UTF_8));
-      case BYTES -> value.isTextual() && writeBytes(JsonText.latin1(value.textValue()));
-      case FIXED -> value.isTextual() && writeFixed(JsonText.latin1(value.textValue()), type.fixedSize);
-      case ENUM -> value.isTextual() && writeSymbol(type.indexes.get(value.textValue()));
-      case ARRAY -> value.isArray() && writeArray(type, value, depth + 1);
-      case MAP -> value.isObject() && writeMap(type, value, depth + 1);
-      case RECORD -> value.isObject() && writeRecord(type, value, depth + 1);
-      case UNION -> writeUnion(type, value, depth);
+      case BOOLEAN -> value.isBoolean();
+      case INT -> value.isIntegralNumber() && value.canConvertToInt();
+      case LONG -> value.isIntegralNumber() && value.canConvertToLong();
+      case FLOAT, DOUBLE -> value.isNumber() || ScalarEncoder.nonFinite(value.asText()) != null;
+      case STRING -> value.isTextual();
+      case BYTES, FIXED -> value.isTextual() && JsonText.latin1(value.textValue()) != null;
+      case ENUM -> value.isTextual() && type.indexes.containsKey(value.textValue());
+      case ARRAY -> value.isArray();
+      case MAP, RECORD -> value.isObject();
+      case UNION -> true;
     };
   }
 
@@ -78,61 +120,24 @@ final class Defaults {
     }
   }
 
-  private static boolean isFloatingPoint(JsonNode value) {
-    return value.isNumber() || (value.isTextual() && ScalarEncoder.nonFinite(value.textValue()) != null);
-  }
-
-  private boolean writeLong(long value) {
-    out.writeZigZag(value);
-    return true;
-  }
-
-  private boolean writeSymbol(@Nullable Integer index) {
-    return index != null && writeLong(index);
-  }
-
-  private boolean writeLittleEndian(long value, int size) {
-    for (int i = 0; i < size; i++) {
-      out.write((int) (value >>> (i * Byte.SIZE)));
-    }
-    return true;
-  }
-
-  private boolean writeBytes(byte @Nullable [] bytes) {
-    return bytes != null && writeLong(bytes.length) && writeFixed(bytes, bytes.length);
-  }
-
-  /** Pads or truncates the bytes as Avro's Java reader does, because published schemas rely on it. */
-  private boolean writeFixed(byte @Nullable [] bytes, int size) {
-    if (bytes == null) {
-      return false;
-    }
-    spend(size);
-    out.write(Arrays.copyOf(bytes, size));
-    return true;
-  }
-
-  private boolean writeArray(AvroType type, JsonNode items, int depth) {
-    out.writeZigZag(items.size());
+  private boolean writeItems(AvroType type, JsonNode items, int depth) throws IOException {
+    encoder.setItemCount(items.size());
+    Iterator<String> keys = items.fieldNames();
     for (JsonNode item : items) {
+      if (keys.hasNext()) {
+        String key = keys.next();
+        spend(key.length());
+        encoder.writeString(key);
+      }
       if (!write(type.element(), item, depth)) {
         return false;
       }
     }
-    return items.isEmpty() || writeLong(0);
+    encoder.writeArrayEnd();
+    return true;
   }
 
-  private boolean writeMap(AvroType type, JsonNode members, int depth) {
-    out.writeZigZag(members.size());
-    for (Map.Entry<String, JsonNode> member : members.properties()) {
-      if (!writeBytes(member.getKey().getBytes(UTF_8)) || !write(type.element(), member.getValue(), depth)) {
-        return false;
-      }
-    }
-    return members.isEmpty() || writeLong(0);
-  }
-
-  private boolean writeRecord(AvroType type, JsonNode members, int depth) {
+  private boolean writeRecord(AvroType type, JsonNode members, int depth) throws IOException {
     for (AvroType.Field field : type.fields) {
       Declaration own = declarations.get(field);
       JsonNode value = members.has(field.name) || own == null ? members.get(field.name) : own.value();
@@ -143,10 +148,10 @@ final class Defaults {
     return true;
   }
 
-  private boolean writeUnion(AvroType union, JsonNode value, int depth) {
+  private boolean writeUnion(AvroType union, JsonNode value, int depth) throws IOException {
     int start = out.size();
     for (int i = 0; i < union.children.length; i++) {
-      out.writeZigZag(i);
+      encoder.writeIndex(i);
       if (write(union.children[i], value, depth)) {
         return true;
       }

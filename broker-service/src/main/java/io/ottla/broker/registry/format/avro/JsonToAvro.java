@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class JsonToAvro {
   private final ScalarEncoder scalars;
   private Encoder out;
   private @Nullable Encoder discarding;
+  private @Nullable PayloadReader defaults;
   private boolean dryRun;
   /** A stack with the token of each field of the records in progress. The root's token is never a field's. */
   private int[] fieldTokens = EMPTY;
@@ -45,7 +47,7 @@ final class JsonToAvro {
 
   void convert(AvroType root) {
     try {
-      if (root.kind == AvroType.Kind.BYTES) {
+      if (root.kind == Schema.Type.BYTES) {
         out.writeFixed(scalars.binary(root, JsonTape.ROOT));
       } else {
         write(root, JsonTape.ROOT, 0);
@@ -140,12 +142,13 @@ final class JsonToAvro {
     }
     budget.spend(value.length / 16);
     // The default may exceed the depth limit here, or the precision of a decimal.
-    new PayloadReader(value, 0, value.length, budget).skip(field.type, depth);
+    defaults = defaults != null ? defaults : new PayloadReader(budget);
+    defaults.open(value, 0, value.length).skip(field.type, depth);
     out.writeFixed(value);
   }
 
   private void writeItems(AvroType type, int token, int depth) throws IOException {
-    boolean isMap = type.kind == AvroType.Kind.MAP;
+    boolean isMap = type.kind == Schema.Type.MAP;
     scalars.require(type, token, isMap ? JsonTape.OBJECT : JsonTape.ARRAY);
     int size = json.size(token);
     budget.spend(size);

@@ -5,26 +5,83 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.formats.text.Utf8;
+import java.io.IOException;
+import java.io.InputStream;
+import org.apache.avro.InvalidNumberEncodingException;
+import org.apache.avro.Schema;
+import org.apache.avro.io.Decoder;
+import org.apache.avro.io.DecoderFactory;
 
 /**
- * A cursor over Avro's binary encoding, which can validate a value without allocating. Unlike the library's decoder, it
- * trusts no length or count, rejects invalid UTF-8, and charges its work to a budget, because items without bytes can
- * make a short payload arbitrarily long.
+ * Reads payloads with the library's binary {@link Decoder}, and adds the checks that the decoder lacks: a budget for
+ * items without bytes, a limit on depth, valid UTF-8, and no number, boolean or block that clients would read
+ * differently. A reader can be reused, and then validates a value without allocating.
  */
-final class PayloadReader {
+final class PayloadReader implements AutoCloseable {
   /** The most levels of records, arrays and maps in a value. Only a recursive schema allows more than 100. */
   static final int MAX_DEPTH = 250;
+  private static final int MAX_INT_BYTES = 5;
+  private static final int MAX_LONG_BYTES = 10;
 
-  final byte[] bytes;
-  private final int end;
   private final PayloadBudget budget;
-  private int at;
+  private final Input input = new Input();
+  /** The buffering decoder would allocate for each payload, and hide the position of a string. */
+  private final Decoder decoder = DecoderFactory.get().directBinaryDecoder(input, null);
 
-  PayloadReader(byte[] bytes, int from, int to, PayloadBudget budget) {
-    this.bytes = bytes;
-    this.at = from;
-    this.end = to;
+  /** A {@code ByteArrayInputStream} that is reusable, takes no lock, and fails at its end. */
+  private static final class Input extends InputStream {
+    private static final byte[] EMPTY = {};
+
+    private byte[] bytes = EMPTY;
+    private int at;
+    private int end;
+
+    @Override
+    public int read() {
+      return bytes[take(1)] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) {
+      System.arraycopy(bytes, take(length), target, offset, length);
+      return length;
+    }
+
+    /** Skips bytes, and returns the index of the first. */
+    private int take(int length) {
+      if (length > end - at) {
+        throw invalid("the Avro data ends too early");
+      }
+      at += length;
+      return at - length;
+    }
+
+    private int lastByte() {
+      return bytes[at - 1] & 0xFF;
+    }
+  }
+
+  PayloadReader(PayloadBudget budget) {
     this.budget = budget;
+  }
+
+  /** Starts to read another payload, and returns this reader. */
+  PayloadReader open(byte[] bytes, int from, int to) {
+    input.bytes = bytes;
+    input.at = from;
+    input.end = to;
+    return this;
+  }
+
+  /** Drops the reference to the payload. */
+  @Override
+  public void close() {
+    open(Input.EMPTY, 0, 0);
+  }
+
+  /** Returns the array to which the results of {@link #takeString} and {@link #takeBinary} refer. */
+  byte[] bytes() {
+    return input.bytes;
   }
 
   static InvalidPayloadException tooDeep() {
@@ -40,16 +97,16 @@ final class PayloadReader {
   }
 
   /** Validates and skips one value. */
-  void skip(AvroType declared, int depth) {
-    AvroType type = declared.kind == AvroType.Kind.UNION ? readBranch(declared) : declared;
+  void skip(AvroType declared, int depth) throws IOException {
+    AvroType type = declared.kind == Schema.Type.UNION ? readBranch(declared) : declared;
     switch (type.kind) {
       case NULL, UNION -> {
       }
       case BOOLEAN -> readBoolean();
       case INT -> readInt();
       case LONG -> readLong();
-      case FLOAT -> take(Float.BYTES);
-      case DOUBLE -> take(Double.BYTES);
+      case FLOAT -> readFloat();
+      case DOUBLE -> readDouble();
       case BYTES -> takeBinary(type, readLength());
       case FIXED -> takeBinary(type, type.fixedSize);
       case STRING -> takeString(readLength());
@@ -59,7 +116,7 @@ final class PayloadReader {
     }
   }
 
-  private void skipRecord(AvroType type, int depth) {
+  private void skipRecord(AvroType type, int depth) throws IOException {
     budget.spend(type.fields.length);
     for (AvroType.Field field : type.fields) {
       try {
@@ -70,8 +127,8 @@ final class PayloadReader {
     }
   }
 
-  private void skipItems(AvroType type, int depth) {
-    boolean isMap = type.kind == AvroType.Kind.MAP;
+  private void skipItems(AvroType type, int depth) throws IOException {
+    boolean isMap = type.kind == Schema.Type.MAP;
     int index = 0;
     for (long count = readLong(); count != 0; count = readLong()) {
       int blockEnd = startBlock(count);
@@ -89,7 +146,7 @@ final class PayloadReader {
   }
 
   /** Charges the items of a block. A negative count is followed by a size; returns that block's end, or else -1. */
-  int startBlock(long count) {
+  int startBlock(long count) throws IOException {
     if (count > Integer.MAX_VALUE || count < -Integer.MAX_VALUE) {
       throw invalid("an array or map has a block of " + count + " items");
     }
@@ -98,62 +155,66 @@ final class PayloadReader {
       return -1;
     }
     int size = readLength();
-    return at + size;
+    return input.at + size;
   }
 
   /** Rejects a wrong block size, with which a consumer that skips the block would read different values. */
   void endBlock(int blockEnd) {
-    if (blockEnd >= 0 && blockEnd != at) {
+    if (blockEnd >= 0 && blockEnd != input.at) {
       throw invalid("a block of an array or map does not have its declared size");
     }
   }
 
   /** Returns the start of a map's key, for an error. */
   String excerpt(int from, int length) {
-    return new String(bytes, from, Math.min(length, 1_000), UTF_8);
+    return new String(input.bytes, from, Math.min(length, 1_000), UTF_8);
   }
 
-  boolean readBoolean() {
-    byte value = bytes[take(1)];
-    if (value != 0 && value != 1) {
-      throw invalid("the byte " + (value & 0xFF) + " is not a boolean");
+  boolean readBoolean() throws IOException {
+    boolean value = decoder.readBoolean();
+    if (input.lastByte() > 1) {
+      throw invalid("the byte " + input.lastByte() + " is not a boolean");
     }
-    return value == 1;
+    return value;
   }
 
-  int readInt() {
-    int from = at;
+  /** Reads an int as a long, because the decoder drops the high bits of an int that overflows. */
+  int readInt() throws IOException {
+    int from = input.at;
     long value = readLong();
-    if (value != (int) value || at - from > 5) {
+    if (value != (int) value || input.at - from > MAX_INT_BYTES) {
       throw invalid("the number does not fit in an int");
     }
     return (int) value;
   }
 
-  long readLong() {
-    long zigzag = 0;
-    for (int shift = 0;; shift += 7) {
-      byte next = bytes[take(1)];
-      if (shift == 63 && next != 0 && next != 1) {
-        throw invalid("the number does not fit in a long");
-      }
-      zigzag |= (next & 0x7FL) << shift;
-      if (next >= 0) {
-        return (zigzag >>> 1) ^ -(zigzag & 1);
-      }
+  long readLong() throws IOException {
+    int from = input.at;
+    long value;
+    try {
+      value = decoder.readLong();
+    } catch (InvalidNumberEncodingException e) {
+      throw longOverflow();
     }
-  }
-
-  long readLittleEndian(int size) {
-    int from = take(size);
-    long value = 0;
-    for (int i = from + size - 1; i >= from; i--) {
-      value = (value << Byte.SIZE) | (bytes[i] & 0xFF);
+    if (input.at - from == MAX_LONG_BYTES && input.lastByte() > 1) {
+      throw longOverflow();
     }
     return value;
   }
 
-  int readLength() {
+  private static InvalidPayloadException longOverflow() {
+    return invalid("the number does not fit in a long");
+  }
+
+  float readFloat() throws IOException {
+    return decoder.readFloat();
+  }
+
+  double readDouble() throws IOException {
+    return decoder.readDouble();
+  }
+
+  int readLength() throws IOException {
     long length = readLong();
     if (length < 0 || length > remaining()) {
       throw invalid("the length " + length + " does not fit in the remaining " + remaining() + " bytes");
@@ -161,7 +222,7 @@ final class PayloadReader {
     return (int) length;
   }
 
-  AvroType readBranch(AvroType union) {
+  AvroType readBranch(AvroType union) throws IOException {
     int index = readInt();
     if (index < 0 || index >= union.children.length) {
       throw invalid("the union " + union.describe() + " has no branch " + index);
@@ -169,7 +230,7 @@ final class PayloadReader {
     return union.children[index];
   }
 
-  String readSymbol(AvroType type) {
+  String readSymbol(AvroType type) throws IOException {
     int index = readInt();
     if (index < 0 || index >= type.symbols.size()) {
       throw invalid("the " + type.describe() + " has no symbol " + index);
@@ -179,8 +240,8 @@ final class PayloadReader {
 
   /** Validates and skips the content of a string, and returns its start. */
   int takeString(int length) {
-    int from = take(length);
-    if (Utf8.invalidAt(bytes, from, at) >= 0) {
+    int from = input.take(length);
+    if (Utf8.invalidAt(input.bytes, from, input.at) >= 0) {
       throw invalid("the string is not UTF-8");
     }
     return from;
@@ -188,27 +249,19 @@ final class PayloadReader {
 
   /** Validates and skips the content of a bytes or fixed value, and returns its start. */
   int takeBinary(AvroType type, int length) {
-    int from = take(length);
+    int from = input.take(length);
     if (type.decimal != null) {
-      type.decimal.check(bytes, from, length, budget);
+      type.decimal.check(input.bytes, from, length, budget);
     }
     return from;
   }
 
-  private int take(int length) {
-    if (length > end - at) {
-      throw invalid("the Avro data ends too early");
-    }
-    at += length;
-    return at - length;
-  }
-
   int remaining() {
-    return end - at;
+    return input.end - input.at;
   }
 
   void requireEnd() {
-    if (at < end) {
+    if (remaining() > 0) {
       throw invalid(remaining() + (remaining() == 1 ? " byte follows" : " bytes follow") + " the Avro value");
     }
   }

@@ -6,20 +6,28 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
+import org.apache.avro.SchemaCompatibility.SchemaIncompatibilityType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rules of the Avro specification's schema resolution, and also that no decimal or time changes its meaning.
- * A writer's type selects one branch of a reader's union before their contents are compared, as it does when data is
- * read. The check therefore never backtracks, and is a breadth-first search over pairs of types.
+ * A breadth-first search over the pairs of types that Avro's schema resolution matches. The library's
+ * {@link SchemaCompatibility} judges each pair by its {@link Outline}. It does not get the whole schemas, because its
+ * work can then be exponential, it reports no path below a union, and it ignores logical types. The search itself only
+ * adds that no decimal or time may change its meaning.
  */
 final class Resolution {
   private static final int MAX_STEPS = 2_000_000;
   private static final int MAX_PAIRS = 200_000;
+  /** The library prints both types if they are incompatible. */
+  private static final int STEPS_PER_MISMATCH = 50;
 
   private record Pair(AvroType reader, AvroType writer) {}
 
@@ -29,6 +37,7 @@ final class Resolution {
   private final Set<Pair> seen = new HashSet<>();
   private final Deque<Position> pending = new ArrayDeque<>();
   private final List<Incompatibility> found = new ArrayList<>();
+  private final Map<AvroType, Schema> outlines = new HashMap<>();
   private long steps;
 
   private Resolution() {
@@ -39,6 +48,7 @@ final class Resolution {
     search.enqueue(reader, writer, null, "");
     while (!search.pending.isEmpty() && search.found.size() < Incompatibility.MAX_REPORTED) {
       Position next = search.pending.removeFirst();
+      search.steps += cost(next.types().reader(), next.types().writer());
       if (search.isExhausted()) {
         search.report(next, "", "TOO_COMPLEX", "the schemas have too many combinations of types to be compared");
         break;
@@ -46,6 +56,13 @@ final class Resolution {
       search.compare(next);
     }
     return List.copyOf(search.found);
+  }
+
+  private static long cost(AvroType reader, AvroType writer) {
+    // The library searches a list for each symbol.
+    long symbols =
+        reader.symbols.equals(writer.symbols) ? 0 : (long) reader.symbols.size() * writer.symbols.size() / 64;
+    return 1 + symbols + writer.symbols.size() + writer.children.length + reader.aliases.size() + reader.fields.length;
   }
 
   private boolean isExhausted() {
@@ -63,102 +80,105 @@ final class Resolution {
   private void compare(Position at) {
     AvroType reader = at.types().reader();
     AvroType writer = at.types().writer();
-    steps += 1L + reader.fields.length + writer.symbols.size();
-    if (writer.kind == AvroType.Kind.UNION) {
-      steps += writer.children.length;
+    if (writer.kind == Schema.Type.UNION) {
       Arrays.stream(writer.children).forEach(branch -> enqueue(reader, branch, at, ""));
-    } else if (reader.kind == AvroType.Kind.UNION) {
+    } else if (reader.kind == Schema.Type.UNION) {
       AvroType branch = selectBranch(reader, writer);
       if (branch == null) {
-        report(at, "", "MISSING_UNION_BRANCH",
+        report(at, "", SchemaIncompatibilityType.MISSING_UNION_BRANCH.name(),
             "the reader's union " + reader.describe() + " has no branch for the writer's " + writer.describe());
       } else {
         enqueue(branch, writer, at, "");
       }
-    } else if (reader.kind != writer.kind && !isPromotion(reader, writer)) {
-      report(at, "", "TYPE_MISMATCH",
-          "the reader's " + reader.describe() + " cannot read the writer's " + writer.describe());
-    } else if (reader.isNamed() && !reader.aliases.contains(writer.name) && !hasSameSimpleName(reader, writer)) {
-      report(at, "", "NAME_MISMATCH", "the reader's " + reader.describe() + " has neither the name of the writer's "
-          + writer.describe() + " nor an alias for it");
-    } else {
-      compareContents(at, reader, writer);
+    } else if (enqueueChildren(at, reader, writer)) {
+      problems(reader, writer).forEach(problem -> report(at, problem));
       compareLogicalTypes(at, reader, writer);
     }
   }
 
+  private List<SchemaCompatibility.Incompatibility> problems(AvroType reader, AvroType writer) {
+    if (reader.kind == Schema.Type.ENUM && reader.name.equals(writer.name) && reader.symbols.equals(writer.symbols)) {
+      return List.of();
+    }
+    // The library misses an alias without a namespace, although its readers apply that alias.
+    boolean hasAlias = reader.aliases.contains(writer.name);
+    return SchemaCompatibility.checkReaderWriterCompatibility(outline(reader), outline(writer)).getResult()
+        .getIncompatibilities().stream()
+        .filter(problem -> !hasAlias || problem.getType() != SchemaIncompatibilityType.NAME_MISMATCH)
+        .limit(Incompatibility.MAX_REPORTED).toList();
+  }
+
+  private Schema outline(AvroType type) {
+    return outlines.computeIfAbsent(type, Outline::of);
+  }
+
+  /** Selects a branch before its content is compared, as a reader of data does: by full name, or else the first. */
   private @Nullable AvroType selectBranch(AvroType union, AvroType writer) {
     Integer index = union.indexes.get(writer.name);
     if (index != null && union.children[index].kind == writer.kind) {
       return union.children[index];
     }
-    steps += union.children.length;
-    AvroType fallback = null;
+    AvroType first = null;
     for (AvroType branch : union.children) {
-      boolean sameKind = branch.kind == writer.kind;
-      if (sameKind && branch.aliases.contains(writer.name)) {
+      steps += 1 + branch.aliases.size();
+      if (branch.kind == writer.kind && branch.aliases.contains(writer.name)) {
         return branch;
       }
-      if (fallback == null && (sameKind ? hasSameSimpleName(branch, writer) : isPromotion(branch, writer))) {
-        fallback = branch;
-      }
+      first = first == null && matches(branch, writer) ? branch : first;
     }
-    return fallback;
+    return first;
   }
 
-  private static boolean hasSameSimpleName(AvroType reader, AvroType writer) {
-    return reader.simpleName().equals(writer.simpleName());
+  private boolean matches(AvroType branch, AvroType writer) {
+    if (branch.isNamed() || writer.isNamed()) {
+      return branch.kind == writer.kind && SchemaCompatibility.schemaNameEquals(outline(branch), outline(writer));
+    }
+    boolean isPromotion = problems(branch, writer).isEmpty();
+    steps += isPromotion ? 0 : STEPS_PER_MISMATCH;
+    return isPromotion;
   }
 
-  private static boolean isPromotion(AvroType reader, AvroType writer) {
-    return switch (reader.kind) {
-      case LONG -> writer.kind == AvroType.Kind.INT;
-      case FLOAT -> writer.kind == AvroType.Kind.INT || writer.kind == AvroType.Kind.LONG;
-      case DOUBLE -> writer.kind == AvroType.Kind.INT || writer.kind == AvroType.Kind.LONG
-          || writer.kind == AvroType.Kind.FLOAT;
-      case STRING -> writer.kind == AvroType.Kind.BYTES;
-      case BYTES -> writer.kind == AvroType.Kind.STRING;
-      default -> false;
-    };
-  }
-
-  private void compareContents(Position at, AvroType reader, AvroType writer) {
-    switch (reader.kind) {
-      case ARRAY -> enqueue(reader.element(), writer.element(), at, "/items");
-      case MAP -> enqueue(reader.element(), writer.element(), at, "/values");
-      case RECORD -> Arrays.stream(reader.fields).forEach(field -> compareField(at, field, writer));
-      case FIXED -> {
-        if (reader.fixedSize != writer.fixedSize) {
-          report(at, "", "FIXED_SIZE_MISMATCH",
-              "the reader has " + reader.fixedSize + " bytes, but the writer has " + writer.fixedSize);
+  /** Returns false after it has reported an ambiguous field, for which the library would throw an exception. */
+  private boolean enqueueChildren(Position at, AvroType reader, AvroType writer) {
+    if (reader.kind != writer.kind) {
+      return true;
+    }
+    if (reader.kind == Schema.Type.ARRAY || reader.kind == Schema.Type.MAP) {
+      enqueue(reader.element(), writer.element(), at, reader.kind == Schema.Type.ARRAY ? "/items" : "/values");
+    }
+    for (int i = 0; i < reader.fields.length; i++) {
+      AvroType.Field field = reader.fields[i];
+      steps += field.aliases.size() + field.name.length() / 16;
+      try {
+        Schema.Field source =
+            SchemaCompatibility.lookupWriterField(outline(writer), outline(reader).getFields().get(i));
+        if (source != null) {
+          enqueue(field.type, writer.fields[source.pos()].type, at, "/" + field.name);
         }
-      }
-      case ENUM -> {
-        List<String> missing = writer.symbols.stream().filter(symbol -> !reader.indexes.containsKey(symbol)).toList();
-        if (!missing.isEmpty() && !reader.hasDefaultSymbol) {
-          report(at, "", "MISSING_ENUM_SYMBOLS",
-              "the reader's " + reader.describe() + " has no default, and lacks the writer's symbols " + missing);
-        }
-      }
-      default -> {
+      } catch (AvroRuntimeException e) {
+        report(at, "/" + field.name, "AMBIGUOUS_ALIAS",
+            "the name and the aliases of the reader's field match several fields of the writer");
+        return false;
       }
     }
+    return true;
   }
 
-  private void compareField(Position at, AvroType.Field field, AvroType writer) {
-    steps += field.aliases.size() + field.name.length() / 16;
-    String segment = "/" + field.name;
-    List<Integer> sources = Stream.concat(Stream.of(field.name), field.aliases.stream())
-        .filter(writer.indexes::containsKey).map(writer.indexes::get).distinct().toList();
-    if (sources.size() == 1) {
-      enqueue(field.type, writer.fields[sources.getFirst()].type, at, segment);
-    } else if (!sources.isEmpty()) {
-      report(at, segment, "AMBIGUOUS_ALIAS",
-          "the name and the aliases of the reader's field match several fields of the writer");
-    } else if (field.defaultValue == null) {
-      report(at, segment, "READER_FIELD_MISSING_DEFAULT_VALUE",
-          "the reader's field " + field.name + " has no default, and the writer does not have the field");
-    }
+  private void report(Position at, SchemaCompatibility.Incompatibility problem) {
+    AvroType reader = at.types().reader();
+    AvroType writer = at.types().writer();
+    // For the last two rules, the library's message consists of the missing names.
+    String missing = problem.getMessage();
+    boolean isField = problem.getType() == SchemaIncompatibilityType.READER_FIELD_MISSING_DEFAULT_VALUE;
+    report(at, isField ? "/" + missing : "", problem.getType().name(), "the reader's " + switch (problem.getType()) {
+      case TYPE_MISMATCH, MISSING_UNION_BRANCH -> reader.describe() + " cannot read the writer's " + writer.describe();
+      case NAME_MISMATCH -> reader.describe() + " has neither the name of the writer's " + writer.describe()
+          + " nor an alias for it";
+      case FIXED_SIZE_MISMATCH -> "size is " + reader.fixedSize + " bytes, but the writer's is " + writer.fixedSize;
+      case MISSING_ENUM_SYMBOLS -> reader.describe() + " has no default, and lacks the writer's symbols " + missing;
+      case READER_FIELD_MISSING_DEFAULT_VALUE -> "field " + missing
+          + " has no valid default, and the writer does not have the field";
+    });
   }
 
   private void compareLogicalTypes(Position at, AvroType reader, AvroType writer) {

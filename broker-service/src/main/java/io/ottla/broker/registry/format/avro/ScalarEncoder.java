@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Base64;
+import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,7 @@ final class ScalarEncoder {
       require(type, token, JsonTape.NUMBER);
       value = json.isSimple(token) && json.length(token) <= MAX_SAFE_DIGITS ? digits(token) : exactLong(type, token);
     }
-    if (type.kind == AvroType.Kind.INT && value != (int) value) {
+    if (type.kind == Schema.Type.INT && value != (int) value) {
       throw outOfRange(type, token);
     }
     return value;
@@ -113,7 +114,7 @@ final class ScalarEncoder {
       return value;
     }
     double value =
-        type.kind == AvroType.Kind.FLOAT ? NumberInput.parseFloat(text, true) : NumberInput.parseDouble(text, true);
+        type.kind == Schema.Type.FLOAT ? NumberInput.parseFloat(text, true) : NumberInput.parseDouble(text, true);
     if (Double.isInfinite(value)) {
       throw outOfRange(type, token);
     }
@@ -137,7 +138,7 @@ final class ScalarEncoder {
 
   /** Returns the content of a bytes or fixed value. */
   byte[] binary(AvroType type, int token) {
-    boolean fixed = type.kind == AvroType.Kind.FIXED;
+    boolean fixed = type.kind == Schema.Type.FIXED;
     if (plain && type.decimal != null) {
       require(type, token, JsonTape.NUMBER | JsonTape.STRING);
       byte[] unscaled = type.decimal.parse(json.text(token), budget);

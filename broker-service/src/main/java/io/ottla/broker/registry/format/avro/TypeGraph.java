@@ -43,13 +43,13 @@ final class TypeGraph {
   }
 
   private AvroType convert(Schema schema) {
-    AvroType.Kind kind = AvroType.Kind.valueOf(schema.getType().name());
-    String name = kind == AvroType.Kind.UNION ? "union" : schema.getFullName();
+    Schema.Type kind = schema.getType();
+    String name = kind == Schema.Type.UNION ? "union" : schema.getFullName();
     AvroType type = new AvroType(kind, name);
     AvroType known = switch (kind) {
       case RECORD, ENUM, FIXED -> named.putIfAbsent(name, type);
       case ARRAY, MAP, UNION -> null;
-      default -> schema.getLogicalType() == null ? primitives.putIfAbsent(schema.getType(), type) : null;
+      default -> schema.getLogicalType() == null ? primitives.putIfAbsent(kind, type) : null;
     };
     if (known != null) {
       return known;
@@ -72,7 +72,7 @@ final class TypeGraph {
       case ENUM -> {
         type.symbols = List.copyOf(schema.getEnumSymbols());
         type.indexes = index(type.symbols);
-        type.hasDefaultSymbol = schema.getEnumDefault() != null;
+        type.defaultSymbol = schema.getEnumDefault();
       }
       case ARRAY -> type.children = new AvroType[] {convert(schema.getElementType())};
       case MAP -> type.children = new AvroType[] {convert(schema.getValueType())};

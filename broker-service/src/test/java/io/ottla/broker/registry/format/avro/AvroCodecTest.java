@@ -4,12 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.management.ThreadMXBean;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PayloadBudget;
+import io.ottla.broker.registry.format.PayloadCodec;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +50,7 @@ class AvroCodecTest {
   /** A row has the schema, the input, the payload, and the output if it differs from the input. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-      ORDER | {'note':'é', 'id':7} | 0e0202c3a9 | {'id':7,'note':'é'}
+      ORDER | {'note':'é', 'id':7} | 0e0204c3a9 | {'id':7,'note':'é'}
       ORDER | {'\\u0069d':7} | 0e00 | {'id':7,'note':null}
       ORDER | {'id':7,'note':{'string':''}} | 0e0200 | {'id':7,'note':''}
       'long' | 9007199254740993 | 8280808080808020 |
@@ -137,6 +148,70 @@ class AvroCodecTest {
     assertThatThrownBy(() -> Avro.validate(schema(type), payload)).isInstanceOf(InvalidPayloadException.class)
         .hasMessageContaining(message);
     assertThatThrownBy(() -> Avro.decode(schema(type), JsonMapping.PLAIN, payload)).hasMessageContaining(message);
+  }
+
+  /** These cases are the reason for the checks around the library's decoder. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      'string' | 02ff
+      'boolean' | 02
+      'int' | 8080808010
+      'long' | ffffffffffffffffff02
+      [PRICE] | 00060186a0
+      COUNTS | 010202610200
+      NULLS | 8092f40100
+      """)
+  void theLibraryAloneAcceptsAPayloadThatIsMalformedOrOverTheBudget(String type, String hex) throws IOException {
+    byte[] payload = HexFormat.of().parseHex(hex);
+    BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(payload, null);
+
+    new GenericDatumReader<>(new Schema.Parser().parse(schema(type).canonicalText())).read(null, decoder);
+
+    assertThat(decoder.isEnd()).isTrue();
+    assertThatThrownBy(() -> Avro.validate(schema(type), payload)).isInstanceOf(InvalidPayloadException.class);
+  }
+
+  @Test
+  void theValuesOfARequestShareOneDecoderAndValidateWithoutAllocating() {
+    PayloadCodec codec = schema("{'type':'map','values':[ORDER,PRICE,'double']}").codec(List.of());
+    ByteBuffer valid = ByteBuffer.wrap(HexFormat.of().parseHex("060261000e0204c3a9026202026e026304000000000000000000"));
+    PayloadBudget budget = PayloadBudget.unlimitedMemory();
+    assertThatThrownBy(() -> codec.validate(valid.slice(0, 7), budget)).isInstanceOf(InvalidPayloadException.class);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    codec.validate(valid, budget);
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int i = 0; i < 10_000; i++) {
+      codec.validate(valid, budget);
+    }
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8 * 10_000);
+  }
+
+  @Test
+  void aDefaultThatIsTriedDuringDecodingDoesNotDisturbTheDecoder() {
+    ParsedSchema schema =
+        schema("{'type':'array','items':[ORDER," + Avro.record("Id", Avro.field("id", "'int'")) + "]}");
+
+    assertThat(Avro.decode(schema, JsonMapping.PLAIN, HexFormat.of().parseHex("040202020400")))
+        .isEqualTo(Avro.json("[{'Id':{'id':1}},{'Id':{'id':2}}]"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      {'type':'array','items':COUNTS} | [{},{'a':1,'b':2}] | [{},{'a':1,'b':2}]
+      ['null','boolean',ORDER] | {'id':7} | {'id':7,'note':null}
+      {'type':'array','items':['boolean','float']} | [true,1.5,'NaN'] | [true,1.5,'NaN']
+      'double' | 1 | 1.0
+      [PRICE,'null'] | 'ÿ' | '-0.01'
+      {'type':'enum','name':'E','symbols':['A','B']} | 'B' | 'B'
+      {'type':'fixed','name':'F','size':3} | 'ÿ' | '/wAA'
+      """)
+  void aMissingFieldTakesItsDefault(String type, String defaultValue, String output) {
+    ParsedSchema schema = schema(Avro.record("R", Avro.field("f", type, defaultValue)));
+
+    assertThat(Avro.decode(schema, JsonMapping.PLAIN, Avro.encode(schema, JsonMapping.PLAIN, "{}")))
+        .isEqualTo(Avro.json("{'f':" + output + "}"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +101,10 @@ final class RandomSchemas {
       case FLOAT -> random.nextInt(5) == 0 ? Float.NaN : (float) integer(random) / 7;
       case DOUBLE -> random.nextInt(5) == 0 ? Double.NEGATIVE_INFINITY : (double) integer(random) / 4;
       case STRING -> pick(TEXTS, random);
-      case BYTES -> ByteBuffer.wrap(schema.getLogicalType() == null ? bytes(random.nextInt(5), random)
-          : BigInteger.valueOf(integer(random)).shiftLeft(random.nextInt(8)).toByteArray());
+      case BYTES -> ByteBuffer.wrap(schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+          ? BigInteger.valueOf(integer(random)).shiftLeft(random.nextInt(8))
+              .remainder(BigInteger.TEN.pow(decimal.getPrecision())).toByteArray()
+          : bytes(random.nextInt(5), random));
       case FIXED -> new GenericData.Fixed(schema, bytes(schema.getFixedSize(), random));
       case ENUM -> new GenericData.EnumSymbol(schema, pick(schema.getEnumSymbols(), random));
       case UNION -> value(pick(schema.getTypes(), random), random);
