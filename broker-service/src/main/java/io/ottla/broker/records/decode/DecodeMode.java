@@ -12,7 +12,7 @@ public enum DecodeMode {
   ALWAYS(null),
   /** Each key or value that is typed or has a schema id. */
   DETECT(null),
-  /** Like {@link #ALWAYS}, with the REST Proxy's JSON mapping. A value must have a schema of this type. */
+  /** Like {@link #ALWAYS}, with the REST Proxy's JSON mapping. Only values of this type are decoded. */
   AVRO(SchemaType.AVRO),
   PROTOBUF(SchemaType.PROTOBUF),
   JSON_SCHEMA(SchemaType.JSON);

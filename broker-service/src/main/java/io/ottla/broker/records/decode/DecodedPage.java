@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The decoded records of one response. JSON can be many times larger than its stored form, so the page applies the byte
- * limit again, and ends before the first record that does not fit or cannot be decoded at present. A page always
- * accepts its first record. The caller must not move the reader's position past the page's end. Not thread-safe.
+ * and memory limits again, and ends before the first record that does not fit or cannot be decoded at present. A page
+ * always accepts its first record. The caller must not move the reader's position past the page's end. Not thread-safe.
  */
 public final class DecodedPage {
   private final Decoding decoding;
@@ -56,6 +56,8 @@ public final class DecodedPage {
   private List<DecodedRecord> decode(String topic, PackedRecords records) {
     RecordDecoder current = decoder == null ? decoding.decoder(memory) : decoder;
     decoder = current;
+    // A page that took all free memory would leave none for its response, on every retry.
+    long maxHeapBytes = memory.page(Integer.MAX_VALUE);
     List<DecodedRecord> decoded = new ArrayList<>();
     try {
       for (int i = 0; i < records.size(); i++) {
@@ -64,7 +66,7 @@ public final class DecodedPage {
           break;
         }
         bytes += size(next.key(), records.keySize(i)) + size(next.value(), records.valueSize(i));
-        if (!empty && bytes > maxBytes) {
+        if (!empty && (bytes > maxBytes || current.heapBytes() > maxHeapBytes)) {
           break;
         }
         decoded.add(next);

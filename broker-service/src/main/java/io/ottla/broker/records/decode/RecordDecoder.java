@@ -58,10 +58,10 @@ public final class RecordDecoder implements AutoCloseable {
   }
 
   /**
-   * Decodes the record at an index. Returns null if the earlier records have used the work budget, which never happens
-   * to the first record.
+   * Decodes the record at an index. Returns null if the record must start a new read, because the earlier records have
+   * used the work budget or because of a temporary error. That never happens to the first record.
    *
-   * @throws OttlaException if a retry may decode the record; NOT_AUTHORIZED if the mode requires a decoded value
+   * @throws OttlaException a retriable error, if the first record cannot be decoded at present
    */
   public @Nullable DecodedRecord decode(String topicName, PackedRecords records, int index) {
     if (!topic.equals(topicName)) {
@@ -77,7 +77,7 @@ public final class RecordDecoder implements AutoCloseable {
       isFirstRecord = false;
       return key == null && value == null ? DecodedRecord.UNCHANGED : new DecodedRecord(key, value);
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.REQUEST_TOO_LARGE) {
+      if (isFirstRecord) {
         throw e;
       }
       return null;
@@ -90,33 +90,42 @@ public final class RecordDecoder implements AutoCloseable {
     if (size < 0 || mode == DecodeMode.NEVER || (mode == DecodeMode.TYPED && !typed)) {
       return null;
     }
+    // Plain keys are common in topics whose values have a schema, and a binary number can resemble a schema id.
+    boolean expectsSchema = typed || (!isKey && mode != DecodeMode.DETECT);
     ByteBuffer data = ByteBuffer.wrap(bytes, at, size);
     if (!WireFormat.isFramed(data, headers, isKey)) {
-      // Plain keys are common in topics whose values have a schema.
-      return typed || (!isKey && mode != DecodeMode.DETECT) ? NO_SCHEMA_ID : null;
+      return expectsSchema ? NO_SCHEMA_ID : null;
     }
-    SchemaType required = isKey ? null : mode.requiredType();
     try {
       Frame frame = WireFormat.read(data, headers, isKey);
-      ResolvedSchema schema = schemas.find(frame, typed || required != null);
-      return schema == null ? unknown(frame) : decode(frame, schema, required);
+      ResolvedSchema schema = schemas.find(frame, expectsSchema);
+      if (schema != null) {
+        return decode(frame, schema, isKey ? null : mode.requiredType());
+      }
+      return expectsSchema ? unknown(frame) : null;
     } catch (InvalidPayloadException e) {
       return failed("The schema id is malformed: " + e.getMessage() + ".");
     } catch (OttlaException e) {
-      if (e.code() == ErrorCode.REQUEST_TOO_LARGE && isFirstRecord) {
-        return failed("Decoding the record exceeds the work or memory limit of one request.");
-      }
-      if (e.code() == ErrorCode.INVALID_REGISTRY_SCHEMA || (e.code() == ErrorCode.NOT_AUTHORIZED && required == null)) {
-        return failed(String.valueOf(e.getMessage()));
-      }
-      throw e;
+      return failedUnlessTemporary(e);
     }
   }
 
+  private DecodedField failedUnlessTemporary(OttlaException e) {
+    // A request that holds most of the memory itself would be denied again, even on an idle broker.
+    boolean exceedsRequest =
+        e.code() == ErrorCode.REQUEST_TOO_LARGE
+            || (e.code() == ErrorCode.BUSY && memory.bytes() > memory.largest() / 2);
+    if (exceedsRequest ? !isFirstRecord : e.code().retriable()) {
+      throw e;
+    }
+    releaseBuffers();
+    return failed(exceedsRequest ? "Decoding the record exceeds the work or memory limit of one request."
+        : String.valueOf(e.getMessage()));
+  }
+
   private DecodedField unknown(Frame frame) {
-    String name = frame.guid() == null ? "the id " + frame.id() : "the guid " + frame.guid();
-    return failed(schemas.isCurrent() ? "The registry has no schema with " + name + "."
-        : "This broker knows no schema with " + name + ", and could not reach the controllers.");
+    return failed("The registry has no schema with the "
+        + (frame.guid() == null ? "id " + frame.id() : "guid " + frame.guid()) + ".");
   }
 
   private DecodedField decode(Frame frame, ResolvedSchema schema, @Nullable SchemaType required) {
@@ -149,6 +158,11 @@ public final class RecordDecoder implements AutoCloseable {
       reserved = needed + STEP;
     }
     used = needed;
+  }
+
+  /** Returns the heap size of the results so far. */
+  long heapBytes() {
+    return used;
   }
 
   /** Lets the next record reuse the memory of the earlier results, which the caller has dropped. */

@@ -84,9 +84,4 @@ final class WriterSchemas {
     decoding.setCatchUpFailed(!caughtUp);
     return caughtUp;
   }
-
-  /** Returns whether a schema that {@link #find} has not found is certain not to exist. */
-  boolean isCurrent() {
-    return caughtUp || !decoding.hasCatchUpFailed();
-  }
 }

@@ -127,21 +127,31 @@ class DecodingApiTest extends ConsumerCalls {
   }
 
   @Test
-  void anAvroConsumerStopsAtAValueThatDoesNotDecode() throws Exception {
-    cluster.change(DecodeFixtures.schema("other", 2, SchemaType.JSON, "{}"));
-    append(order(7), framed(2, '1'), order(8));
+  void aPollCommitsOnlyTheRecordsThatItHasReturned() throws Exception {
+    append(order(0), order(1), order(2), order(3));
     consumer("avro");
-    HttpResponse<String> first = ApiServer.get(CONSUMER + "/records?timeout=0", EmbeddedFormat.AVRO.mediaType());
-    assertThat(first.headers().firstValue("Content-Type")).hasValue(EmbeddedFormat.AVRO.mediaType());
-    assertThat(values(json(first))).containsExactly("{\"id\":7,\"note\":{\"string\":\"x\"}}");
-    assertThat(json(first).get(0).get("key").asText()).isEqualTo("k");
-    for (int i = 0; i < 2; i++) {
-      assertThat(expect(422, "GET", CONSUMER + "/records?timeout=0", "").body()).contains("not AVRO", "at offset 1");
-    }
+    assertThat(offsets(poll("&max_bytes=70"))).containsExactly(0L, 1L);
+    expect(204, "POST", CONSUMER + "/offsets", "");
+    assertThat(committed()).containsExactly(2L);
+    assertThat(offsets(poll("&max_bytes=1"))).containsExactly(2L);
+    assertThat(offsets(poll("&max_bytes=1"))).containsExactly(3L);
+  }
+
+  @Test
+  void anAvroConsumerContinuesAfterAValueThatDoesNotDecode() throws Exception {
+    cluster.change(DecodeFixtures.schema("other", 2, SchemaType.JSON, "{}"));
+    append(order(7), framed(2, '1'), "plain".getBytes(UTF_8), order(8));
+    consumer("avro");
     assertThat(outcome(ApiServer.get(CONSUMER + "/records", EmbeddedFormat.PROTOBUF.mediaType())))
         .isEqualTo("406/40601");
-    expect(204, "POST", CONSUMER + "/positions", "{'offsets':[{'topic':'orders','partition':0,'offset':2}]}");
-    assertThat(offsets(poll(""))).containsExactly(2L);
+    HttpResponse<String> response = ApiServer.get(CONSUMER + "/records?timeout=0", EmbeddedFormat.AVRO.mediaType());
+    assertThat(response.headers().firstValue("Content-Type")).hasValue(EmbeddedFormat.AVRO.mediaType());
+    JsonNode records = json(response);
+    assertThat(values(records)).hasSize(4).startsWith("{\"id\":7,\"note\":{\"string\":\"x\"}}").contains("\"plain\"");
+    assertThat(records.findValuesAsText("key")).containsOnly("k");
+    assertThat(records.findValuesAsText("value_decode_error")).satisfiesExactly(
+        one -> assertThat(one).contains("not AVRO"), one -> assertThat(one).contains("no schema id"));
+    assertThat(offsets(poll(""))).isEmpty();
   }
 
   @Test
@@ -164,16 +174,14 @@ class DecodingApiTest extends ConsumerCalls {
   @ParameterizedTest
   @ValueSource(strings = {PARTITION + "?", "/consumers/g/records?topics=orders&max_records=700&"})
   void aTailSendsEachRecordOnceAlthoughItsReadNeedsSeveralPages(String path) throws Exception {
-    String field = "f".repeat(2_000);
-    cluster.change(DecodeFixtures.schema("wide", 2, SchemaType.AVRO,
-        "{\"type\":\"record\",\"name\":\"W\",\"fields\":[{\"name\":\"" + field + "\",\"type\":\"int\"}]}"));
+    cluster.change(DecodeFixtures.wideSchema("wide", 2));
     makeTyped();
-    append(IntStream.range(0, 700).mapToObj(_ -> framed(2, 2)).toArray(byte[][]::new));
+    append(IntStream.range(0, 700).mapToObj(_ -> DecodeFixtures.wide(2, 1)).toArray(byte[][]::new));
     List<String> lines =
         OpenTail.ndjson(path + "offset=earliest&follow=false").rest().stream().filter(line -> !line.isEmpty()).toList();
     assertThat(lines.stream().map(line -> line.replaceFirst(".*\"offset\":(\\d+).*", "$1")))
         .containsExactlyElementsOf(IntStream.range(0, 700).mapToObj(String::valueOf).toList());
-    assertThat(lines.stream().allMatch(line -> line.contains(field + "\":1},\"value_schema_id\":2"))).isTrue();
+    assertThat(lines.stream().allMatch(line -> line.contains("f\":0}],\"value_schema_id\":2"))).isTrue();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,18 @@ public final class DecodeFixtures {
 
   public static List<MetadataRecord> orderSchema(String subject) {
     return schema(subject, ORDER_ID, SchemaType.AVRO, ORDER);
+  }
+
+  /** Returns the records that register an array whose items are stored in one byte, and have 2 KB of JSON. */
+  public static List<MetadataRecord> wideSchema(String subject, int id) {
+    return schema(subject, id, SchemaType.AVRO, """
+        {"type":"array","items":{"type":"record","name":"W","fields":[{"name":"%s","type":"int"}]}}"""
+        .formatted("f".repeat(2_000)));
+  }
+
+  /** Returns a value of {@link #wideSchema} with fewer than 8,192 items. */
+  public static byte[] wide(int id, int items) {
+    return Arrays.copyOf(framed(id, 0x80 | (2 * items), items >> 6), 5 + 2 + items + 1);
   }
 
   public static MetadataRecord typed(String topic) {

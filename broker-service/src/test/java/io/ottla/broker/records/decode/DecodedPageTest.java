@@ -28,6 +28,7 @@ import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.Caller;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +100,7 @@ class DecodedPageTest {
   DecodedPageTest() {
     List<UUID> directories = List.of(new UUID(1, 1));
     view.change(List.of(new MetadataRecord.RegisterBroker(1, new UUID(0, 1), directories, List.of(), null,
-        new TreeMap<>()),
+        new TreeMap<>()), MetadataRecord.BrokerChange.unfence(1, 1),
         new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     for (String name : List.of(TYPED, UNTYPED)) {
       UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
@@ -173,20 +175,31 @@ class DecodedPageTest {
     view.reachable = false;
     assertThat(values(page(DecodeMode.TYPED), TYPED, order(1), framed(2, 10))).containsExactly(orderJson(1));
     assertFails(ErrorCode.CONTROLLER_NOT_AVAILABLE, () -> values(page(DecodeMode.TYPED), TYPED, framed(2, 10)));
+    assertFails(ErrorCode.CONTROLLER_NOT_AVAILABLE, () -> values(page(DecodeMode.ALWAYS), UNTYPED, framed(2, 10)));
 
     view.catchUps = 0;
     Decoding stream = decoding(DecodeMode.DETECT);
     for (int i = 0; i < 3; i++) {
-      assertThat(values(stream.page(100, memory), UNTYPED, framed(2, 10)).getFirst()).contains("could not reach");
+      assertThat(values(stream.page(100, memory), UNTYPED, framed(2, 10))).containsExactly("stored");
     }
     assertThat(view.catchUps).isOne();
   }
 
   @Test
-  void decodingNeedsThePermissionToReadTheSchema() {
+  void aKeyThatIsABinaryNumberIsNoError() {
+    List<Record> records = LongStream.of(7, 1_700_000_000_000L)
+        .mapToObj(key -> new Record(key, 0, ByteBuffer.allocate(8).putLong(key).array(), order(1), List.of())).toList();
+    assertThat(page(DecodeMode.AVRO).add(UNTYPED, new PartitionRecords(0, records))).map(one -> text(one.key()))
+        .containsExactly("stored", "stored");
+  }
+
+  @Test
+  void aMissingPermissionDoesNotEndThePage() {
     mayRead = false;
-    assertThat(values(page(DecodeMode.TYPED), TYPED, order(1)).getFirst()).startsWith("Not authorized");
-    assertFails(ErrorCode.NOT_AUTHORIZED, () -> values(page(DecodeMode.AVRO), TYPED, order(1)));
+    for (DecodeMode mode : List.of(DecodeMode.TYPED, DecodeMode.AVRO)) {
+      assertThat(values(page(mode), TYPED, order(1), order(2))).hasSize(2)
+          .allMatch(one -> one.startsWith("Not authorized"));
+    }
   }
 
   @Test
@@ -224,6 +237,30 @@ class DecodedPageTest {
           .containsOnly(orderJson(1));
       others.holdAnyway(budget.limit());
       assertFails(ErrorCode.BUSY, () -> values(page(DecodeMode.TYPED), TYPED, order(1)));
+    }
+  }
+
+  @Test
+  void aPageLeavesMemoryForItsResponse() {
+    view.change(DecodeFixtures.wideSchema("wide", 2));
+    byte[][] many = IntStream.range(0, 500).mapToObj(_ -> DecodeFixtures.wide(2, 10)).toArray(byte[][]::new);
+    try (HeldMemory small = new MemoryBudget(4 << 20).open(MemoryUse.READ)) {
+      assertThat(values(decoding(DecodeMode.TYPED).page(Integer.MAX_VALUE, small), TYPED, many)).hasSizeGreaterThan(1);
+      assertThat(small.bytes()).isLessThan(small.largest() / 4);
+    }
+  }
+
+  @Test
+  void aValueThatNeverFitsIntoTheMemoryDoesNotEndThePage() {
+    view.change(DecodeFixtures.wideSchema("wide", 2));
+    try (HeldMemory small = new MemoryBudget(4 << 20).open(MemoryUse.READ)) {
+      assertThat(values(decoding(DecodeMode.TYPED).page(9_000, small), TYPED, DecodeFixtures.wide(2, 1_000), order(1)))
+          .satisfiesExactly(one -> assertThat(one).contains("is larger than"),
+              one -> assertThat(one).isEqualTo(orderJson(1)));
+      small.hold(small.largest() / 10 * 9); // the stored records of a very large batch
+      assertThat(values(decoding(DecodeMode.TYPED).page(9_000, small), TYPED, DecodeFixtures.wide(2, 300), order(1)))
+          .satisfiesExactly(one -> assertThat(one).contains("memory limit of one request"),
+              one -> assertThat(one).isEqualTo(orderJson(1)));
     }
   }
 

@@ -92,10 +92,6 @@ public final class PartitionJson {
   private boolean measure(int i) {
     byte[] bytes = records.bytes(i);
     DecodedRecord result = decoded == null ? DecodedRecord.UNCHANGED : decoded.get(i);
-    if (format.usesRegistry() && result.value() instanceof DecodedField.Failed(String message)) {
-      problem = "value deserialization error for format " + format.shortName() + " (" + message + ")";
-      return false;
-    }
     long key = measure(2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING, result.key());
     long value = measure(2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING, result.value());
     if (key < 0 || value < 0) {
