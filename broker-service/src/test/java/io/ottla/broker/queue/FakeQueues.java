@@ -12,6 +12,7 @@ import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.registry.RegistryAccess;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
@@ -23,6 +24,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** The real queue coordinators of broker 1, on a state partition in memory and a clock that tests advance. */
@@ -45,6 +48,9 @@ public final class FakeQueues implements AutoCloseable {
   private final QueueCoordinators coordinators;
   private volatile FakeLeadership leadership = new FakeLeadership(0, List.of());
   private volatile boolean failing;
+  private volatile WebhookSender webhooks =
+      (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0);
+  private volatile BiPredicate<Caller, Integer> mayReadSchema = (_, _) -> true;
 
   /** @param metadata applies records to the image that {@code view} returns */
   public FakeQueues(BrokerView view, RecordGateway records, AdminGateway admin,
@@ -52,12 +58,18 @@ public final class FakeQueues implements AutoCloseable {
     this.view = view;
     this.metadata = metadata;
     coordinators = new QueueCoordinators(new QueueServices(view, records, admin,
-        (_, _, _, _) -> new WebhookSender.Result(503, "The receiver responded with 503.", 0),
+        (subscription, webhook, content, message) -> webhooks.send(subscription, webhook, content, message),
         new QueueRules(), new QueueMemory(64 << 20), budget, this::now, random, Scheduler.THREADS,
         new LongAdder(), new AtomicInteger(), new QueueOwners(OwnerFixtures.SECURED), new Ed25519(),
-        new Decodings(view, RegisteredSchemas.of(view), (_, _) -> true)),
+        new Decodings(view, RegisteredSchemas.of(view), (reader, id) -> mayReadSchema.test(reader, id))),
         new HostedStateTopic(InternalTopic.QUEUES, view, _ -> leadership), (_, task) -> task.run(),
         () -> now().monotonicMs());
+  }
+
+  /** Replaces the receiver of all subscriptions, and applies the registry's ACLs to their records. */
+  public void postTo(WebhookSender receiver, RegistryAccess access) {
+    webhooks = receiver;
+    mayReadSchema = access::mayRead;
   }
 
   private Now now() {

@@ -104,6 +104,10 @@ final class ClosedServer implements AutoCloseable {
         .localAddress(source).build();
   }
 
+  <T> T bean(Class<T> type) {
+    return context.getBean(type);
+  }
+
   URI uri(String path) {
     int port = Objects.requireNonNull(((ServletWebServerApplicationContext) context).getWebServer()).getPort();
     return URI.create("https://127.0.0.1:" + port + path);
