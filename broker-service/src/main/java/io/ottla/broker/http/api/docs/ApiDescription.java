@@ -143,6 +143,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       operation.getResponses().forEach((status, response) -> describeSuccess(status, response, doc));
       local.addTo(operation, components);
       List<ErrorResponse> errors = new ArrayList<>(GuardDocs.addTo(operation));
+      moveRegistryParametersLast(operation);
       errors.addAll(List.of(doc.errors()));
       ErrorResponse.addAll(path, method, operation, errors, components);
     }));
@@ -152,6 +153,15 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
         .forEach(type -> root.addMediaType(type, root.get(MediaTypes.V2)));
     components.getSchemas().values().forEach(Examples::removeFrom);
     api.setPaths(ordered);
+  }
+
+  /** Generated clients take their arguments by position, so later parameters must follow the released headers. */
+  private static void moveRegistryParametersLast(Operation operation) {
+    if (operation.getParameters() != null) {
+      operation.setParameters(operation.getParameters().stream()
+          .sorted(Comparator.comparing(one -> one.getName().matches("encode|(key|value)_(schema_id|message)")))
+          .toList());
+    }
   }
 
   private static int position(PathItem path) {
