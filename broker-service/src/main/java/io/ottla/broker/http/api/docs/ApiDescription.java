@@ -93,7 +93,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       registerSchema listSubjects listRegisteredSchemas describeRegisteredSchema registeredSchemaText
       describeSchemaByGuid listSchemaSubjects listSchemaVersions checkSchema checkSchemaWithVersion subjectVersionText
       listSchemaReferrers describeSubjectVersion describeRegistryConfig describeSubjectConfig describeRegistryMode
-      describeSubjectMode lookUpSchema listSchemaTypes listSchemaContexts
+      describeSubjectMode lookUpSchema listSchemaTypes listSchemaContexts exportRegistry raiseNextSchemaId
       listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
       describeReplica describeReassignment listTopicReassignments listReassignments electLeader
       electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs
@@ -148,7 +148,8 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       ErrorResponse.addAll(path, method, operation, errors, components);
     }));
     // The root also responds to the clients of the schema registry, but its errors keep the types of the v2 API.
-    Content root = api.getPaths().get("/").getGet().getResponses().get("200").getContent();
+    ApiResponse success = Objects.requireNonNull(ordered.get("/")).getGet().getResponses().get("200");
+    Content root = Objects.requireNonNull(success).getContent();
     Stream.of(MediaTypes.REGISTRY, MediaTypes.REGISTRY_UNVERSIONED, MediaTypes.JSON)
         .forEach(type -> root.addMediaType(type, root.get(MediaTypes.V2)));
     components.getSchemas().values().forEach(Examples::removeFrom);

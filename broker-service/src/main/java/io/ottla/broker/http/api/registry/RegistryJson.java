@@ -60,7 +60,8 @@ final class RegistryJson {
   @RecordShapes.Required({"guid", "schemaType", "schema"})
   record RegistrySchema(UUID guid, @JsonProperty("schemaType") SchemaType schemaType,
       List<RegistryReference> references,
-      @JsonRawValue @Schema(implementation = Object.class, description = METADATA) @Nullable String metadata,
+      @JsonRawValue @Schema(implementation = Object.class, types = "object",
+          description = METADATA) @Nullable String metadata,
       String schema) {
     static RegistrySchema of(StoredSchema stored, Function<StoredSchema, String> printer) {
       return new RegistrySchema(stored.guid(), stored.type(), RegistryReference.of(stored), stored.metadata(),
@@ -72,7 +73,8 @@ final class RegistryJson {
   @RecordShapes.Required({"subject", "version", "id", "guid", "schemaType", "schema"})
   record RegistryVersion(String subject, int version, int id, UUID guid,
       @JsonProperty("schemaType") SchemaType schemaType, List<RegistryReference> references,
-      @JsonRawValue @Schema(implementation = Object.class, description = METADATA) @Nullable String metadata,
+      @JsonRawValue @Schema(implementation = Object.class, types = "object",
+          description = METADATA) @Nullable String metadata,
       String schema, @Schema(description = "Present only if the version is soft-deleted.") @Nullable Boolean deleted) {
     static RegistryVersion of(RegisteredVersion found, Function<StoredSchema, String> printer) {
       StoredSchema stored = found.schema();
