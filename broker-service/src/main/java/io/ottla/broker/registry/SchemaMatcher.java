@@ -12,12 +12,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Finds the version of a subject that has a client's schema. Another release may have printed the stored text, so if no
  * text is equal, both sides are printed again and compared. Thread-safe.
  */
 final class SchemaMatcher {
+  private static final Pattern AVRO_NAME = Pattern.compile("\"(?:name|doc)\":\"([\\w ]++)");
+  private static final Pattern PROTOBUF_NAME = Pattern.compile("\\s(\\w++) = \\d");
+  private static final Pattern JSON_NAME = Pattern.compile("[{\\[:,]\"([A-Za-z_][\\w ]*+)");
+
   private final RegisteredSchemas schemas;
   /** The hashes by id. They spare a registration the parsing of all versions of its subject. */
   private final Map<Integer, Hashes> hashes = new ConcurrentHashMap<>();
@@ -53,8 +59,26 @@ final class SchemaMatcher {
       hashes.keySet().removeIf(id -> image.schema(id).isEmpty());
     }
     String wanted = printed(candidate);
-    return versions.stream().filter(one -> matches(image.schema(one.id()).orElseThrow(), candidate, wanted))
-        .findFirst();
+    String addedName = addedName(candidate, image.schema(versions.getFirst().id()).orElseThrow().text());
+    return versions.stream().filter(one -> {
+      StoredSchema stored = image.schema(one.id()).orElseThrow();
+      return stored.text().contains(addedName) && matches(stored, candidate, wanted);
+    }).findFirst();
+  }
+
+  /**
+   * Returns a name of the candidate that the newest text lacks, or an empty string. Every printer keeps names, so a
+   * version without this name differs from the candidate and need not be parsed.
+   */
+  private static String addedName(Candidate candidate, String newest) {
+    Pattern names = switch (candidate.sent().type()) {
+      case AVRO -> AVRO_NAME;
+      case PROTOBUF -> PROTOBUF_NAME;
+      case JSON -> JSON_NAME;
+    };
+    Set<String> known = names.matcher(newest).results().map(name -> name.group(1)).collect(Collectors.toSet());
+    return names.matcher(candidate.parsed().canonicalText()).results().map(name -> name.group(1))
+        .filter(name -> !known.contains(name)).findFirst().orElse("");
   }
 
   /** Returns whether a stored schema is the candidate, apart from how it is printed. */
