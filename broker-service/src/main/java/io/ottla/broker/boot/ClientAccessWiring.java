@@ -76,8 +76,8 @@ class ClientAccessWiring {
   }
 
   @Bean
-  RegisteredSchemas registeredSchemas(BrokerView view, HeapLedger heap, MeterRegistry meters) {
-    return new RegisteredSchemas(view, heap.account(HeapShare.REGISTRY), meters);
+  RegisteredSchemas registeredSchemas(BrokerView view, HeapLedger heap, MemoryBudget memory, MeterRegistry meters) {
+    return new RegisteredSchemas(view, heap.account(HeapShare.REGISTRY), memory, meters);
   }
 
   @Bean

@@ -18,11 +18,9 @@ import io.ottla.common.metadata.registry.SubjectVersion;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import io.ottla.common.wire.admin.RegisterSchemaResponse;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Registers, looks up and checks schemas for one request. A registration uses optimistic concurrency control: the
@@ -51,7 +49,7 @@ public final class AuthorizedRegistry {
   /** Returns the live version that has the schema, and adds one if there is none. */
   public RegisteredVersion register(String subject, Submission submission) {
     if (submission.id() == null) {
-      requireReadable(subject, image -> allVersions(image, subject));
+      requireAnyVersionReadable(subject);
     } else {
       RegistryErrors.requireValidSubject(subject);
       cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
@@ -60,9 +58,10 @@ public final class AuthorizedRegistry {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       RegistryImage image =
           submission.id() == null ? imageWithReadableReferences(submission) : imageWithReferences(submission);
-      try {
-        Optional<RegisteredVersion> registered = submission.id() == null ? tryRegister(image, subject, submission)
-            : Optional.of(importSchema(image, subject, submission, submission.id()));
+      try (Candidate candidate = candidate(image, subject, submission)) {
+        Optional<RegisteredVersion> registered =
+            submission.id() == null ? tryRegister(image, subject, submission, candidate)
+                : Optional.of(importSchema(image, subject, submission, candidate, submission.id()));
         if (registered.isPresent()) {
           return registered.get();
         }
@@ -84,18 +83,23 @@ public final class AuthorizedRegistry {
 
   /** Parses a schema that has no references, without registering it. */
   public ParsedSchema parse(SchemaType type, String text) {
-    return new Candidate(schemas.image(), Submission.of(type, text).content(), false, schemas.permits()).parsed();
+    SchemaContent content = Submission.of(type, text).content();
+    try (Candidate candidate = new Candidate(schemas.image(), content, false, schemas.permits())) {
+      return candidate.parsed();
+    }
   }
 
   /** Returns the version of a subject that has the schema. */
   public RegisteredVersion lookUp(String subject, Submission submission, boolean includeDeleted) {
-    requireReadable(subject, image -> allVersions(image, subject));
+    requireAnyVersionReadable(subject);
     Optional<RegisteredVersion> found = schemas.query(image -> {
       if (!SubjectQueries.exists(image, subject, includeDeleted)) {
         return Optional.empty();
       }
       RegistryImage current = imageWithReadableReferences(submission);
-      return matcher.find(current, subject, candidate(current, subject, submission), includeDeleted);
+      try (Candidate candidate = candidate(current, subject, submission)) {
+        return matcher.find(current, subject, candidate, includeDeleted);
+      }
     });
     access.requireReadable(context, subject, found.map(RegisteredVersion::version).stream().toList());
     return found.orElseThrow(() -> SubjectQueries.exists(schemas.image(), subject, includeDeleted)
@@ -107,13 +111,14 @@ public final class AuthorizedRegistry {
   public List<String> check(String subject, Submission submission) {
     requireReadable(subject);
     RegistryImage image = imageWithReadableReferences(submission);
-    Candidate candidate = candidate(image, subject, submission);
-    if (matcher.find(image, subject, candidate, false).isPresent()
-        || image.effectiveMode(subject) == RegistryMode.IMPORT) {
-      return List.of();
+    try (Candidate candidate = candidate(image, subject, submission)) {
+      if (matcher.find(image, subject, candidate, false).isPresent()
+          || image.effectiveMode(subject) == RegistryMode.IMPORT) {
+        return List.of();
+      }
+      candidate.parsedStrictly();
+      return new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject)).withSubject(image, subject);
     }
-    candidate.parsedStrictly();
-    return new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject)).withSubject(image, subject);
   }
 
   /** Returns the conflicts with one version. Every schema is compatible with the latest version of no subject. */
@@ -124,10 +129,11 @@ public final class AuthorizedRegistry {
         : Optional.of(schemas.query(image -> SubjectQueries.find(image, subject, version, false))
             .orElseThrow(() -> RegistryErrors.noVersion(version)));
     RegistryImage image = imageWithReadableReferences(submission);
-    Candidate candidate = candidate(image, subject, submission);
-    candidate.parsedStrictly();
-    return other.map(new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject))::with)
-        .orElse(List.of());
+    try (Candidate candidate = candidate(image, subject, submission)) {
+      candidate.parsedStrictly();
+      return other.map(new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject))::with)
+          .orElse(List.of());
+    }
   }
 
   public ResolvedSchema resolve(int id) {
@@ -152,13 +158,15 @@ public final class AuthorizedRegistry {
   }
 
   /** Returns an empty result if the subject has changed while the schema was checked. */
-  private Optional<RegisteredVersion> tryRegister(RegistryImage image, String subject, Submission submission) {
-    Candidate candidate = candidate(image, subject, submission);
+  private Optional<RegisteredVersion> tryRegister(RegistryImage image, String subject, Submission submission,
+      Candidate candidate) {
     Optional<RegisteredVersion> known = matcher.find(image, subject, candidate, true);
     if (known.isPresent() && !known.get().version().deleted()) {
       access.requireReadable(context, subject, List.of(known.get().version()));
       return known;
     }
+    // A client that may read only a referenced version gets the same error as for another version that exists.
+    requireReadable(subject);
     access.require(context, AclOperation.WRITE, subject);
     candidate.parsedStrictly();
     // The stored text of a soft-deleted version keeps its id.
@@ -179,8 +187,8 @@ public final class AuthorizedRegistry {
     return Optional.of(send(new RegisterSchemaRequest(subject, content, revisions, null, submission.version(), null)));
   }
 
-  private RegisteredVersion importSchema(RegistryImage image, String subject, Submission submission, int id) {
-    Candidate candidate = candidate(image, subject, submission);
+  private RegisteredVersion importSchema(RegistryImage image, String subject, Submission submission,
+      Candidate candidate, int id) {
     SchemaContent content = image.schema(id).filter(stored -> matcher.matches(stored, candidate))
         .map(StoredSchema::content).orElseGet(candidate::canonical);
     return send(new RegisterSchemaRequest(subject, content, image.revisions(subject, content.references()), id,
@@ -200,9 +208,16 @@ public final class AuthorizedRegistry {
 
   /** Also authorizes the references, because errors and conflicts reveal their content. */
   private RegistryImage imageWithReadableReferences(Submission submission) {
+    requireReadableReferences(schemas.image(), submission);
+    RegistryImage image = imageWithReferences(submission);
+    // A reference to the latest version may have another target after catching up.
+    requireReadableReferences(image, submission);
+    return image;
+  }
+
+  private void requireReadableReferences(RegistryImage image, Submission submission) {
     references(submission)
-        .forEach(one -> requireReadable(one.subject(), image -> target(image, one).stream().toList()));
-    return imageWithReferences(submission);
+        .forEach(one -> access.requireReadable(context, one.subject(), target(image, one).stream().toList()));
   }
 
   /** Returns the current image, after catching up if a reference is unknown. */
@@ -225,9 +240,9 @@ public final class AuthorizedRegistry {
         schemas.permits());
   }
 
-  private void requireReadable(String subject, Function<RegistryImage, Collection<SubjectVersion>> versions) {
-    access.requireReadable(context, subject,
-        access.mayDescribe(context.caller(), subject) ? List.of() : versions.apply(schemas.image()));
+  private void requireAnyVersionReadable(String subject) {
+    access.requireReadable(context, subject, access.mayDescribe(context.caller(), subject) ? List.of()
+        : schemas.image().scope(subject).versions().values());
   }
 
   private static List<SchemaReference> references(Submission submission) {
@@ -241,9 +256,5 @@ public final class AuthorizedRegistry {
   private static Optional<SubjectVersion> target(RegistryImage image, SchemaReference reference) {
     return reference.version() == SubjectQueries.LATEST ? image.latest(reference.subject())
         : image.version(reference.subject(), reference.version());
-  }
-
-  private static Collection<SubjectVersion> allVersions(RegistryImage image, String subject) {
-    return image.subject(subject).map(known -> known.versions().values()).orElse(List.of());
   }
 }

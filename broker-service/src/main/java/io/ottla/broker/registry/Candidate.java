@@ -4,6 +4,7 @@ import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryLimits;
 import io.ottla.common.metadata.registry.SchemaContent;
@@ -11,8 +12,11 @@ import io.ottla.common.metadata.registry.SchemaReference;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** A client's schema with its references resolved in one image. The text is parsed on first use. Not thread-safe. */
-final class Candidate {
+/**
+ * A client's schema with its references resolved in one image. The text is parsed on first use, and the result is
+ * charged to the memory for requests until the candidate is closed. Not thread-safe.
+ */
+final class Candidate implements AutoCloseable {
   /** The limit for a schema and its transitive references together, which are all in memory while it is parsed. */
   static final int MAX_TOTAL_CHARACTERS = 4 * RegistryLimits.MAX_SCHEMA_BYTES;
 
@@ -21,6 +25,7 @@ final class Candidate {
   private final SchemaSource source;
   private final ParserPermits permits;
   private @Nullable ParsedSchema parsed;
+  private @Nullable HeldMemory memory;
   private @Nullable OttlaException strictFailure;
 
   /** @param sent its references exist in the image */
@@ -59,7 +64,9 @@ final class Candidate {
   /** Returns the parsed schema, which may fail the checks that only new schemas must pass. */
   ParsedSchema parsed() {
     if (parsed == null) {
-      parsed = permits.run(source.characters(), this::parse);
+      ParsedSchema schema = permits.run(source.characters(), this::parse);
+      memory = permits.retain(schema);
+      parsed = schema;
     }
     return parsed;
   }
@@ -87,8 +94,16 @@ final class Candidate {
     }
   }
 
+  @Override
+  public void close() {
+    if (memory != null) {
+      memory.close();
+    }
+  }
+
   private ParsedSchema parse() {
     try {
+      permits.requireHeapFor(source.characters());
       return source.parse(true);
     } catch (InvalidSchemaException e) {
       strictFailure = RegistryErrors.of(e);

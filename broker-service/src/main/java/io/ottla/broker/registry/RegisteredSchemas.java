@@ -7,11 +7,11 @@ import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.StoredSchema;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Returns the parsed schemas of this broker's registry image. A schema is parsed on first use and then cached. This
  * class performs no authorization; see {@link RegistryAccess}. Thread-safe.
  *
- * <p>A method that parses may block, and throws BUSY if too many schemas are being parsed, or INVALID_REGISTRY_SCHEMA
+ * <p>A method that parses may block, and throws BUSY if no parser or no memory is free, or INVALID_REGISTRY_SCHEMA
  * if the stored text no longer parses. A method that catches up throws CONTROLLER_NOT_AVAILABLE if it cannot.
  */
 public final class RegisteredSchemas {
@@ -28,31 +28,26 @@ public final class RegisteredSchemas {
   private final BrokerView view;
   private final SchemaCache cache;
   private final RegistryMetrics metrics;
-  private final ParserPermits permits = new ParserPermits();
+  private final ParserPermits permits;
 
-  /** @param account limits the cache */
-  public RegisteredSchemas(BrokerView view, HeapAccount account, MeterRegistry meters) {
+  /**
+   * @param account limits the cache
+   * @param requests provides the temporary memory of the parsers
+   */
+  public RegisteredSchemas(BrokerView view, HeapAccount account, MemoryBudget requests, MeterRegistry meters) {
+    this.permits = new ParserPermits(requests);
     this.view = view;
     this.cache = new SchemaCache(account);
     this.metrics = new RegistryMetrics(meters, view);
   }
 
-  /** Creates an instance whose cache has no limit, for tests. */
+  /** Creates an instance whose memory has no limit, for tests. */
   public static RegisteredSchemas of(BrokerView view) {
-    return new RegisteredSchemas(view, HeapAccount.unlimited(), new SimpleMeterRegistry());
+    return new RegisteredSchemas(view, HeapAccount.unlimited(), MemoryBudget.unlimited(), new SimpleMeterRegistry());
   }
 
   public RegistryImage image() {
     return view.image().registry();
-  }
-
-  /** Returns a schema without blocking, or null if it is unknown to this broker or has not been parsed. */
-  public @Nullable ResolvedSchema cached(int id) {
-    return image().schema(id).map(cache::get).map(SchemaCache.Entry::schema).orElse(null);
-  }
-
-  public @Nullable ResolvedSchema cached(UUID guid) {
-    return first(image(), guid).map(cache::get).map(SchemaCache.Entry::schema).orElse(null);
   }
 
   /** Returns a schema, or null if it is unknown to this broker. Never contacts the controller. */
@@ -60,29 +55,15 @@ public final class RegisteredSchemas {
     return image().schema(id).map(this::resolve).orElse(null);
   }
 
-  public @Nullable ResolvedSchema known(UUID guid) {
-    return first(image(), guid).map(this::resolve).orElse(null);
-  }
-
   /** Returns a schema, or null if it is still unknown after this broker has caught up. */
   public @Nullable ResolvedSchema find(int id) {
     return query(image -> image.schema(id)).map(this::resolve).orElse(null);
-  }
-
-  public @Nullable ResolvedSchema find(UUID guid) {
-    return query(image -> first(image, guid)).map(this::resolve).orElse(null);
   }
 
   /** Returns a subject's latest live version, or null if it has none after this broker has caught up. */
   public @Nullable SubjectSchema latest(String subject) {
     return query(image -> image.latest(subject).map(found -> RegisteredVersion.of(image, found))).map(this::resolve)
         .orElse(null);
-  }
-
-  /** Returns a live version, or null if it does not exist after this broker has caught up. */
-  public @Nullable SubjectSchema version(String subject, int version) {
-    return query(image -> image.version(subject, version).filter(found -> !found.deleted())
-        .map(found -> RegisteredVersion.of(image, found))).map(this::resolve).orElse(null);
   }
 
   /** Waits until {@link #image} has every acknowledged change. Concurrent calls share one request to the controller. */
@@ -154,13 +135,10 @@ public final class RegisteredSchemas {
   private SchemaCache.Entry parse(StoredSchema stored, SchemaSource source) {
     metrics.cacheMiss();
     try {
+      permits.requireHeapFor(source.characters());
       return SchemaCache.Entry.parsed(stored, source.parse(false));
     } catch (InvalidSchemaException e) {
       return SchemaCache.Entry.failed(stored, String.valueOf(e.getMessage()));
     }
-  }
-
-  private static Optional<StoredSchema> first(RegistryImage image, UUID guid) {
-    return image.schemas(guid).stream().findFirst();
   }
 }

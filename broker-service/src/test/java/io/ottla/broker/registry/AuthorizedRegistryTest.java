@@ -19,6 +19,9 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -39,6 +42,8 @@ import io.ottla.common.wire.admin.RegistryRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /** A broker whose image lags behind the controller's until it catches up. */
@@ -46,7 +51,8 @@ class AuthorizedRegistryTest {
   private final Cluster cluster = new Cluster();
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final HeapAccount account = HeapAccount.fixed(20_000);
-  private final RegisteredSchemas schemas = new RegisteredSchemas(cluster, account, meters);
+  private final MemoryBudget requests = new MemoryBudget(16 << 20);
+  private final RegisteredSchemas schemas = new RegisteredSchemas(cluster, account, requests, meters);
   private final RegistryFacade facade = facade();
   private final RequestContext context =
       new RequestContext(new Authentication(Caller.anonymous("127.0.0.1"), true, () -> true), "CLIENT",
@@ -58,6 +64,7 @@ class AuthorizedRegistryTest {
         List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3))).image();
     private MetadataImage applied = committed;
     private boolean reachable = true;
+    private Runnable onRequest = () -> {};
 
     <R extends AdminResponse> R commit(RegistryRequest<R> request) {
       RegistryChange<R> change = RegistryRules.decide(committed, request);
@@ -73,6 +80,7 @@ class AuthorizedRegistryTest {
 
     @Override
     public <R extends AdminResponse> R administer(AdminRequest<R> request) {
+      onRequest.run();
       R response = commit((RegistryRequest<R>) request);
       applied = committed;
       return response;
@@ -153,7 +161,7 @@ class AuthorizedRegistryTest {
     cluster.reachable = false;
     assertFails(ErrorCode.CONTROLLER_NOT_AVAILABLE, () -> schemas.find(1));
     cluster.reachable = true;
-    assertThat(schemas.find(1)).isNotNull().isSameAs(schemas.cached(1));
+    assertThat(schemas.find(1)).isNotNull().isSameAs(schemas.known(1));
     assertThat(schemas.find(2)).isNull();
 
     cluster.reachable = false;
@@ -189,8 +197,63 @@ class AuthorizedRegistryTest {
     }
 
     assertThat(account.used()).isBetween(1L, account.limit());
-    assertThat(schemas.cached(1)).isNull();
+    double before = parses();
     assertThat(schemas.known(1)).isNotNull();
+    assertThat(parses()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void parsingNeedsMemoryFromTheBudgetForRequestsAndReturnsIt() {
+    cluster.registerElsewhere("s", documented(10_000));
+    try (HeldMemory other = requests.open(MemoryUse.READ)) {
+      other.hold(other.available());
+
+      assertFails(ErrorCode.BUSY, () -> schemas.find(1));
+      assertFails(ErrorCode.BUSY, () -> register("s", documented(10_001)));
+    }
+    assertThat(schemas.find(1)).isNotNull();
+    assertThat(register("s", documented(10_001)).version()).isEqualTo(2);
+    assertFails(ErrorCode.INCOMPATIBLE_SCHEMA, () -> register("s", "\"int\""));
+    assertThat(requests.used(MemoryUse.PRODUCE)).isZero();
+  }
+
+  @Test
+  void aParsedSchemaStaysChargedWhileItsRegistrationWaits() {
+    AtomicLong charged = new AtomicLong();
+    cluster.onRequest = () -> charged.set(requests.used(MemoryUse.PRODUCE));
+    register("s", documented(10_000));
+
+    assertThat(charged.get()).isGreaterThan(10_000);
+  }
+
+  @Test
+  void aSchemaThatCouldExhaustASmallHeapIsNotParsed() {
+    assertFails(ErrorCode.SCHEMA_TOO_LARGE, () -> register("s", documented(100_000)));
+
+    cluster.registerElsewhere("s", documented(100_000));
+    assertThatThrownBy(() -> schemas.find(1)).hasMessageContaining("Raise the heap");
+  }
+
+  @Test
+  void aVersionWithANewFieldIsRegisteredWithoutParsingTheOlderVersions() {
+    IntFunction<String> record = n -> "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"f" + n
+        + "\",\"type\":\"int\",\"default\":0}]}";
+    for (int n = 0; n < 50; n++) {
+      cluster.registerElsewhere("s", " " + record.apply(n));
+    }
+    schemas.catchUp();
+
+    assertThat(registry.register("s", Submission.of(SchemaType.AVRO, record.apply(50))).version().id()).isEqualTo(51);
+    assertThat(parses()).isEqualTo(1);
+    assertThat(register("s", record.apply(7)).version()).isEqualTo(8);
+  }
+
+  private static String documented(int characters) {
+    return "{\"type\":\"fixed\",\"name\":\"F\",\"doc\":\"" + "x".repeat(characters) + "\",\"size\":1}";
+  }
+
+  private double parses() {
+    return meters.get("ottla.registry.cache.misses").counter().count();
   }
 
   @Test

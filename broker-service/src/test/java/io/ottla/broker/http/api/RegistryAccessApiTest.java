@@ -68,6 +68,19 @@ class RegistryAccessApiTest {
   }
 
   @Test
+  void aReaderOfOneReferencedVersionCannotProbeForTheOthers() throws Exception {
+    String second = body(MONEY.replace("'fields'", "'doc':'new','fields'"), "");
+    call("admin", "POST " + MONEY_PATH + "/versions", second);
+
+    for (String path : List.of(MONEY_PATH, MONEY_PATH + "/versions")) {
+      assertThat(server.send("bob", "POST", path, MediaTypes.REGISTRY, second).body()).contains(DENIED)
+          .isEqualTo(server.send("bob", "POST", path, MediaTypes.REGISTRY, body("'int'", "")).body());
+    }
+    assertThat(call("bob", "POST /compatibility/subjects/b1-value/versions", body(PRICED, REFERENCE)))
+        .isEqualTo(DENIED);
+  }
+
+  @Test
   void anotherUserLearnsNeitherSchemasNorSubjects() throws Exception {
     String guid = server.cluster.image().registry().schema(2).orElseThrow().guid().toString();
     for (String path : List.of("/schemas/ids/1", "/schemas/ids/2/schema", "/schemas/ids/2/versions",

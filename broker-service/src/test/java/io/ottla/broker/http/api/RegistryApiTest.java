@@ -197,7 +197,7 @@ class RegistryApiTest {
   void configsMergeAndModesRestrictChanges() throws Exception {
     assertThat(get("/config")).isEqualTo("{'compatibilityLevel':'BACKWARD'}");
     assertThat(put("/config/s", "{'normalize':true}")).isEqualTo("{'normalize':true}");
-    put("/config/s", "{'compatibility':'FULL'}");
+    put("/config/s", "{'compatibility':'FULL','alias':null,'defaultMetadata':{'tags':null,'properties':{}}}");
     assertThat(delete("/config/s")).isEqualTo("{'compatibilityLevel':'FULL','normalize':true}");
 
     post(VERSIONS, body(FIRST));

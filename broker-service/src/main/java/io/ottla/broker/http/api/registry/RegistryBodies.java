@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.MediaTypes;
@@ -15,6 +16,7 @@ import io.ottla.broker.registry.SubjectQueries;
 import io.ottla.broker.registry.Submission;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.registry.CompatibilityLevel;
 import io.ottla.common.metadata.registry.CompatibilityPolicy;
 import io.ottla.common.metadata.registry.RegistryConfig;
@@ -45,6 +47,8 @@ public final class RegistryBodies {
   /** Ignoring one of these would make the registry accept or return other schemas than the client expects. */
   private static final List<String> UNSUPPORTED_CONFIG_FIELDS =
       List.of("alias", "compatibilityGroup", "defaultMetadata", "overrideMetadata");
+  /** Only the texts of a parsed body stay in memory, and the schema's parser needs the rest of the reservation. */
+  private static final int TREE_TO_TEXT_RATIO = 5;
   private static final ObjectMapper JSON = JsonMapper.builder()
       .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
       .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED).build();
@@ -56,6 +60,8 @@ public final class RegistryBodies {
   }
 
   Submission schema(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    HeldMemory memory = ApiFilter.memory(request);
+    long before = memory.bytes();
     JsonNode body = read(request, ErrorCode.INVALID_REGISTRY_SCHEMA);
     rejectRules(body, "ruleSet");
     if (!body.path("schema").isTextual() || body.path("schema").asText().isBlank()) {
@@ -70,6 +76,7 @@ public final class RegistryBodies {
         id > 0 ? id : null, version > 0 ? version : null, guid(body.path("guid")),
         RegistryQuery.flag(request, "force"));
     warnOfOthers(body, SCHEMA_FIELDS, response);
+    memory.hold(before + (memory.bytes() - before) / TREE_TO_TEXT_RATIO);
     return submission;
   }
 
@@ -79,7 +86,7 @@ public final class RegistryBodies {
     rejectRules(body, "defaultRuleSet");
     rejectRules(body, "overrideRuleSet");
     for (String name : UNSUPPORTED_CONFIG_FIELDS) {
-      if (!isEmpty(body.path(name))) {
+      if (hasContent(body.path(name))) {
         throw invalid.exception("Ottla does not support the field '" + name + "'. Remove it from the config.");
       }
     }
@@ -193,11 +200,14 @@ public final class RegistryBodies {
         .orElseThrow(() -> invalid.exception("The field '" + name + "' must be one of " + constants + "."));
   }
 
-  /** Some clients send a rule set whose lists of rules are all empty. */
+  /** Some clients send a rule set or metadata as an object whose collections are all empty or null. */
+  private static boolean hasContent(JsonNode field) {
+    return field.isObject() ? field.valueStream().anyMatch(one -> one.isContainerNode() && !one.isEmpty())
+        : !isEmpty(field);
+  }
+
   private static void rejectRules(JsonNode body, String name) {
-    JsonNode rules = body.path(name);
-    if (rules.isObject() ? rules.valueStream().anyMatch(one -> one.isContainerNode() && !one.isEmpty())
-        : !isEmpty(rules)) {
+    if (hasContent(body.path(name))) {
       throw ErrorCode.RULE_SET_NOT_SUPPORTED.exception("Ottla does not support rule sets. It rejects '" + name
           + "' because clients would not apply the rules, such as encryption.");
     }
