@@ -98,7 +98,7 @@ class OptionCheckApiTest {
       POST /topics/orders/records?key=user-7              | 'key' | Use the header 'Record-Key'.
       POST /topics/orders/records?partition=0             | 'partition' | /topics/{topic}/partitions/{partition}/records
       POST /transactions Record-Delay:60000               | 'Record-Delay' | field 'delay_ms' in each element of 'records'
-      POST /transactions?acks=1                           | 'acks' | This request takes timeout, text_keys.
+      POST /transactions?acks=1                           | 'acks' | This request takes timeout, text_keys, value_schema_id
       POST /v3/clusters/-/topics/orders/records Record-Delay:1 | 'Record-Delay' | Only POST /topics/{topic}/records
       POST /admin/topics?validate_only=true               | 'validate_only' | field 'validate_only' in the body
       POST /queues/jobs/seek Idempotency-Key:a            | 'Idempotency-Key' | Only a produce request
