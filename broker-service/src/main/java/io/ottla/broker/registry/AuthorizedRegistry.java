@@ -137,11 +137,13 @@ public final class AuthorizedRegistry {
   }
 
   public ResolvedSchema resolve(int id) {
+    RegistryAdmin.requireLevel(cluster);
     return schemas.resolve(queries().schema(id));
   }
 
   /** @param version a number, or {@link SubjectQueries#LATEST} */
   public SubjectSchema resolve(String subject, int version) {
+    RegistryAdmin.requireLevel(cluster);
     return schemas.resolve(queries().version(subject, version, false));
   }
 
