@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A real transaction coordinator behind the port, with a log in memory. A test can make its calls fail. */
-final class InMemoryCoordinator implements TransactionGateway {
+public final class InMemoryCoordinator implements TransactionGateway {
   final List<Decision> decisions = new ArrayList<>();
   /**
    * Receives each call before the coordinator, and after it. Either can throw to reject the call or lose its response.
@@ -32,7 +32,7 @@ final class InMemoryCoordinator implements TransactionGateway {
   private long producerIds;
   private Now now = new Now(1_000_000, 1_000_000);
 
-  InMemoryCoordinator(Consumer<Decision> markers) {
+  public InMemoryCoordinator(Consumer<Decision> markers) {
     this.markers = markers;
     StateLog log = new StateLog() {
       @Override

@@ -121,7 +121,10 @@ final class ApiServer {
 
     @Bean
     AtomicWriteGateway atomicWrites(FakeCluster cluster) {
-      return (command, _, _, _) -> cluster.write(command);
+      return (command, caller, groups, memory) -> {
+        AtomicWriteGateway real = cluster.atomicWriter;
+        return real == null ? cluster.write(command) : real.write(command, caller, groups, memory);
+      };
     }
 
     /** Also passes the cluster's metadata changes to the event streams. */

@@ -6,14 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.http.api.records.produce.EnvelopeFormat;
+import io.ottla.broker.records.ClusterRecordGateway;
+import io.ottla.broker.records.FakePartitions;
+import io.ottla.broker.records.routing.GatewayLimits;
+import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.transaction.AtomicWriteCommand;
+import io.ottla.broker.transaction.AtomicWriteGateway;
+import io.ottla.broker.transaction.InMemoryCoordinator;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.Record;
 import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.time.MonotonicClock;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,6 +77,32 @@ class AtomicWriteApiTest {
     assertThat(command.records().getFirst().key()).asString(UTF_8).isEqualTo("k");
     assertThat(command.records().getFirst().value()).asString(UTF_8).isEqualTo("{\"topic\":1}");
     assertThat(command.records()).allSatisfy(record -> assertThat(record.headers()).hasSize(1));
+  }
+
+  @Test
+  void aTypedTopicEncodesItsRecordsAndARetrySurvivesANewVersion() throws Exception {
+    FakePartitions leader = new FakePartitions();
+    cluster.atomicWriter = AtomicWriteGateway.of(cluster,
+        new ClusterRecordGateway(cluster, () -> leader, (_, _) -> leader, MonotonicClock.system(),
+            new GatewayLimits(2, 100_000, 200), OptionalLong::empty, _ -> {}, EventLoop.NONE),
+        new InMemoryCoordinator(decision -> decision.participants().partitions()
+            .forEach(partition -> leader.appendMarker(partition, decision.marker()))));
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+        new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "value.schema.validation", "full")));
+    cluster.change(TestSubjects.register(cluster.image(), "orders-value", SchemaType.AVRO, TestSubjects.ORDER));
+    String order = "{'topic':'orders','partition':0,'value':{'id':7}}";
+
+    assertThat(post("", "{'records':[" + order + "," + order.replace("7", "true") + "]}").body())
+        .contains("42211", "\"record\":1", "\"/id\"");
+    HttpResponse<String> first = post("", "{'records':[" + order + "]}", "Idempotency-Key", "k");
+    assertThat(first.body()).contains("\"offset\":0");
+    assertThat(post("", "{'value_schema_id':1,'records':[" + order.replace("7", "8,'note':{'string':'a'}") + "]}",
+        "Content-Type", EnvelopeFormat.AVRO).statusCode()).isEqualTo(200);
+    cluster.change(TestSubjects.register(cluster.image(), "orders-value", SchemaType.AVRO, TestSubjects.PAID_ORDER));
+    assertThat(post("", "{'records':[" + order + "]}", "Idempotency-Key", "k").body()).isEqualTo(first.body());
+
+    assertThat(leader.logs.values().stream().flatMap(List::stream).map(Record::value).filter(Objects::nonNull)
+        .map(HexFormat.of()::formatHex)).containsExactly("00000000010e00", "000000000110020261");
   }
 
   @Test

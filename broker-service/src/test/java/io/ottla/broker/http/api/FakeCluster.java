@@ -33,6 +33,7 @@ import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.broker.transaction.AtomicWriteCommand;
+import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.AtomicWriteResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -146,6 +147,8 @@ final class FakeCluster
   volatile FakeQueues queues = new FakeQueues(this, this, this, this::change);
   /** Receives the produce requests instead of this fake, if it is set. */
   volatile @Nullable RecordGateway producer;
+  /** Receives the atomic writes instead of this fake, if it is set. */
+  volatile @Nullable AtomicWriteGateway atomicWriter;
   /** Receives all record operations and their callers instead of this fake, if it is set. */
   volatile @Nullable ClusterRecordGateway gateway;
   volatile FakeTransactions transactions = new FakeTransactions();
@@ -190,6 +193,7 @@ final class FakeCluster
     commits.clear();
     refusal = null;
     producer = null;
+    atomicWriter = null;
     gateway = null;
     log.clear();
     deadLetters.clear();

@@ -49,6 +49,7 @@ public final class RecordSchemas {
       int partition, long offset,
       @Schema(description = "For a malformed search filter: the index of the first wrong character.") int position,
       @Schema(description = "With status 410 of the metadata log: the index of its first entry.") long logStartIndex,
+      @Schema(description = "With 42211 of an atomic write: the first ten violations.") List<SchemaViolation> errors,
       @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results) {}
 
   @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
