@@ -83,7 +83,7 @@ class ProduceTypedTest {
   }
 
   @ParameterizedTest
-  @EnumSource(value = Compression.class, names = {"NONE", "GZIP"})
+  @EnumSource(value = Compression.class, names = "UNKNOWN", mode = EnumSource.Mode.EXCLUDE)
   void fullValidationReportsEachInvalidRecordAndAcceptsTombstones(Compression codec) {
     set("value.schema.validation", "full");
     PartitionProduceResponse response = client.produce("t",
@@ -136,8 +136,8 @@ class ProduceTypedTest {
   void anUnknownIdIsRejectedOnlyAfterTheBrokerHasCaughtUp() {
     set("value.schema.validation", "full");
     broker.reachesController = false;
-    assertThat(error(produce(null, "000000000302")).exception()).isInstanceOf(RetriableException.class);
     assertThat(error(produce(null, VALID))).isEqualTo(Errors.NONE);
+    assertThat(error(produce(null, "000000000302")).exception()).isInstanceOf(RetriableException.class);
     broker.reachesController = true;
     broker.onCatchUp = () -> register("t-value", SchemaType.AVRO, "\"long\"");
     assertThat(error(produce(null, "000000000302"))).isEqualTo(Errors.NONE);
