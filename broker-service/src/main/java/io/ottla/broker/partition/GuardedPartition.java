@@ -6,6 +6,7 @@ import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
@@ -87,6 +88,10 @@ public final class GuardedPartition {
     if (match instanceof GuardMatch.Gap) {
       requireLease();
     }
+    // A later attempt with other keys has another fingerprint, which must not be reported as a reused key.
+    if (!(match instanceof GuardMatch.Duplicate) && !options.continuation()) {
+      requireCurrentKeys(options.fence());
+    }
     Verdict known = verdict(match, guard, sent);
     if (known != null) {
       return known;
@@ -105,6 +110,13 @@ public final class GuardedPartition {
         : new Verdict(new GuardedOutcome.OffsetMismatch(end), end);
   }
 
+  private void requireCurrentKeys(@Nullable KeyFence fence) {
+    MetadataImage image = services.metadata().get();
+    if (fence != null && image.topic(replica.id().topicId()).filter(one -> fence.isOutdated(image, one)).isPresent()) {
+      throw new OttlaException(ErrorCode.STALE_PARTITION_COUNT, "the encoding of the request's keys has changed");
+    }
+  }
+
   /** Called before a request is rejected for being ahead of the log, which is also how a deposed leader sees it. */
   private void requireLease() {
     if (!context.session().leaseValid()) {
@@ -114,7 +126,7 @@ public final class GuardedPartition {
   }
 
   /** See {@link PartitionService#lookUp}. */
-  public CompletableFuture<GuardedOutcome> lookUp(WriteGuard guard, int knownPartitions, long timeoutMs) {
+  public CompletableFuture<GuardedOutcome> lookUp(WriteGuard guard, GuardOptions options, long timeoutMs) {
     Attempt attempt = new Attempt(guard);
     return attempt.run(timeoutMs, () -> {
       LeaderReplica leader = replica.requireLeader();
@@ -122,18 +134,20 @@ public final class GuardedPartition {
       Verdict known = match instanceof GuardMatch.Gap || match instanceof GuardMatch.Fenced ? null
           : verdict(match, guard, null);
       if (known == null) {
-        requireFence(leader, knownPartitions);
+        requireFence(leader, options);
       }
       return attempt.await(known == null ? new Verdict(NOT_FOUND, 0) : known, leader);
     });
   }
 
-  /** Checks that neither this leader nor a later one can hold or accept a batch with an older partition count. */
-  private void requireFence(LeaderReplica leader, int knownPartitions) {
+  /** Checks that neither this leader nor a later one can hold or accept a batch with an older routing. */
+  private void requireFence(LeaderReplica leader, GuardOptions options) {
     MetadataImage image = services.metadata().get();
     TopicIdPartition id = replica.id();
-    boolean current = partitionCount(image) >= knownPartitions && image.partition(id.topicId(), id.partition())
-        .filter(state -> state.leaderEpoch() == leader.leaderEpoch()).isPresent();
+    KeyFence fence = options.fence();
+    boolean current = partitionCount(image) >= options.knownPartitions()
+        && (fence == null || image.index() >= fence.metadataIndex()) && image.partition(id.topicId(), id.partition())
+            .filter(state -> state.leaderEpoch() == leader.leaderEpoch()).isPresent();
     if (!current || !leader.hasReconciledFollowers()) {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "the leader of " + id + " cannot rule out an earlier "
           + "attempt, because " + (current ? "it is waiting for in-sync replicas" : "its metadata is not up to date"));

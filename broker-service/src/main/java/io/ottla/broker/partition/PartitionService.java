@@ -60,12 +60,12 @@ public interface PartitionService extends PartitionReader {
 
   /**
    * Returns the committed runs of a request, without appending anything. If no run exists, the result is an empty
-   * {@link GuardedOutcome.Known}, and no leader accepts a new request that was routed with fewer than
-   * {@code knownPartitions} partitions afterwards. A leader that cannot guarantee that yet fails the lookup with
-   * LEADER_NOT_AVAILABLE. The result for a session can also be {@link GuardedOutcome.Superseded}. The other errors are
-   * those of {@link #appendGuarded}.
+   * {@link GuardedOutcome.Known}, and no leader accepts a new request that was routed with fewer partitions
+   * or an older key encoding than in {@code options} afterwards. A leader that cannot guarantee that yet fails the
+   * lookup with LEADER_NOT_AVAILABLE. The result for a session can also be {@link GuardedOutcome.Superseded}. The other
+   * errors are those of {@link #appendGuarded}.
    */
-  default CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+  default CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, GuardOptions options,
       long timeoutMs) {
     return CompletableFuture.completedFuture(GuardedOutcome.failed(ErrorCode.INVALID_REQUEST, "lookups are not "
         + "supported"));

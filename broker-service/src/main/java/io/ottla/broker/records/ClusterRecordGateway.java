@@ -23,6 +23,8 @@ import io.ottla.broker.records.produce.BatchSender;
 import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.GuardedRequest;
 import io.ottla.broker.records.produce.InFlightBatch;
+import io.ottla.broker.records.produce.KeyChanges;
+import io.ottla.broker.records.produce.MovableKeys;
 import io.ottla.broker.records.produce.PartitionBatcher;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducePath;
@@ -45,10 +47,12 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordMemory;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
@@ -81,6 +85,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final LeaderWaits leaderWaits;
   private final BatchSender sender;
   private final Map<UUID, ProduceRules> rules;
+  private final KeyChanges keyChanges;
   private final MonotonicClock clock;
   private final GatewayLimits limits;
   private final ProducerIdSource producerIds;
@@ -118,6 +123,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.replica = ReplicaChoice.LEADER;
     this.leaderWaits = new LeaderWaits();
     this.rules = new ConcurrentHashMap<>();
+    this.keyChanges = new KeyChanges(clock);
     this.batchers = new ConcurrentHashMap<>();
     this.clock = clock;
     this.limits = limits;
@@ -133,6 +139,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.replica = replica;
     this.leaderWaits = shared.leaderWaits;
     this.rules = shared.rules;
+    this.keyChanges = shared.keyChanges;
     this.batchers = shared.batchers;
     this.clock = shared.clock;
     this.limits = shared.limits;
@@ -163,29 +170,80 @@ public final class ClusterRecordGateway implements RecordGateway {
       ProduceRules.requireKafkaLevel("Idempotency keys, producer sessions and conditional writes", image);
     }
     TopicImage topic = ProduceRules.writableTopic(image, command.topic());
-    if (!(topic.isTyped() || topic.hasSchema() || command.encodings().namesSchemas())
-        || command.validation() == Validation.WITHOUT_SCHEMA) {
-      return write(command, _ -> SchemaCheck.PASSED, image, topic, memory);
+    if (command.validation() == Validation.WITHOUT_SCHEMA) {
+      return write(command, null, _ -> SchemaCheck.PASSED, image, topic, memory);
     }
-    BiFunction<ProduceCommand, EncodedRecords, List<RecordResult>> checkedWrite = (stored, encoded) -> write(stored,
-        checked -> SchemaCheck.run(schemas.topicSchemas(), topic, checked, encoded, memory), image, topic, memory);
-    return SchemaCheck.countingRejections(schemas.topicSchemas(), command,
-        () -> topic.isTyped() || command.encodings().namesSchemas()
-            ? new TypedProduce(schemas, topic, command, memory).run(one -> guarded(one, image, topic), checkedWrite)
-            : checkedWrite.apply(command, EncodedRecords.unchanged(command.records())));
+    MovableKeys keys = MovableKeys.of(command, image);
+    if (topic.isTyped() || command.encodings().namesSchemas() || (keys != null && keys.mayBeEncoded(image, topic))) {
+      TypedProduce request =
+          new TypedProduce(schemas.registry(), topic, command, new TopicLog(image, topic, memory), memory);
+      return SchemaCheck.countingRejections(schemas.topicSchemas(), command,
+          () -> request.run(image, keys, keyChanges));
+    }
+    KeyFence fence = keys == null ? null : new KeyFence(image.index(), null);
+    return topic.hasSchema()
+        ? SchemaCheck.countingRejections(schemas.topicSchemas(), command,
+            () -> new TopicLog(image, topic, memory).write(command, EncodedRecords.unchanged(command.records()), fence))
+        : write(command, fence, _ -> SchemaCheck.PASSED, image, topic, memory);
   }
 
-  private List<RecordResult> write(ProduceCommand command, Function<ProduceCommand, SchemaCheck> check,
-      MetadataImage image, TopicImage topic, HeldMemory memory) {
+  private List<RecordResult> write(ProduceCommand command, @Nullable KeyFence fence,
+      Function<ProduceCommand, SchemaCheck> check, MetadataImage image, TopicImage topic, HeldMemory memory) {
     if (command.guard() != null) {
-      return guarded(command, image, topic).run(check, memory);
+      return guarded(command, fence, image, topic).run(check, memory);
     }
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
         .run(check.apply(command), memory);
   }
 
-  private GuardedRequest guarded(ProduceCommand command, MetadataImage image, TopicImage topic) {
-    return new GuardedRequest(command, topic.id(), rules(image, topic), router, sender, view.recordTimeMs());
+  private GuardedRequest guarded(ProduceCommand command, @Nullable KeyFence fence, MetadataImage image,
+      TopicImage topic) {
+    return new GuardedRequest(command, fence, topic.id(), rules(image, topic), router, sender, view.recordTimeMs());
+  }
+
+  /** The topic of one produce request whose records are validated. */
+  private final class TopicLog implements TypedProduce.Log {
+    private final MetadataImage image;
+    private final TopicImage topic;
+    private final HeldMemory memory;
+
+    TopicLog(MetadataImage image, TopicImage topic, HeldMemory memory) {
+      this.image = image;
+      this.topic = topic;
+      this.memory = memory;
+    }
+
+    @Override
+    public MetadataImage image() {
+      return view.image();
+    }
+
+    @Override
+    public GuardedRequest guarded(ProduceCommand stored, KeyFence fence) {
+      return ClusterRecordGateway.this.guarded(stored, fence, image, topic);
+    }
+
+    @Override
+    public List<RecordResult> write(ProduceCommand stored, EncodedRecords encoded, @Nullable KeyFence fence) {
+      return ClusterRecordGateway.this.write(stored, fence,
+          checked -> SchemaCheck.run(schemas.topicSchemas(), topic, checked, encoded, memory), image, topic, memory);
+    }
+
+    @Override
+    public @Nullable Record read(int partition, long offset) {
+      long before = memory.bytes();
+      try {
+        // The broker reads in its own name, because the producer may lack the permission.
+        return forCallers(List.of())
+            .read(new ReadCommand(topic.name(), partition, new OffsetSpec.At(offset), 1, 0, 1, 0, topic.id())
+                .with(Isolation.READ_UNCOMMITTED), memory)
+            .records().stream().filter(record -> record.offset() == offset).findFirst().orElse(null);
+      } catch (OttlaException e) {
+        return null;
+      } finally {
+        memory.tryHold(before);
+      }
+    }
   }
 
   /** Returns the path that this gateway's batches take to the leaders, for a writer that builds its own batches. */
@@ -425,6 +483,7 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   private void evictDeletedTopics(MetadataImage image) {
     if (rules.keySet().removeIf(topic -> image.topic(topic).isEmpty())) {
+      keyChanges.evictDeletedTopics(image);
       batchers.keySet().removeIf(partition -> image.topic(partition.topicId()).isEmpty());
     }
   }

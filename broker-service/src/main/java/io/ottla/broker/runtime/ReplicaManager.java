@@ -247,12 +247,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   @Override
-  public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+  public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, GuardOptions options,
       long timeoutMs) {
     Partition hosted = partitions.get(partition);
     return hosted == null
         ? CompletableFuture.completedFuture(GuardedOutcome.failed(ErrorCode.NOT_LEADER, notHere(partition)))
-        : new GuardedPartition(hosted, guardServices).lookUp(guard, knownPartitions, timeoutMs);
+        : new GuardedPartition(hosted, guardServices).lookUp(guard, options, timeoutMs);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.ottla.broker.partition.GuardedOutcome.Known;
 import io.ottla.broker.partition.GuardedOutcome.Run;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
@@ -133,17 +134,20 @@ class GuardedPartitionTest {
     assertThat(offset(committed(send(key(1, 7, 1), new GuardOptions(GuardOptions.ANY_OFFSET, true, 2), "a=1"))))
         .isZero();
     assertThat(done(send(key(1, 7, 1), ANY, "a=1"))).isInstanceOf(Known.class);
-    assertThat(done(cluster.leader().guarded.lookUp(key(1, 7, 2), 2, 1_000)))
+    assertThat(done(cluster.leader().guarded.lookUp(key(1, 7, 2), ANY, 1_000)))
         .isEqualTo(new Known(List.of(new Run(0, 1, 0, 1, null))));
   }
 
   @Test
   void aLookupFindsNothingOnlyIfTheLeaderKnowsThePartitionCountAndItsFollowersHaveFetched() {
     GuardedPartition leader = cluster.leader().guarded;
-    assertThat(code(leader.lookUp(key(1, 7, 1), 2, 1_000))).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+    assertThat(code(leader.lookUp(key(1, 7, 1), ANY, 1_000))).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
     cluster.replicate();
-    assertThat(code(leader.lookUp(key(1, 7, 1), 3, 1_000))).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
-    assertThat(done(leader.lookUp(key(1, 7, 1), 2, 1_000))).isEqualTo(new Known(List.of()));
+    for (GuardOptions newer : List.of(new GuardOptions(GuardOptions.ANY_OFFSET, false, 3),
+        new GuardOptions(GuardOptions.ANY_OFFSET, false, 2, new KeyFence(Long.MAX_VALUE, null)))) {
+      assertThat(code(leader.lookUp(key(1, 7, 1), newer, 1_000))).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+    }
+    assertThat(done(leader.lookUp(key(1, 7, 1), ANY, 1_000))).isEqualTo(new Known(List.of()));
   }
 
   @Test

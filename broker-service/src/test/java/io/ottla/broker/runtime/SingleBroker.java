@@ -21,6 +21,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -28,6 +29,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionCountHistory;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
@@ -40,6 +42,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,6 +65,8 @@ public final class SingleBroker implements AutoCloseable {
   public final Map<Integer, ErrorCode> failing = new ConcurrentHashMap<>();
   /** How many of the next guarded appends are executed but report an unknown outcome. */
   public final AtomicInteger responsesToLose = new AtomicInteger();
+  /** How many of the next guarded appends are rejected. */
+  public final AtomicInteger appendsToReject = new AtomicInteger();
   public final AtomicInteger lookups = new AtomicInteger();
   /** Runs when a gateway queries the controller for the latest metadata, and returns whether the query succeeds. */
   public volatile BooleanSupplier onCatchUp = () -> true;
@@ -118,7 +123,12 @@ public final class SingleBroker implements AutoCloseable {
   }
 
   public void set(String setting, String value) {
-    change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic(TOPIC), setting, value)));
+    Map<String, String> settings = new HashMap<>(image.configs(ConfigResource.topic(TOPIC)));
+    settings.put(setting, value);
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new MetadataRecord.ConfigRecord(ConfigResource.topic(TOPIC), setting, value));
+    KeyFence.recordOfChange(image, topic(), TopicTyping.of(settings)).ifPresent(records::add);
+    change(records);
   }
 
   public void change(List<MetadataRecord> records) {
@@ -216,15 +226,18 @@ public final class SingleBroker implements AutoCloseable {
     @Override
     public CompletableFuture<GuardedOutcome> appendGuarded(TopicIdPartition partition, ByteBuffer batch,
         GuardOptions options, long timeoutMs) {
+      if (appendsToReject.getAndDecrement() > 0) {
+        return CompletableFuture.completedFuture(failure(ErrorCode.NOT_AUTHORIZED));
+      }
       return unlessFailing(partition, () -> host.manager.appendGuarded(partition, batch, options, timeoutMs)
           .thenApply(outcome -> responsesToLose.getAndDecrement() > 0 ? failure(ErrorCode.INDETERMINATE) : outcome));
     }
 
     @Override
-    public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+    public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, GuardOptions options,
         long timeoutMs) {
       lookups.incrementAndGet();
-      return unlessFailing(partition, () -> host.manager.lookUp(partition, guard, knownPartitions, timeoutMs));
+      return unlessFailing(partition, () -> host.manager.lookUp(partition, guard, options, timeoutMs));
     }
 
     private CompletableFuture<GuardedOutcome> unlessFailing(TopicIdPartition partition,

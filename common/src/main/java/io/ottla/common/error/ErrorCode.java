@@ -119,7 +119,7 @@ public enum ErrorCode {
   IDEMPOTENCY_KEY_REUSED(Outcome.REFUSED, false),
   /** The deadline passed while an earlier request with the same idempotency key was still in progress. */
   IDEMPOTENCY_KEY_IN_USE(Outcome.UNKNOWN, true),
-  /** The request was routed before partitions were added to its topic; nothing was appended. */
+  /** The request was routed before its topic grew or its keys got another encoding; nothing was appended. */
   STALE_PARTITION_COUNT(Outcome.REFUSED, true),
   /** A value does not match the topic's JSON Schema. */
   SCHEMA_VIOLATION(Outcome.REFUSED, false),

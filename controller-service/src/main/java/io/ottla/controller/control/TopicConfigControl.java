@@ -3,6 +3,7 @@ package io.ottla.controller.control;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
@@ -57,7 +58,8 @@ final class TopicConfigControl {
     if (image.isInternal(found)) {
       requireFixedUnchanged(image, found, stored, wanted);
     }
-    if (!found.isTyped() && TopicTyping.of(wanted).isTyped()) {
+    TopicTyping typing = TopicTyping.of(wanted);
+    if (!found.isTyped() && typing.isTyped()) {
       requireTypeable(image, found);
     }
     TopicSettings after = image.settings(wanted);
@@ -72,6 +74,7 @@ final class TopicConfigControl {
         records.add(new ConfigRecord(resource, name, wanted.get(name)));
       }
     }
+    KeyFence.recordOfChange(image, found, typing).ifPresent(records::add);
     clearElrs(found, image.configuredMinIsr(found), after.minInsyncReplicas(), records);
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
@@ -134,6 +135,22 @@ class TopicSchemaControlTest {
         .containsOnly(new TopicTyping(new Rule(Validation.ID, SubjectNameStrategy.TOPIC_NAME),
             new Rule(Validation.FULL, SubjectNameStrategy.RECORD_NAME)));
     assertThat(ClusterConfigs.isDynamic("value.schema.validation")).isFalse();
+  }
+
+  @Test
+  void onlyAChangeOfTheKeysEncodingOutdatesAFence() {
+    assertThat(outdatesFence("value.schema.validation", "full")).isFalse();
+    assertThat(outdatesFence("confluent.key.schema.validation", "true")).isTrue();
+    assertThat(outdatesFence("key.schema.validation", "full")).isFalse();
+    assertThat(outdatesFence("key.subject.name.strategy", "RECORD_NAME")).isTrue();
+    assertThat(outdatesFence("confluent.key.schema.validation", null)).isFalse();
+    assertThat(outdatesFence("key.schema.validation", null)).isTrue();
+  }
+
+  private boolean outdatesFence(String setting, @Nullable String value) {
+    KeyFence fence = new KeyFence(cluster.image().index(), null);
+    assertThat(configure(setting, value)).isEmpty();
+    return fence.isOutdated(cluster.image(), cluster.image().topic(id).orElseThrow());
   }
 
   @Test

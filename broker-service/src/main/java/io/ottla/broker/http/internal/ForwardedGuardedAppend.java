@@ -72,15 +72,16 @@ final class ForwardedGuardedAppend {
 
   private void start(PartitionService partitions, HeldMemory held) {
     TopicIdPartition partition = new TopicIdPartition(header.topicId(), header.partition());
+    GuardOptions options =
+        new GuardOptions(header.expectedOffset(), header.continuation(), header.knownPartitions(), header.fence());
     if (header.lookup()) {
       WriteGuard guard = GuardFormat.read(payload);
       if (guard == null) {
         throw new OttlaException(ErrorCode.INVALID_REQUEST, "the lookup does not contain a valid marker");
       }
-      partitions.lookUp(partition, guard, header.knownPartitions(), header.timeoutMs()).thenAccept(this::completed);
+      partitions.lookUp(partition, guard, options, header.timeoutMs()).thenAccept(this::completed);
     } else {
       held.add(payload.remaining()); // the log may store a converted copy of the batch
-      GuardOptions options = new GuardOptions(header.expectedOffset(), header.continuation(), header.knownPartitions());
       partitions.appendGuarded(partition, payload, options, header.timeoutMs()).thenAccept(this::completed);
     }
   }

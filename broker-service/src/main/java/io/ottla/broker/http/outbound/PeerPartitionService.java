@@ -101,19 +101,18 @@ public final class PeerPartitionService implements PartitionService {
   }
 
   @Override
-  public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, int knownPartitions,
+  public CompletableFuture<GuardedOutcome> lookUp(TopicIdPartition partition, WriteGuard guard, GuardOptions options,
       long timeoutMs) {
     ByteBuffer marker = ByteBuffer.allocate(GuardFormat.BYTES);
     GuardFormat.write(guard, marker);
-    return guarded(partition, true, new GuardOptions(GuardOptions.ANY_OFFSET, false, knownPartitions), timeoutMs,
-        marker.flip());
+    return guarded(partition, true, options, timeoutMs, marker.flip());
   }
 
   private CompletableFuture<GuardedOutcome> guarded(TopicIdPartition partition, boolean lookup, GuardOptions options,
       long timeoutMs, ByteBuffer payload) {
     GuardedMessages.Request request = new GuardedMessages.Request(clusterId, partition.topicId(),
         partition.partition(), bounded(timeoutMs), lookup, options.expectedOffset(), options.continuation(),
-        options.knownPartitions(), clients);
+        options.knownPartitions(), clients, options.fence());
     return peer.call(ReplicaCalls.GUARDED_APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
         _ -> new ByteBuffer[] {GuardedMessages.write(request), payload}).handle((response, failure) -> {
           if (response != null && response.ok()) {

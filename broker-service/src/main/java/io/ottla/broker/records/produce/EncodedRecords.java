@@ -39,7 +39,7 @@ public final class EncodedRecords {
   }
 
   static int slot(int index, RecordPart part) {
-    return 2 * index + part.ordinal();
+    return 2 * index + (part == RecordPart.KEY ? 0 : 1);
   }
 
   /** Returns all records. A key or value that could not be encoded has its original bytes. */
@@ -59,6 +59,11 @@ public final class EncodedRecords {
   /** Returns the schema that was selected for a key or value, or null. */
   public @Nullable SelectedSchema schema(int index, RecordPart part) {
     return schemas.length == 0 ? null : schemas[slot(index, part)];
+  }
+
+  /** Replaces the schema that the response reports for a key or value. */
+  void report(int index, RecordPart part, @Nullable SelectedSchema schema) {
+    schemas[slot(index, part)] = schema;
   }
 
   /** Returns the schema of the first key or value that has one, or null. */

@@ -10,6 +10,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.Compression;
@@ -25,7 +26,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +42,7 @@ public final class GuardedRequest {
   private static final long UNREACHABLE_OFFSET = Long.MAX_VALUE;
 
   private final ProduceGuard guard;
+  private final @Nullable KeyFence fence;
   private final UUID topicId;
   private final ProduceRules rules;
   private final LeaderRouter router;
@@ -68,10 +69,12 @@ public final class GuardedRequest {
   private AppendOutcome.@Nullable Failed failedLookup;
 
   /** @param timeMs the time at which the request was received, in milliseconds since the epoch */
-  public GuardedRequest(ProduceCommand command, UUID topicId, ProduceRules rules, LeaderRouter router,
+  public GuardedRequest(ProduceCommand command, @Nullable KeyFence fence, UUID topicId, ProduceRules rules,
+      LeaderRouter router,
       BatchSender sender, long timeMs) {
     this.command = command;
     this.guard = Objects.requireNonNull(command.guard());
+    this.fence = fence;
     this.topicId = topicId;
     this.rules = rules;
     this.router = router;
@@ -105,40 +108,48 @@ public final class GuardedRequest {
       TopicImage topic = image.topic(topicId).orElse(null);
       if (topic == null) {
         outcome.failRemaining(ErrorCode.UNKNOWN_TOPIC_ID, "The topic was deleted.");
+      } else if (fence != null && committedCount == 0 && fence.isOutdated(image, topic)) {
+        outcome.failRemaining(ErrorCode.STALE_PARTITION_COUNT,
+            "The schema or the validation of the topic's keys changed during the request. Retry the request.");
       } else if (chooseCount(image, topic)) {
         write(route(), schemaCheck);
       }
     } while (mustReroute && backoff.await(image, deadlineMs - router.nowMs()));
     if (mustReroute) {
       outcome.failRemaining(ErrorCode.STALE_PARTITION_COUNT,
-          "Partitions were added to the topic, and this broker has not yet received them. Retry the request.");
+          "This broker has not yet received a change of the topic's partitions or key schema. Retry the request.");
     }
     return outcome.finish(windowMs.get());
   }
 
   /**
-   * Instead of {@link #run}, only queries the leaders whether an earlier attempt has written any of the records. At
-   * least one record must have no partition.
+   * Instead of {@link #run}, only queries the leaders whether an earlier attempt with the same fingerprint has written.
    *
-   * @throws OttlaException if a leader does not report it, or if the key was used for another request
+   * @param partitions the partitions to query; afterwards, those that have the key with another fingerprint
+   * @throws OttlaException if the result depends on a leader that does not report it
    */
-  boolean hasEarlierAttempt() {
-    MetadataImage image = router.image();
-    TopicImage topic = image.topic(topicId).orElse(null);
-    if (topic == null) {
-      return false;
+  boolean hasEarlierAttempt(BitSet partitions) {
+    int[] queried = partitions.stream().toArray();
+    partitions.clear();
+    existingPartitions = router.image().topic(topicId).map(topic -> topic.partitions().size()).orElse(0);
+    for (int partition : queried) {
+      lookUp(partition, (found, _) -> {
+        earlierAttempt(found);
+        partitions.set(partition, found instanceof GuardedOutcome.Plain(AppendOutcome.Failed failed)
+            && failed.code() == ErrorCode.IDEMPOTENCY_KEY_REUSED);
+      });
     }
-    existingPartitions = topic.partitions().size();
-    BitSet partitions = routing.earlierPartitions(image, topic, rules.idempotencyWindowMs());
-    IntStream.range(0, records.size()).map(i -> routing.partition(i, existingPartitions, existingPartitions))
-        .filter(partition -> partition != PartitionChooser.UNKNOWN).forEach(partitions::set);
-    partitions.stream().forEach(partition -> lookUp(partition, (found, _) -> earlierAttempt(found)));
     calls.run();
     AppendOutcome.Failed failed = failedLookup;
-    if (committedCount == 0 && failed != null) {
+    if (committedCount == 0 && failed != null && partitions.isEmpty()) {
       throw lookupError(failed).exception(lookupMessage(failed));
     }
     return committedCount != 0;
+  }
+
+  /** Returns the error of a request whose key has another fingerprint, after {@link #hasEarlierAttempt}. */
+  KeyRejection reusedKey(String message) {
+    return new KeyRejection(new RecordResult.Failed(null, ErrorCode.IDEMPOTENCY_KEY_REUSED, message), windowMs.get());
   }
 
   private void reserve(HeldMemory memory) {
@@ -263,9 +274,9 @@ public final class GuardedRequest {
   private void lookUp(int partition, GuardedCall.Listener listener) {
     TopicIdPartition id = new TopicIdPartition(topicId, partition);
     WriteGuard wanted = marker.at(0, count);
-    int known = existingPartitions;
+    GuardOptions options = new GuardOptions(GuardOptions.ANY_OFFSET, false, existingPartitions, fence);
     calls.add(new GuardedCall(id, 0, GuardOptions.ANY_OFFSET, false,
-        (leader, timeoutMs) -> leader.lookUp(id, wanted, known, timeoutMs).thenApply(this::unwrap), listener));
+        (leader, timeoutMs) -> leader.lookUp(id, wanted, options, timeoutMs).thenApply(this::unwrap), listener));
   }
 
   private GuardedOutcome unwrap(GuardedOutcome response) {
@@ -306,7 +317,7 @@ public final class GuardedRequest {
     TopicIdPartition id = new TopicIdPartition(topicId, write.partition());
     ByteBuffer batch = write.encode(marker.at(write.firstOrdinal(), count), rules.compression());
     GuardOptions options =
-        new GuardOptions(expectedOffset(write), count > 0 && count == committedCount, existingPartitions);
+        new GuardOptions(expectedOffset(write), count > 0 && count == committedCount, existingPartitions, fence);
     calls.add(new GuardedCall(id, batch.remaining(), options.expectedOffset(), !write.isLastBatch(),
         (leader, timeoutMs) -> leader.appendGuarded(id, batch.duplicate(), options, timeoutMs).thenApply(this::unwrap),
         (result, unknown) -> appended(write, options, result,

@@ -9,7 +9,7 @@ import java.util.BitSet;
 /** Routes the records of a guarded request deterministically, so that every attempt chooses the same partitions. */
 public record GuardedRouting(ProducerRecords records, RequestMarker marker) {
   /** Covers clock differences between brokers, and writes that used an old count shortly after the topic grew. */
-  private static final long HISTORY_MARGIN_MS = 60 * 60 * 1_000L;
+  static final long HISTORY_MARGIN_MS = 60 * 60 * 1_000L;
 
   /** Returns whether any record's partition depends on the number of partitions. */
   boolean dependsOnCount() {

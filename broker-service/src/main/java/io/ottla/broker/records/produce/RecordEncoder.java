@@ -84,8 +84,9 @@ public final class RecordEncoder {
     private final Map<Integer, Problem> problems = new HashMap<>();
     /** The records of a large request often fail alike. */
     private final Map<Problem, Problem> distinct = new HashMap<>();
-    /** The previous record's topic, encoding and schema, if the topic has accepted that schema. */
+    /** The previous record's topic, encoding and schema, which the next record usually has too. */
     private @Nullable Selection previous;
+    private boolean previousAccepted;
     private long growth;
 
     private record Selection(TopicImage topic, RecordPart part, Encoding encoding, SelectedSchema schema) {}
@@ -156,31 +157,34 @@ public final class RecordEncoder {
         validation.validate(topic, part, data, records.headers(index));
         return;
       }
-      SelectedSchema schema = acceptedSchema(index, topic, part, encoding, converts);
+      SelectedSchema schema = select(topic, part, encoding);
+      selected[EncodedRecords.slot(index, part)] = schema;
       if (data != null && converts) {
+        // A rejected key is encoded too, because an earlier attempt may have written it to that partition.
         encode(index, part, encoding, schema, data);
+        requireAccepted(topic, part, schema);
       } else if (data != null) {
         validation.validate(schema, part, data, records.headers(index));
         validation.validate(topic, part, data, records.headers(index));
       }
     }
 
-    /** @param converts whether the topic must accept the schema, because the broker encodes with it */
     @SuppressWarnings("ReferenceEquality") // comparing topics would compare their partitions
-    private SelectedSchema acceptedSchema(int index, TopicImage topic, RecordPart part, Encoding encoding,
-        boolean converts) {
+    private SelectedSchema select(TopicImage topic, RecordPart part, Encoding encoding) {
       Selection last = previous;
-      if (last != null && last.topic() == topic && last.part() == part && last.encoding().equals(encoding)) {
-        selected[EncodedRecords.slot(index, part)] = last.schema();
-        return last.schema();
+      if (last == null || last.topic() != topic || last.part() != part || !last.encoding().equals(encoding)) {
+        last = new Selection(topic, part, encoding, selector.select(topic, part, encoding));
+        previous = last;
+        previousAccepted = false;
       }
-      SelectedSchema schema = selector.select(topic, part, encoding);
-      selected[EncodedRecords.slot(index, part)] = schema;
-      if (converts) {
+      return last.schema();
+    }
+
+    private void requireAccepted(TopicImage topic, RecordPart part, SelectedSchema schema) {
+      if (!previousAccepted) {
         validation.requireAccepted(topic, part, schema);
-        previous = new Selection(topic, part, encoding, schema);
+        previousAccepted = true;
       }
-      return schema;
     }
 
     private void encode(int index, RecordPart part, Encoding encoding, SelectedSchema schema, ByteBuffer json) {

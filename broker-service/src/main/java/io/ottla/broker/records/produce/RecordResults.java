@@ -1,6 +1,5 @@
 package io.ottla.broker.records.produce;
 
-import io.ottla.broker.records.typed.SelectedSchema;
 import java.util.AbstractList;
 import java.util.BitSet;
 import java.util.List;
@@ -84,11 +83,6 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
   /** Returns the stored form of the records, or null if the request has not used the schema registry. */
   public @Nullable EncodedRecords encoded() {
     return encoded;
-  }
-
-  /** Returns the schema to report, which is null if an earlier attempt may have written with another version. */
-  public @Nullable SelectedSchema reportable(@Nullable SelectedSchema schema) {
-    return schema == null || schema.stable() || receipt == null || !receipt.replayed() ? schema : null;
   }
 
   /** Returns the record's failure, or null if the record was written. */

@@ -1,116 +1,153 @@
 package io.ottla.broker.records.produce;
 
 import io.ottla.broker.records.typed.Encoding;
-import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.records.typed.SchemaSelector;
+import io.ottla.broker.records.typed.SelectedSchema;
+import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.registry.format.WireFormat;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.KeyFence;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.SubjectVersion;
 import io.ottla.common.metadata.settings.RecordPart;
-import java.util.ArrayList;
+import io.ottla.common.record.Record;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a produce request that uses the schema registry: it encodes the records, and then writes them.
+ * Executes a produce request that uses the schema registry: it encodes the records, and then writes them. Each instance
+ * is used once.
  *
- * <p>An encoded key contains its schema's id, so a new version of the key's subject moves the key to another partition,
- * where a retry would not find its earlier attempt. The idempotency key of such a request therefore includes the id,
- * and the request first looks for an attempt with one of the subject's other recent versions, or without encoding. If
- * it finds one, it encodes the keys as that attempt did. Each instance is used once.
+ * <p>If the encoding of its {@link MovableKeys} may have changed recently, the request first queries all partitions for
+ * an earlier attempt, and encodes the keys as that attempt did. The {@link KeyFence} stops an attempt that is still on
+ * its way.
  */
 public final class TypedProduce {
-  /** The number of other versions of a key's subject for which a request looks for an earlier attempt. */
-  private static final int EARLIER_VERSIONS = 3;
+  /** The most records that a replay reads for each part, to report the schemas of the original. */
+  private static final int MAX_READS = 8;
 
-  private final RecordValidator validator;
+  private final RegisteredSchemas schemas;
   private final TopicImage topic;
   private final ProduceCommand command;
+  private final Log log;
   private final HeldMemory memory;
   private final ProducerRecords records;
   private final RecordEncoder encoder;
-  /** The records whose partitions depend on the latest version of {@link #keySubject}. */
-  private final BitSet movable = new BitSet();
-  private @Nullable String keySubject;
 
-  public TypedProduce(RecordValidator validator, TopicImage topic, ProduceCommand command, HeldMemory memory) {
-    this.validator = validator;
+  /** The request's access to its topic. */
+  public interface Log {
+    /** Returns the broker's current metadata. */
+    MetadataImage image();
+
+    GuardedRequest guarded(ProduceCommand stored, KeyFence fence);
+
+    /** Writes the records of a command, which are those of {@code encoded}. */
+    List<RecordResult> write(ProduceCommand stored, EncodedRecords encoded, @Nullable KeyFence fence);
+
+    /** Returns null if the record has been removed or cannot be read now. */
+    @Nullable
+    Record read(int partition, long offset);
+  }
+
+  public TypedProduce(RegisteredSchemas schemas, TopicImage topic, ProduceCommand command, Log log, HeldMemory memory) {
+    this.schemas = schemas;
     this.topic = topic;
     this.command = command;
+    this.log = log;
     this.memory = memory;
     this.records = ProducerRecords.of(command.records());
-    this.encoder = new RecordEncoder(validator.registry(), records, command.encodings(), _ -> topic, memory);
+    this.encoder = new RecordEncoder(schemas, records, command.encodings(), _ -> topic, memory);
   }
 
-  /**
-   * @param guarded creates the request for a guarded command
-   * @param write writes the records of a command, which are those of the second argument
-   */
-  public List<RecordResult> run(Function<ProduceCommand, GuardedRequest> guarded,
-      BiFunction<ProduceCommand, EncodedRecords, List<RecordResult>> write) {
+  /** @param image the image that contains the topic */
+  public List<RecordResult> run(MetadataImage image, @Nullable MovableKeys keys, KeyChanges changes) {
     long before = memory.bytes();
     EncodedRecords encoded = encoder.encode();
-    ProduceCommand stored = command.withRecords(encoded.records());
-    ProduceGuard guard = command.guard();
-    if (guard != null && guard.identity() instanceof ProduceGuard.IdempotencyKey key && findMovableKeys()) {
-      int id = encoded.keySchemaId(movable.nextSetBit(0));
-      for (int other : otherKeySchemas(id)) {
-        long held = memory.bytes();
-        boolean found = guarded.apply(attempt(encoder.encodeKeys(pinnedTo(other)), key, other)).hasEarlierAttempt();
-        memory.hold(found ? before : held);
-        if (found) {
-          id = other;
-          encoded = encoder.encode(pinnedTo(other));
-          break;
-        }
-      }
-      stored = attempt(encoded, key, id);
+    if (keys == null) {
+      return write(command.withRecords(encoded.records()), encoded, null);
     }
-    return RecordResults.of(write.apply(stored, encoded)).with(encoded);
+    MetadataImage after = log.image();
+    KeyFence fence = keys.fence(encoded, topic, image, after);
+    IntUnaryOperator earlier = keys.mayBeEncoded(image, topic) && changes.isRecent(after, topic, fence)
+        ? earlierEncoding(keys, encoded, fence) : null;
+    if (earlier != null) {
+      memory.hold(before);
+      encoded = encoder.encode(earlier);
+    }
+    return write(keys.attempt(encoded), encoded, fence);
   }
 
-  private boolean findMovableKeys() {
-    boolean typed = topic.typing().key().isTyped();
+  /** Returns the encoding of an earlier attempt's keys, or null if there is no attempt with another encoding. */
+  private @Nullable IntUnaryOperator earlierEncoding(MovableKeys keys, EncodedRecords current, KeyFence fence) {
+    BitSet partitions = new BitSet();
+    partitions.set(0, log.image().topic(topic.id()).orElse(topic).partitions().size());
+    GuardedRequest search = log.guarded(keys.attempt(current), fence);
+    if (search.hasEarlierAttempt(partitions) || partitions.isEmpty()) {
+      return null;
+    }
+    partitions.clear(partitions.nextSetBit(0) + 1, partitions.length());
+    schemas.catchUp(); // another broker may have used a version that is unknown here
+    long held = memory.bytes();
+    for (IntUnaryOperator encoding : keys.earlierEncodings(schemas.image(), topic, fence)) {
+      boolean found = log.guarded(keys.attempt(encoder.encodeKeys(encoding)), fence).hasEarlierAttempt(partitions);
+      memory.hold(held);
+      if (found) {
+        return encoding;
+      }
+    }
+    throw search.reusedKey("The idempotency key was already used, for a different request or for this request with a "
+        + "key schema that is no longer known. If this is a retry, check the topic before you use a new key.");
+  }
+
+  private List<RecordResult> write(ProduceCommand stored, EncodedRecords encoded, @Nullable KeyFence fence) {
+    RecordResults results = RecordResults.of(log.write(stored, encoded, fence));
+    GuardReceipt receipt = results.receipt();
+    if (receipt != null && receipt.replayed()) {
+      for (RecordPart part : RecordPart.values()) {
+        reportOriginalSchemas(results, encoded, part);
+      }
+    }
+    return results.with(encoded);
+  }
+
+  /** Replaces each latest version with the schema of the original records, of which it reads one for each selection. */
+  private void reportOriginalSchemas(RecordResults results, EncodedRecords encoded, RecordPart part) {
+    Map<Encoding, Optional<SelectedSchema>> originals = new HashMap<>();
     for (int i = 0; i < records.size(); i++) {
-      Encoding encoding = command.encodings().of(i, RecordPart.KEY);
-      if (records.hasKey(i) && records.partition(i) == ProducerRecords.NONE && encoding.isLatest()
-          && encoding.input() != Encoding.Input.BYTES && (typed || encoding.choice() != null)) {
-        String subject = SchemaSelector.subject(topic, RecordPart.KEY, encoding);
-        keySubject = keySubject == null ? subject : keySubject;
-        movable.set(i, subject != null && subject.equals(keySubject));
+      Encoding encoding = command.encodings().of(i, part);
+      if (!encoding.isLatest() || (encoding.choice() == null && !topic.typing().rule(part).isTyped())) {
+        continue;
       }
+      ByteBuffer data = records.part(i, part);
+      // The retry of a session's request may have more records than the original.
+      boolean converted = data != null && encoding.converts(part, data, records.headers(i)) && i < results.size()
+          && results.isWritten(i);
+      if (converted && !originals.containsKey(encoding) && originals.size() < MAX_READS) {
+        originals.put(encoding, Optional.ofNullable(log.read(results.partition(i), results.offset(i)))
+            .flatMap(record -> Optional.ofNullable(part == RecordPart.KEY ? record.key() : record.value()))
+            .flatMap(stored -> schemaOf(ByteBuffer.wrap(stored), SchemaSelector.subject(topic, part, encoding))));
+      }
+      encoded.report(i, part, converted ? originals.getOrDefault(encoding, Optional.empty()).orElse(null) : null);
     }
-    return !movable.isEmpty();
   }
 
-  /** Returns the ids that an earlier attempt may have used instead of the current one, the most likely first. */
-  private List<Integer> otherKeySchemas(int current) {
-    List<Integer> ids = new ArrayList<>();
-    if (keySubject != null) {
-      validator.registry().image().subject(keySubject)
-          .ifPresent(subject -> subject.versions().descendingMap().values().stream().map(SubjectVersion::id)
-              .filter(id -> id != current).distinct().limit(EARLIER_VERSIONS).forEach(ids::add));
+  private Optional<SelectedSchema> schemaOf(ByteBuffer stored, @Nullable String subject) {
+    if (!WireFormat.isFramed(stored, List.of(), false)) {
+      return Optional.empty();
     }
-    // The topic may have become typed since the earlier attempt.
-    if (current != RecordEncoder.NOT_ENCODED
-        && !command.encodings().of(movable.nextSetBit(0), RecordPart.KEY).namesSchema()) {
-      ids.add(RecordEncoder.NOT_ENCODED);
-    }
-    return ids;
-  }
-
-  private IntUnaryOperator pinnedTo(int id) {
-    return index -> movable.get(index) ? id : RecordEncoder.SELECTED;
-  }
-
-  /** The derived key is hashed into the logs, so it must never change. No client's key has a line break. */
-  private ProduceCommand attempt(EncodedRecords encoded, ProduceGuard.IdempotencyKey key, int keySchemaId) {
-    ProduceCommand stored = command.withRecords(encoded.records());
-    return keySchemaId == RecordEncoder.NOT_ENCODED ? stored : stored.guardedBy(
-        new ProduceGuard(new ProduceGuard.IdempotencyKey(key.key() + "\n" + keySchemaId, key.fingerprint()), null));
+    int id = WireFormat.read(stored, List.of(), false).id();
+    RegistryImage registry = schemas.image();
+    Integer version = registry.versionsOf(id).stream().filter(one -> one.subject().equals(subject))
+        .map(SubjectVersion::version).max(Integer::compare).orElse(null);
+    return registry.schema(id)
+        .map(schema -> new SelectedSchema(id, schema.type(), List.of(), version == null ? null : subject, version));
   }
 }

@@ -57,8 +57,7 @@ public final class SchemaSelector {
   public SelectedSchema pinned(int id, Encoding encoding) {
     return memoized(new Pinned(id, encoding.message()), () -> {
       ResolvedSchema schema = existing(id, schemas.find(id));
-      return new SelectedSchema(id, schema.type(), messagePath(schema.type(), schema.parsed(), encoding), null, null,
-          true);
+      return new SelectedSchema(id, schema.type(), messagePath(schema.type(), schema.parsed(), encoding), null, null);
     });
   }
 
@@ -124,7 +123,7 @@ public final class SchemaSelector {
     ResolvedSchema schema = found.schema();
     requireType(choice, schema);
     return new SelectedSchema(schema.id(), schema.type(), messagePath(schema.type(), schema.parsed(), encoding),
-        found.subject(), found.version(), !choice.isLatest() || found.version() == 1);
+        found.subject(), found.version());
   }
 
   private SelectedSchema byId(TopicImage topic, RecordPart part, Encoding encoding, SchemaChoice choice, int id) {
@@ -142,7 +141,7 @@ public final class SchemaSelector {
         throw unavailable("Schema " + id + " is not a live version of the subject " + subject + ".");
       }
     }
-    return new SelectedSchema(id, schema.type(), path, version == null ? null : subject, version, true);
+    return new SelectedSchema(id, schema.type(), path, version == null ? null : subject, version);
   }
 
   private SubjectSchema registered(TopicImage topic, RecordPart part, Encoding encoding, SchemaChoice choice,

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * The schema for a key or value. It does not hold the parsed schema, so a request may keep any number of them.
  *
  * @param subject null, like the version, if the schema was selected by an id that the topic's subject does not have
- * @param stable whether an earlier attempt of the request has certainly selected the same schema
  */
 public record SelectedSchema(int id, SchemaType type, List<Integer> messagePath, @Nullable String subject,
-    @Nullable Integer version, boolean stable) {}
+    @Nullable Integer version) {}

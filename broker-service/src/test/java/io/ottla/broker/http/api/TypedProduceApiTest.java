@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Encoding and validation on the produce endpoints, against a real leader. */
+@Tag("extended") // starts a broker for each case
 class TypedProduceApiTest {
   private static final String V2 = "/topics/orders";
   private static final String BODY = V2 + "/records";
@@ -130,6 +131,38 @@ class TypedProduceApiTest {
   }
 
   @Test
+  void belowLevelFourTheErrorNamesTheLevel() throws Exception {
+    cluster = ApiServer.freshCluster();
+    cluster.producer = broker.gateway(cluster);
+    assertThat(List.of(post(BODY + "?value_schema_id=1", JSON, "1"), post(BODY + "?value_schema_id=latest", JSON, "1"),
+        post(V2, AVRO, "{'value_schema':" + quoted(STRING) + ",'records':[{'value':'a'}]}"),
+        post(V3, JSON, "{'value':{'schema_id':1,'data':1}}")))
+        .allSatisfy(response -> assertThat(response.body()).contains("requires metadata level 4"));
+    assertThat(values()).isEmpty();
+  }
+
+  @Test
+  void aRetryFindsItsKeysAfterTheirFixedSchemaWasSoftDeleted() throws Exception {
+    register("orders-key", "\"int\"");
+    broker.set("key.schema.validation", "id");
+    String body = "{'records':[{'key':1},{'key':2},{'key':3}]}";
+    String first = post(V2 + "?key_schema_id=2", JSON, body, "Idempotency-Key", "k").body();
+    assertThat(broker.lookups).hasValue(0);
+    cluster.change(TestSubjects.delete(cluster.image(), "orders-key", false));
+    assertThat(post(V2 + "?key_schema_id=2", JSON, body, "Idempotency-Key", "k").body()).isEqualTo(first);
+    assertThat(values()).hasSize(3);
+  }
+
+  @Test
+  void anIdempotencyKeyRejectsRecordKeysOfSeveralSubjects() throws Exception {
+    register("a", STRING);
+    register("b", STRING);
+    String body = "{'key':{'subject':'a','data':'x'}}{'key':{'subject':'b','data':'x'}}";
+    assertThat(post(V3, JSON, body, "Idempotency-Key", "k").body()).contains("several subjects");
+    assertThat(values()).isEmpty();
+  }
+
+  @Test
   void anInvalidValueNamesItsFieldAndNothingIsWritten() throws Exception {
     broker.set("value.schema.validation", "id");
     JsonNode error = read(422, post(BODY, JSON, "[{'id':1},{'id':2,'note':3}]"));
@@ -206,7 +239,7 @@ class TypedProduceApiTest {
     register("orders-value", PAID_ORDER);
     JsonNode retry = read(200, post(BODY, JSON, body, "Idempotency-Key", "k"));
     assertThat(retry.path("offsets")).isEqualTo(offsets);
-    assertThat(retry.path("value_schema_id").isNull()).isTrue();
+    assertThat(retry.path("value_schema_id").asInt()).isEqualTo(1);
     cluster.change(TestSubjects.delete(cluster.image(), "orders-value", false));
     assertThat(read(200, post(BODY, JSON, body, "Idempotency-Key", "k")).path("offsets")).isEqualTo(offsets);
     assertThat(read(422, post(BODY + "?value_schema_id=1", JSON, body, "Idempotency-Key", "k")).toString())
@@ -292,7 +325,6 @@ class TypedProduceApiTest {
   }
 
   @Test
-  @Tag("extended") // starts a server with TLS
   void aSchemaOfAnotherSubjectNeedsItsPermission() throws Exception {
     try (ClosedServer closed = new ClosedServer(Map.of())) {
       closed.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),

@@ -254,7 +254,7 @@ class PeerPartitionServiceTest {
     peer.serve(ReplicaCalls.GUARDED_APPEND, (call, body, memory) -> {
       var request = GuardedMessages.request(body);
       assertThat(request.header()).isEqualTo(
-          new GuardedMessages.Request("cluster-1", PARTITION.topicId(), 3, 20_000, false, 57, true, 6, ALICE));
+          new GuardedMessages.Request("cluster-1", PARTITION.topicId(), 3, 20_000, false, 57, true, 6, ALICE, null));
       assertThat(request.batches()).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
       call.respond(GuardedMessages.write(new GuardedMessages.Response(GuardedMessages.Response.KNOWN, 0,
           List.of(new GuardedMessages.Run(1, 2, 57, 4, 9L, true)))));

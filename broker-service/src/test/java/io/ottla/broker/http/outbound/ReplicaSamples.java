@@ -17,6 +17,7 @@ import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.http.PeerResponse;
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.record.GuardFormat;
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.wire.ErrorReply;
@@ -122,11 +123,15 @@ record ReplicaSamples(GoldenFile golden) {
 
   private void guardedAppend() {
     withBatches("guarded-append request",
-        new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, false, 41, true, 6, CLIENTS), GuardedMessages::write,
+        new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, false, 41, true, 6, CLIENTS, null),
+        GuardedMessages::write,
         GuardedMessages::request);
     withBatches("guarded-append request lookup",
-        new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, true, GuardOptions.ANY_OFFSET, false, 6, null),
+        new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, true, GuardOptions.ANY_OFFSET, false, 6, null, null),
         GuardedMessages::write, GuardedMessages::request);
+    withBatches("guarded-append request with a fence", new GuardedMessages.Request(CLUSTER, TOPIC_ID, 3, 500, false,
+        GuardOptions.ANY_OFFSET, false, 6, null, new KeyFence(70, "orders-key")), GuardedMessages::write,
+        GuardedMessages::request);
     guard("key", new WriteGuard.Key(new UUID(1, 2), TIME_MS, 3, 4, 5, 6, false));
     guard("one-time key", new WriteGuard.Key(new UUID(1, 2), TIME_MS, 3, 4, 5, 6, true));
     guard("session", new WriteGuard.Session(new UUID(1, 2), TIME_MS, 3, 4));

@@ -1,11 +1,13 @@
 package io.ottla.common.wire.replica;
 
+import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.security.Caller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ public final class GuardedMessages {
 
   private static final byte MAGIC = (byte) 0xB2;
   private static final byte WINDOW_MAGIC = (byte) 0xB3;
+  private static final byte FENCE_MAGIC = (byte) 0xB4;
   private static final int WINDOW_BYTES = 1 + Long.BYTES;
 
   private GuardedMessages() {
@@ -31,9 +34,11 @@ public final class GuardedMessages {
    * @param continuation whether the leader accepts a partition count that is lower than the current one
    * @param knownPartitions the topic's partition count in the sender's metadata
    * @param clients the clients to authorize, as in {@link ForwardedMessages.ForwardAppendRequest}
+   * @param fence only from metadata level 4, because a request with a fence has a magic byte of its own
    */
   public record Request(String clusterId, UUID topicId, int partition, int timeoutMs, boolean lookup,
-      long expectedOffset, boolean continuation, int knownPartitions, @Nullable List<Caller> clients) {}
+      long expectedOffset, boolean continuation, int knownPartitions, @Nullable List<Caller> clients,
+      @Nullable KeyFence fence) {}
 
   /**
    * The reason why the leader appended nothing.
@@ -70,7 +75,12 @@ public final class GuardedMessages {
   }
 
   public static ByteBuffer write(Request request) {
-    FieldWriter out = new FieldWriter().int8(MAGIC).string(request.clusterId()).uuid(request.topicId())
+    KeyFence fence = request.fence();
+    FieldWriter out = new FieldWriter().int8(fence == null ? MAGIC : FENCE_MAGIC);
+    if (fence != null) {
+      out.int64(fence.metadataIndex()).string(Objects.requireNonNullElse(fence.subject(), ""));
+    }
+    out.string(request.clusterId()).uuid(request.topicId())
         .int32(request.partition()).int32(request.timeoutMs()).flag(request.lookup()).int64(request.expectedOffset())
         .flag(request.continuation()).int32(request.knownPartitions());
     return BinaryHeaders.clients(out, request.clients()).finish();
@@ -78,8 +88,15 @@ public final class GuardedMessages {
 
   public static BinaryHeaders.WithBatches<Request> request(byte[] body) throws IOException {
     FieldReader in = reader(body);
+    KeyFence fence = body[0] == FENCE_MAGIC ? fence(in) : null;
     return new BinaryHeaders.WithBatches<>(new Request(in.string(), in.uuid(), in.int32(), in.int32(), in.flag(),
-        in.int64(), in.flag(), in.int32(), in.flag() ? BinaryHeaders.clients(in) : null), in.rest());
+        in.int64(), in.flag(), in.int32(), in.flag() ? BinaryHeaders.clients(in) : null, fence), in.rest());
+  }
+
+  private static KeyFence fence(FieldReader in) throws IOException {
+    long metadataIndex = in.int64();
+    String subject = in.string();
+    return new KeyFence(metadataIndex, subject.isEmpty() ? null : subject);
   }
 
   public static ByteBuffer write(Response response) {
@@ -99,7 +116,7 @@ public final class GuardedMessages {
 
   /** Returns whether the body is one of this class's messages. */
   public static boolean isGuarded(byte[] body) {
-    return body.length > 0 && body[0] == MAGIC;
+    return body.length > 0 && (body[0] == MAGIC || body[0] == FENCE_MAGIC);
   }
 
   public static Response response(byte[] body) throws IOException {

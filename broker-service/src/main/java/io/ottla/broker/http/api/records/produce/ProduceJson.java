@@ -88,7 +88,7 @@ record ProduceJson(RecordResult.@Nullable Failed failure, Outcome outcome, JsonB
     }
     out.raw(']');
     for (RecordPart part : RecordPart.values()) {
-      SelectedSchema schema = results.reportable(encoded.firstSchema(part));
+      SelectedSchema schema = encoded.firstSchema(part);
       out.raw(JsonBytes.ascii(",\"" + part.label() + "_schema_id\":" + (schema == null ? null : schema.id())));
     }
     return out.raw('}');

@@ -136,9 +136,8 @@ final class DocumentProducer {
       byte[] bytes = document.part(part).bytes();
       return new RecordReport.Size(type, null, null, null, bytes == null ? 0 : bytes.length);
     }
-    boolean known = results.reportable(schema) != null;
-    return new RecordReport.Size(PartSchema.name(schema.type()), schema.subject(), known ? schema.id() : null,
-        known ? schema.version() : null, encoded.size(index, part));
+    return new RecordReport.Size(PartSchema.name(schema.type()), schema.subject(), schema.id(), schema.version(),
+        encoded.size(index, part));
   }
 
   private static RecordReport failed(@Nullable String id, int code, String message, Outcome outcome) {
