@@ -7,6 +7,7 @@ import io.ottla.broker.registry.format.ParsedSchema;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +158,7 @@ class JsonSchemaCompatibilityTest {
     assertThat(rules(writer, reader)).containsExactly("TYPE_NARROWED");
   }
 
+  @Tag("extended")
   @Test
   void aUnionOfAThousandTaggedEventsMayGainButNotLoseOne() {
     String fewer = events(IntStream.range(0, 1_000));
@@ -179,6 +181,7 @@ class JsonSchemaCompatibilityTest {
     assertThat(rules(chain(level, 100, "NUM"), chain(level, 100, "INT"))).containsExactly("TYPE_NARROWED");
   }
 
+  @Tag("extended")
   @Test
   void anExponentialOrVeryDeepComparisonEndsAtItsLimit() {
     String doubling = "{'anyOf':[NEXT,NEXT]}";
