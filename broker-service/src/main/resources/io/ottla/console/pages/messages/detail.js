@@ -142,12 +142,14 @@ function valueSection(page, stored, decoded, hexWidth) {
 }
 
 /**
- * @param {string} label
- * @param {number | undefined} id
+ * @param {BinaryRecord} record
  * @returns {[string, unknown][]}
  */
-function schemaFact(label, id) {
-  return id === undefined ? [] : [[label, html`<a href="schemas/${id}">Schema id ${id}</a>`]];
+function schemaFact({ key_schema_id: key, value_schema_id: value }) {
+  const links = Object.entries({ Key: key, Value: value })
+    .filter(([, id]) => id !== undefined)
+    .map(([part, id]) => html`<div><a href="schemas/${id}">${part}: id ${id}</a></div>`);
+  return links.length > 0 ? [['Schema', links]] : [];
 }
 
 /**
@@ -173,8 +175,7 @@ function describe(page, record, hexWidth) {
   return html`${facts([
     ['Time', record.timestamp < 0 ? '–' : time],
     ['Key', shortField(record.key_decoded ?? record.key, 'key')],
-    ...schemaFact('Key schema', record.key_schema_id),
-    ...schemaFact('Value schema', record.value_schema_id),
+    ...schemaFact(record),
   ])}
   ${decodeError('key', record.key_decode_error)} ${decodeError('value', record.value_decode_error)}
   ${record.value || record.value_decoded ? valueSection(page, record.value ?? '', record.value_decoded, hexWidth) : html`<div><h3>Value</h3><p class="absent">${absent}</p></div>`}

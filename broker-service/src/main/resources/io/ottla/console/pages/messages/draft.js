@@ -160,11 +160,26 @@ function encodeHeaders(headers) {
 }
 
 /**
+ * Returns the query that marks the JSON in a text or binary body, which a typed topic would otherwise only validate.
+ *
+ * @param {Draft} draft
+ * @param {string} format
+ * @param {string[]} typed
+ */
+function encodeQuery({ key, value }, format, typed) {
+  const parts = typed.filter((part) =>
+    part === 'key' ? format === 'binary' && key.encoding === 'text' : value.encoding === 'json',
+  );
+  return parts.length > 0 ? `?encode=${parts.join(',')}` : '';
+}
+
+/**
  * Returns the body of a request to POST /topics/{topic}, its media type and its query. Throws a DraftError.
  *
  * @param {Draft} draft
+ * @param {string[]} typed which of `key` and `value` the topic encodes with a schema
  */
-export function toRequest(draft) {
+export function toRequest(draft, typed = []) {
   const { format, key, value } = encode(draft);
   const headers = encodeHeaders(draft.headers);
   const copies = Number(draft.copies);
@@ -185,7 +200,7 @@ export function toRequest(draft) {
   }
   return {
     type: format === 'json' ? 'application/json' : `application/vnd.kafka.${format}.v2+json`,
-    query: format === 'json' && key !== null ? '?text_keys=true' : '',
+    query: format !== 'json' ? encodeQuery(draft, format, typed) : key === null ? '' : '?text_keys=true',
     body: `{"records":[${Array(copies).fill(record).join(',')}]}`,
   };
 }

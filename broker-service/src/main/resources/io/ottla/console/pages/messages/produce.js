@@ -77,10 +77,14 @@ export default class ProducePage extends TopicPage {
     { key: () => this.param('like') },
   );
 
-  #idempotent = new Query(this, async (signal) => {
-    const response = await request({ method: 'GET', path: path`/topics/${this.topic}` }, signal);
-    await response.body?.cancel();
-    return Number(response.headers.get('Metadata-Level')) >= IDEMPOTENCY_METADATA_LEVEL;
+  /** Whether the cluster has idempotency keys, and which of `key` and `value` the topic encodes with a schema. */
+  #features = new Query(this, async (signal) => {
+    const { headers, body } = await request({ method: 'GET', path: path`/topics/${this.topic}` }, signal);
+    await body?.cancel();
+    return {
+      idempotent: Number(headers.get('Metadata-Level')) >= IDEMPOTENCY_METADATA_LEVEL,
+      typed: headers.get('Typed-Parts')?.split(',') ?? [],
+    };
   });
 
   #edited() {
@@ -91,9 +95,9 @@ export default class ProducePage extends TopicPage {
 
   /** @param {Draft} draft */
   #call(draft) {
-    const { type, query, body } = toRequest(draft);
+    const { type, query, body } = toRequest(draft, this.#features.value?.typed);
     /** @type {Record<string, string>} */
-    const key = this.#idempotent.value ? { 'Idempotency-Key': this.#idempotencyKey } : {};
+    const key = this.#features.value?.idempotent ? { 'Idempotency-Key': this.#idempotencyKey } : {};
     return {
       method: 'POST',
       path: path`/topics/${this.topic}` + query,
@@ -235,6 +239,9 @@ export default class ProducePage extends TopicPage {
     }
     try {
       const key = keyOf(draft);
+      if (key !== null && draft.key.encoding === 'text' && this.#features.value?.typed.includes('key')) {
+        return 'The encoded key selects one.';
+      }
       return key === null
         ? 'The broker chooses one.'
         : `The key maps to partition ${partitionOf(fromBase64(key), partitions)}.`;
@@ -284,7 +291,7 @@ export default class ProducePage extends TopicPage {
     const cause = this.#error instanceof ApiError ? this.#error.body.offsets?.[0] : undefined;
     const error = cause?.error ? new ApiError(0, cause.error, cause) : this.#error;
     const inDoubt = failed.length > 0 || (error instanceof ApiError && error.unknown);
-    const advice = this.#idempotent.value
+    const advice = this.#features.value?.idempotent
       ? 'Records may have been written. If you produce again without changing the form, no record is written twice.'
       : 'Records may have been written. Check the topic before you produce again.';
     return html`<div role="status">${written.length > 0 ? callout('ok', success) : nothing}</div>
@@ -301,7 +308,7 @@ export default class ProducePage extends TopicPage {
       return html`${command(curl(inline ? call : { ...call, body: new File([], 'request.json') }))}
       ${inline ? nothing : html`<div><button type="button" @click=${save}>Download request.json</button></div>`}
       ${
-        this.#idempotent.value
+        this.#features.value?.idempotent
           ? html`<p class="muted">With the same <code>Idempotency-Key</code>, a repeated request writes nothing. Change
               this header to produce the records again.</p>`
           : nothing
@@ -331,7 +338,7 @@ export default class ProducePage extends TopicPage {
   }
 
   render() {
-    const known = () => loaded(this.#idempotent, () => loaded(this.#draft, (draft) => this.#form(draft)));
+    const known = () => loaded(this.#features, () => loaded(this.#draft, (draft) => this.#form(draft)));
     return this.frame('produce', ifPermitted(this, 'write', known));
   }
 }
