@@ -23,8 +23,8 @@ function hasTexts(locator, expected) {
   );
 }
 
-test('a subject with a slash is listed, and its versions are shown and compared', async (t) => {
-  const subject = `shop/${uniqueName('order')}`;
+test('a subject with a slash and markup is listed, and its versions are shown and compared', async (t) => {
+  const subject = `shop/<b>${uniqueName('order')}`;
   await register(subject, { schema: order(ID) });
   const { id } = await register(subject, { schema: order({ ...ID, type: 'double' }, NOTE) });
 
@@ -35,6 +35,7 @@ test('a subject with a slash is listed, and its versions are shown and compared'
   await checkAppearance(page, 'schemas');
 
   await link(page, subject).click();
+  await heading(page, subject).waitFor();
   await heading(page, 'Version 2').waitFor();
   await page.getByText('Compatibility: BACKWARD').waitFor();
   assert.ok((await page.locator('.schema pre').textContent()).includes(NOTE.doc));
@@ -44,6 +45,7 @@ test('a subject with a slash is listed, and its versions are shown and compared'
   await link(page, 'Compare').click();
   await heading(page, 'Changes from version 1 to version 2').waitFor();
   await hasTexts(page.locator('.diff del'), ['- "type": "long"']);
+  await page.locator('.diff ins', { hasText: NOTE.doc }).waitFor();
   await page.getByText('7 lines added, 1 line removed').waitFor();
   await checkAppearance(page, 'schemas-compare');
   await page.getByLabel('From version').selectOption('2');

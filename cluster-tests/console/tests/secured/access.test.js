@@ -217,6 +217,7 @@ test('a read-only user sees no write control on any page, and the broker rejects
   await api('POST', `/topics/${topic}`, { records: [{ value: 'signed' }] });
   await api('PUT', `/consumers/${group}/offsets`, { offsets: [{ topic, partition: 0, offset: 0 }] });
   await api('PUT', `/queues/${queue}`, { topic });
+  const { id } = await api('POST', `/subjects/${topic}-value/versions`, { schema: '"string"' });
   t.after(() => Promise.allSettled([api('DELETE', `/queues/${queue}`), v3('DELETE', `/consumer-groups/${group}`)]));
 
   const page = await openConsole(t, 'api', { user });
@@ -229,13 +230,15 @@ test('a read-only user sees no write control on any page, and the broker rejects
     const main = document.querySelector('script[type=module]').src;
     return Object.keys((await import(new URL('routes.js', main))).routes);
   });
-  const values = { topic, name: queue, partition: 0, offset: 0, broker: nodes().find((node) => node.clientUrl).id };
+  const broker = nodes().find((node) => node.clientUrl).id;
+  const values = { topic, name: queue, partition: 0, offset: 0, broker, id };
+  const queries = { group: `?id=${group}`, subject: `?name=${topic}-value` };
   const paths = patterns.map((pattern) => pattern.replace(/:(\w+)/g, (_, name) => values[name]));
   const writing =
     /^(create|new|add|delete|edit|set|reset|clone|produce|send|redrive|seek|replay|purge|pause|resume|rotate|enable|disable|elect|save)\b/i;
   const found = [];
   for (const path of [...paths, 'users?view=api-keys', 'users?view=quotas']) {
-    await page.goto(`${brokerUrl()}/console/${path === 'group' ? `group?id=${group}` : path}`);
+    await page.goto(`${brokerUrl()}/console/${path}${queries[path] ?? ''}`);
     await page.waitForFunction(() => document.querySelector('h1') && !document.querySelector('.skeleton'));
     await eventually(() => assert.equal(loading.size, 0, path));
     assert.doesNotMatch(await page.locator('h1').textContent(), /^Cannot|not found/, path);

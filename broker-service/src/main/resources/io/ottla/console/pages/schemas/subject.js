@@ -118,7 +118,7 @@ export default class SubjectPage extends Page {
   #views(versions) {
     const view = this.param('view');
     const compares = view === 'compare' && versions.length > 1;
-    const pickers = html`<div class="row">
+    const pickers = html`<div class="row version-pickers">
       ${compares ? this.#picker('From version', 'from', this.#from, versions) : nothing}
       ${this.#picker(compares ? 'To version' : 'Version', 'version', this.#version, versions)}
     </div>`;

@@ -22,7 +22,6 @@ export const RESOURCE_TYPES = {
   TRANSACTIONAL_ID: 'Transactional ID',
   SUBJECT: 'Subject',
   USER: 'User',
-  SUBJECT: 'Subject',
 };
 
 /**
