@@ -21,6 +21,7 @@ import java.util.TreeMap;
 /**
  * The rules of the language that protoc checks and the Java library does not. The rules on which the codec depends
  * always apply. The others apply only to new schemas, because other registries have accepted schemas that break them.
+ * Wire's linker checks some of these rules, but cannot skip them, and rejects valid files (see {@link TextParser}).
  */
 final class FileRules {
   private static final Set<JavaType> MAP_KEYS = Set.of(JavaType.INT, JavaType.LONG, JavaType.BOOLEAN, JavaType.STRING);

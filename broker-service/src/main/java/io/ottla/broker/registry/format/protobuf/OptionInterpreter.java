@@ -1,6 +1,7 @@
 package io.ottla.broker.registry.format.protobuf;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileOptions;
 import com.google.protobuf.DescriptorProtos.UninterpretedOption;
@@ -18,39 +19,69 @@ import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.broker.registry.format.protobuf.SourceOptions.Word;
 import io.ottla.broker.registry.format.protobuf.codec.Declarations;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Converts options between source form and the binary form of a descriptor. A custom option whose definition is not
- * imported is no error, because Kafka Connect and older registries produce such schemas. It stays in source form.
+ * Converts options between source form and the binary form of a descriptor, with {@code TextFormat} as the parser of
+ * values. A custom option whose definition is not imported is no error, because Kafka Connect and older registries
+ * produce such schemas, which Wire's linker rejects. Such an option stays in source form.
  */
 final class OptionInterpreter {
   /** Fields of the options messages that proto2 and proto3 files cannot set. */
   private static final Set<String> NO_OPTIONS = Set.of("features", "uninterpreted_option");
+  /** The library allocates a slot for each oneof in every message of an option's value. */
+  private static final int MAX_ONEOFS = 50;
 
   private final FileDescriptor file;
+  private final SchemaWeight weight;
   private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
 
-  OptionInterpreter(FileDescriptor linked) {
+  OptionInterpreter(FileDescriptor linked, SchemaWeight weight) {
     this.file = linked;
-    for (FieldDescriptor extension : Declarations.of(List.of(linked)).extensions()) {
+    this.weight = weight;
+    List<FieldDescriptor> declared = Declarations.of(List.of(linked)).extensions();
+    for (FieldDescriptor extension : declared) {
       if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         extensions.add(extension, DynamicMessage.getDefaultInstance(extension.getMessageType()));
       } else {
         extensions.add(extension);
       }
     }
+    checkOneofs(declared);
+  }
+
+  /** Checks each message type that the value of a custom option can contain. */
+  private static void checkOneofs(List<FieldDescriptor> extensions) {
+    Map<Descriptor, List<FieldDescriptor>> byExtendee = extensions.stream()
+        .collect(Collectors.groupingBy(FieldDescriptor::getContainingType));
+    Set<Descriptor> seen = new HashSet<>(DescriptorProtos.getDescriptor().getMessageTypes());
+    Queue<Descriptor> types = new ArrayDeque<>(seen);
+    while (!types.isEmpty()) {
+      Descriptor type = types.remove();
+      if (type.getOneofs().size() > MAX_ONEOFS) {
+        throw InvalidSchemaException.tooLarge("The message " + type.getFullName()
+            + " is part of a custom option, and has more than " + MAX_ONEOFS + " oneofs and optional proto3 fields.");
+      }
+      Stream.concat(type.getFields().stream(), byExtendee.getOrDefault(type, List.of()).stream())
+          .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+          .map(FieldDescriptor::getMessageType).filter(seen::add).forEach(types::add);
+    }
   }
 
   /** Returns the file as protoc describes it. If {@code strict}, an invalid value of a custom option is an error. */
   FileDescriptorProto descriptor(boolean strict) {
-    FileDescriptorProto.Builder result = file.toProto().toBuilder();
+    FileDescriptorProto.Builder result = QualifiedNames.of(file, weight).toBuilder();
     OptionWalker.rewrite(result, (scope, options) -> {
       Message interpreted = withUninterpreted(interpretCustom(options, scope, strict), List.of());
       try {
@@ -64,7 +95,7 @@ final class OptionInterpreter {
 
   /** Returns the file with all options in source form. Equal values get the same text, however they were written. */
   FileDescriptorProto source() {
-    FileDescriptorProto.Builder result = file.toProto().toBuilder();
+    FileDescriptorProto.Builder result = QualifiedNames.of(file, weight).toBuilder();
     AtomicLong printed = new AtomicLong();
     OptionWalker.rewrite(result, (scope, options) -> {
       Message interpreted = interpretCustom(options, scope, false);
@@ -97,7 +128,7 @@ final class OptionInterpreter {
       default -> new Word(switch (field.getType()) {
         case UINT32, FIXED32 -> Integer.toUnsignedString((Integer) value);
         case UINT64, FIXED64 -> Long.toUnsignedString((Long) value);
-        default -> value.toString().replace("Infinity", "inf").replace("NaN", "nan");
+        default -> SourceOptions.number(value);
       });
     };
   }
@@ -126,9 +157,10 @@ final class OptionInterpreter {
     Descriptor type = options.getDescriptorForType();
     List<UninterpretedOption> remaining = new ArrayList<>();
     List<ByteString> parts = new ArrayList<>(List.of(withUninterpreted(options, List.of()).toByteString()));
-    for (UninterpretedOption option : uninterpreted(options)) {
+    for (UninterpretedOption written : uninterpreted(options)) {
+      UninterpretedOption option = qualified(written, scope);
       boolean isDefined = option.getName(0).getIsExtension() && option.getNameList().stream().allMatch(
-          part -> !part.getIsExtension() || extensions.findImmutableExtensionByName(part.getNamePart()) != null);
+          part -> !part.getIsExtension() || isDefined(part.getNamePart()));
       Message.Builder value = DynamicMessage.newBuilder(type);
       if (isDefined && parse(option, extensions, value, scope, strict)) {
         parts.add(value.buildPartial().toByteString());
@@ -142,6 +174,36 @@ final class OptionInterpreter {
     } catch (InvalidProtocolBufferException e) {
       throw invalidOptions(scope, e);
     }
+  }
+
+  private UninterpretedOption qualified(UninterpretedOption option, String scope) {
+    UninterpretedOption.Builder result = option.toBuilder();
+    for (int i = 0; i < option.getNameCount(); i++) {
+      NamePart part = option.getName(i);
+      if (part.getIsExtension()) {
+        result.setName(i, part.toBuilder().setNamePart(resolve(part.getNamePart(), scope)));
+      }
+    }
+    return result.build();
+  }
+
+  /** Looks for an extension from the innermost scope outwards. Returns the name as written if it is undefined. */
+  private String resolve(String name, String scope) {
+    if (name.startsWith(".")) {
+      return isDefined(name.substring(1)) ? name.substring(1) : name;
+    }
+    weight.add(2L * scope.length());
+    for (int end = scope.length(); end > 0; end = scope.lastIndexOf('.', end - 1)) {
+      String fullName = scope.substring(0, end) + "." + name;
+      if (isDefined(fullName)) {
+        return fullName;
+      }
+    }
+    return name;
+  }
+
+  private boolean isDefined(String extension) {
+    return extensions.findImmutableExtensionByName(extension) != null;
   }
 
   /** Interprets the options that Protobuf defines. If {@code strict}, an unknown or invalid one is an error. */

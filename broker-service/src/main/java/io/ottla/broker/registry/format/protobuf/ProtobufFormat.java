@@ -13,19 +13,21 @@ public final class ProtobufFormat implements SchemaFormat {
   @Override
   public ParsedSchema parse(String text, SequencedMap<String, String> references, boolean strict) {
     String given = SchemaText.checked(text);
+    String canonical = DescriptorParser.isDescriptor(given)
+        ? TextPrinter.print(DescriptorParser.parse(given, references))
+        : given;
     SchemaWeight weight = new SchemaWeight();
-    FileDescriptorProto source = DescriptorParser.isDescriptor(given) ? DescriptorParser.parse(given, references)
-        : TextParser.parse(given, weight);
-    String canonical = TextPrinter.print(source);
-    if (!canonical.equals(given)) {
+    FileDescriptorProto source = TextParser.parse(canonical, weight);
+    String printed = TextPrinter.print(source);
+    if (!printed.equals(canonical)) {
       // The registry stores only the canonical text, so that text must determine the result on every broker.
       weight = new SchemaWeight();
-      source = TextParser.parse(canonical, weight);
+      source = TextParser.parse(printed, weight);
       canonical = TextPrinter.print(source);
     }
     FileDescriptor file = Linker.link(source, references, weight, strict);
     String serialized = Base64.getEncoder()
-        .encodeToString(new OptionInterpreter(file).descriptor(strict).toByteArray());
+        .encodeToString(new OptionInterpreter(file, weight).descriptor(strict).toByteArray());
     return new ProtobufSchema(file, canonical, serialized, weight.bytes());
   }
 }

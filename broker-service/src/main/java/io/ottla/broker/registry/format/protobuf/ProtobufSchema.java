@@ -43,7 +43,7 @@ final class ProtobufSchema implements ParsedSchema {
   public String normalizedText() {
     String text = normalizedText;
     if (text == null) {
-      text = TextPrinter.printSorted(new OptionInterpreter(file).source());
+      text = TextPrinter.printSorted(new OptionInterpreter(file, new SchemaWeight()).source());
       normalizedText = text;
     }
     return text;

@@ -8,7 +8,7 @@ final class SchemaWeight {
   static final int DECLARATION = 600;
   /** A part of a name, an element of a list, or a member of an option's value. */
   static final int ELEMENT = 60;
-  private static final long MAX_BYTES = 64 * 1024 * 1024;
+  private static final long MAX_BYTES = 24 * 1024 * 1024;
 
   private long bytes;
 

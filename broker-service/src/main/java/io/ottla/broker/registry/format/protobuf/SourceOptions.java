@@ -85,6 +85,11 @@ final class SourceOptions {
     return ByteString.copyFrom(parsed, ISO_8859_1);
   }
 
+  /** Returns a number or a bool as .proto text spells it. */
+  static String number(Object value) {
+    return value.toString().replace("Infinity", "inf").replace("NaN", "nan");
+  }
+
   static String quote(String text) {
     return quote(ByteString.copyFromUtf8(text));
   }

@@ -55,8 +55,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses .proto text with Wire, and converts the result to source form with the layout that protoc produces. Wire's
- * loader and encoder are not used: the loader reads files, and the encoder drops reserved ranges and moves the entry
- * types of maps, which changes message paths.
+ * {@code SchemaLoader} and {@code SchemaEncoder} cannot do the conversion, as {@code WireLibraryTest} shows. The loader
+ * rejects groups and undefined custom options. The encoder moves the entry types of maps, which changes message paths,
+ * and drops reserved ranges, nested extensions, options of oneofs and proto3's {@code json_name}.
  */
 final class TextParser {
   private static final Pattern UNQUOTED_DEFAULT = Pattern.compile("[-\\w.]+");
@@ -374,7 +375,7 @@ final class TextParser {
     List<UninterpretedOption> options = new ArrayList<>();
     for (OptionElement element : elements) {
       UninterpretedOption option = SourceOptions.of(element);
-      weight.add(SchemaWeight.DECLARATION / 2 + 2L * option.getAggregateValue().length());
+      weight.add(SchemaWeight.DECLARATION / 2L * option.getNameCount() + 2L * option.getAggregateValue().length());
       options.add(option);
     }
     setter.accept(options);

@@ -29,7 +29,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Prints a file in source form as .proto text. Parsing the text gives each declared message the same message path. */
+/**
+ * Prints a file in source form as .proto text. Parsing the text gives each declared message the same message path.
+ * Wire's printer cannot be used, as {@code WireLibraryTest} shows: it moves nested messages after map fields, which
+ * changes message paths, and does not escape strings in the values of options or quote the defaults of bytes.
+ */
 final class TextPrinter {
   private final SourceWriter out = new SourceWriter();
   private final boolean proto3;

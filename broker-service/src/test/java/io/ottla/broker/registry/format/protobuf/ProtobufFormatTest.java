@@ -2,6 +2,7 @@ package io.ottla.broker.registry.format.protobuf;
 
 import static io.ottla.broker.registry.format.protobuf.Protos.PROTO3;
 import static io.ottla.broker.registry.format.protobuf.Protos.parse;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -214,7 +215,32 @@ final class ProtobufFormatTest {
     String message = ".proto\"; message A { shop.Money m = 1; }";
     assertThat(parse(PROTO3 + "import \"public" + message, references).normalizedText()).contains(".shop.Money m");
     assertThatThrownBy(() -> parse(PROTO3 + "import \"private" + message, references))
-        .hasMessageContaining("\"shop.Money\" of A.m is not defined");
+        .hasMessageContaining("A.m: \"shop.Money\" is not defined. Define it, or import");
+  }
+
+  @Test
+  void importsCanRepeatADefinitionButNotContradictEachOther() {
+    String text = PROTO3 + "import \"a\"; import \"b\"; message A { M m = 1; }";
+    assertThat(parse(text, Map.of("a", "message M {}", "b", "message M {}")).normalizedText()).contains(".M m");
+    assertThatThrownBy(() -> parse(text, Map.of("a", "message M {}", "b", "enum M { X = 0; }")))
+        .hasMessageContaining("different definitions of M");
+  }
+
+  @Test
+  void theTypeNameInADescriptorDecidesBetweenMessageAndEnum() throws IOException {
+    ProtobufSchema schema = parse(PROTO3 + "message A { E e = 1; int32 n = 2; } enum E { X = 0; }");
+    FileDescriptorProto.Builder file = descriptor(schema).toBuilder();
+    file.getMessageTypeBuilder(0).getFieldBuilder(0).setType(FieldDescriptorProto.Type.TYPE_MESSAGE).setTypeName("E");
+    file.getMessageTypeBuilder(0).getFieldBuilder(1).setTypeName("");
+    assertThat(parse(base64(file.build())).serializedText()).isEqualTo(schema.serializedText());
+  }
+
+  @Test
+  void aSmallSchemaCannotExpandToManyObjects() {
+    assertTooLarge(Base64.getEncoder().encodeToString("\42\0".repeat(100_000).getBytes(US_ASCII)));
+    assertTooLarge(PROTO3 + "import \"google/protobuf/descriptor.proto\"; message Outer { repeated Wide wide = 1; }"
+        + "extend google.protobuf.FileOptions { Outer outer = 5000; } message Wide {"
+        + lines(51, i -> "optional bool b" + i + " = " + (i + 1) + ";") + "}");
   }
 
   @Test
@@ -293,12 +319,22 @@ final class ProtobufFormatTest {
   @Test
   void aSchemaOfOneMebibyteIsBoundedInMemory() {
     String fields = lines(32_000, i -> "  int32 field_" + i + " = " + (20_000 + i) + ";\n");
-    assertThat(parse(PROTO3 + "message A {\n" + fields + "}").weight()).isBetween(10L << 20, 64L << 20);
+    assertThat(parse(PROTO3 + "message A {\n" + fields + "}").weight()).isBetween(10L << 20, 30L << 20);
     assertTooLarge(PROTO3 + "message " + "A".repeat(4000) + " {\n" + fields + "}");
     assertTooLarge(PROTO3 + "message A {".repeat(99) + fields + "}".repeat(99));
     assertTooLarge("message " + "A".repeat(500_000) + " {" + lines(25_000, i -> "message A" + i + "{}") + "}");
     assertTooLarge(lines(SourceScanner.MAX_TOP_LEVEL_DECLARATIONS + 1, i -> "message A" + i + "{}"));
     assertTooLarge("message A { optional int32 a = 1 [default" + " .a".repeat(300_000) + " = 1]; }");
+  }
+
+  @Tag("extended")
+  @Test
+  void theWorkOfResolvingNamesIsBounded() {
+    Map<String, String> references = new HashMap<>();
+    IntStream.range(0, 200).forEach(i -> references.put("f" + i, "message T" + i + " {}"));
+    String text = PROTO3 + "package " + "a.".repeat(99) + "a;" + lines(200, i -> "import \"f" + i + "\";")
+        + "message A {" + lines(3000, i -> "T0 t" + i + " = " + (i + 1) + ";") + "}";
+    assertThatThrownBy(() -> parse(text, references)).hasMessageContaining("too many declarations");
   }
 
   private static String lines(int count, IntFunction<String> line) {
