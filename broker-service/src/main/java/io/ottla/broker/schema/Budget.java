@@ -112,6 +112,13 @@ public final class Budget {
     usedBytes -= bytes;
   }
 
+  /** Reserves memory for work that belongs to no value, or throws BUSY. The caller must close the result. */
+  public HeldMemory reserve(long bytes) {
+    HeldMemory reserved = memory.openAnother();
+    reserved.add(Math.min(bytes, memory.largest() / 2));
+    return reserved;
+  }
+
   /** Returns the memory to the broker's budget. */
   public void releaseMemory() {
     memory.add(-heldBytes);

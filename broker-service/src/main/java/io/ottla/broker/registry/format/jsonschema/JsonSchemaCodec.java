@@ -11,6 +11,7 @@ import io.ottla.broker.schema.UnusableInputException;
 import io.ottla.broker.schema.ValueValidator;
 import io.ottla.broker.schema.Violation;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * validate, and therefore also works for a schema that cannot be compiled.
  */
 final class JsonSchemaCodec implements PayloadCodec {
+  /** The peak heap of the compiler, which rejects a larger schema before it needs more than the maximum. */
+  private static final long COMPILER_BYTES_PER_CHARACTER = 160;
+  private static final long MAX_COMPILER_BYTES = 42 * 1024 * 1024;
+
   private final @Nullable String title;
   private final Subschema root;
   private volatile @Nullable ValueValidator validator;
@@ -42,7 +47,7 @@ final class JsonSchemaCodec implements PayloadCodec {
     ValueValidator compiled = validator;
     List<Violation> violations;
     try {
-      violations = (compiled != null ? compiled : compile()).violations(payload, budget.budget());
+      violations = (compiled != null ? compiled : compile(budget)).violations(payload, budget.budget());
     } catch (UnusableInputException e) {
       throw rejection(e);
     }
@@ -67,10 +72,13 @@ final class JsonSchemaCodec implements PayloadCodec {
     writeCompact(payload, out);
   }
 
-  private synchronized ValueValidator compile() {
+  private synchronized ValueValidator compile(PayloadBudget budget) {
     if (validator == null && problem == null) {
-      try {
-        validator = new ValueValidator(SchemaPrinter.print(root));
+      String document = SchemaPrinter.print(root);
+      HeldMemory memory =
+          budget.budget().reserve(Math.min(COMPILER_BYTES_PER_CHARACTER * document.length(), MAX_COMPILER_BYTES));
+      try (memory) {
+        validator = new ValueValidator(document);
       } catch (OttlaException e) {
         problem = String.valueOf(e.getMessage()).replaceAll("^The schema is not usable: |[.]$", "");
       }

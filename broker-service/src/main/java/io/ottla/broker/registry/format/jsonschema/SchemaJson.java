@@ -27,7 +27,7 @@ import java.util.Map;
 /** Reads and prints the JSON of a schema and its references, within one limit on their total size. */
 final class SchemaJson {
   /** Bounds the trees and the model, which are far larger than a text such as {@code [{},{},{}]}. */
-  private static final int MAX_VALUES = 200_000;
+  private static final int MAX_VALUES = 150_000;
   private static final int MAX_CHARACTERS = 4 * SchemaText.MAX_BYTES;
   private static final int MAX_DIGITS = 400;
   private static final int MAX_EXPONENT = 1_000;

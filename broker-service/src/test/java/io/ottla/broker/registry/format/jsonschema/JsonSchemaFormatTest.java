@@ -12,6 +12,8 @@ import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.broker.registry.format.PayloadOutput;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,6 +47,20 @@ class JsonSchemaFormatTest {
         .isEqualTo(Schemas.json("{'enum':[2,1.10,{'a':1E+2,'b':12345678901234567890123}],'title':'An order'}"));
     assertThat(Schemas.parse(schema.canonicalText()).canonicalText()).isEqualTo(schema.canonicalText());
     assertThat(schema.codec(List.of()).recordName()).isEqualTo("An order");
+  }
+
+  @Test
+  void withoutMemoryForTheCompilerAValidationFailsAndCanBeRetried() {
+    ParsedSchema schema = Schemas.parse("{'const':'" + "x".repeat(10_000) + "'}");
+    MemoryBudget requests = new MemoryBudget(4 << 20);
+    HeldMemory other = requests.open(MemoryUse.PRODUCE);
+    other.hold(other.available() - 100_000);
+    Runnable validation = () -> schema.codec(List.of()).validate(UTF_8.encode("1"),
+        new PayloadBudget(requests.open(MemoryUse.PRODUCE)));
+
+    assertThatThrownBy(validation::run).hasMessageContaining("no free memory");
+    other.close();
+    assertThatThrownBy(validation::run).hasMessageNotContaining("memory");
   }
 
   @ParameterizedTest
