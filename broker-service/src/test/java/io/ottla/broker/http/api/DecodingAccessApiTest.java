@@ -135,7 +135,9 @@ class DecodingAccessApiTest {
       posted.add(DecodeFixtures.text(content.decoded().value()));
       return new WebhookSender.Result(204, "", 0);
     }, server.bean(RegistryAccess.class));
-    server.cluster.change(List.of(allow("bob", AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster")));
+    // An owner needs ALTER on the cluster, which includes every subject that is not denied.
+    server.cluster.change(List.of(allow("bob", AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster"),
+        deny("bob", AclOperation.DESCRIBE, ResourceType.SUBJECT, "payroll")));
     String hook = "{'topic':'b1','url':'http://127.0.0.1:8000/','max_in_flight':1}";
 
     send("bob", "PUT", "/subscriptions/gb", hook);
