@@ -215,3 +215,13 @@ test('an invalid draft names the control and the position', () => {
   assert.throws(invalid({ tombstone: true, key: { text: '*', encoding: 'base64' } }), { control: 'key' });
   assert.throws(invalid({ tombstone: true, copies: '0' }), { control: 'copies' });
 });
+
+test('a text or binary request marks the JSON that a typed topic must encode', () => {
+  const query = (key, value, typed) => toRequest({ ...emptyDraft(), key, value }, typed).query;
+  const [text, binary] = ['text', 'base64'].map((encoding) => ({ text: '1234', encoding }));
+  const indented = { text: '{ }', encoding: 'json' };
+  assert.equal(query(text, indented, []), '');
+  assert.equal(query(text, indented, ['key', 'value']), '?encode=value');
+  assert.equal(query(binary, indented, ['key', 'value']), '?encode=value');
+  assert.equal(query(text, binary, ['key', 'value']), '?encode=key');
+});
