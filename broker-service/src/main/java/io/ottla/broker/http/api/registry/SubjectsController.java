@@ -11,6 +11,7 @@ import io.ottla.broker.registry.RegistryAdmin;
 import io.ottla.broker.registry.SubjectQueries;
 import io.ottla.broker.registry.Submission;
 import io.ottla.common.metadata.registry.StoredSchema;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
@@ -57,8 +58,16 @@ public final class SubjectsController {
   RegistryVersion register(AuthorizedRegistry registry, SubjectQueries queries, @PathVariable String subject,
       HttpServletRequest request, HttpServletResponse response) throws IOException {
     Submission submission = bodies.schema(request, response);
-    return RegistryVersion.of(registry.register(subject, submission), RegistryQuery.printer(queries, request,
-        response));
+    RegisteredVersion registered = registry.register(subject, submission);
+    return RegistryVersion.of(registered, expectsOwnForm(request, submission) ? _ -> submission.content().text()
+        : RegistryQuery.printer(queries, request, response));
+  }
+
+  /** Confluent's Python client caches the returned schema for its deserializers, which can parse only a descriptor. */
+  private static boolean expectsOwnForm(HttpServletRequest request, Submission submission) {
+    String client = request.getHeader("Confluent-Client-Version");
+    return client != null && client.startsWith("python/") && submission.content().type() == SchemaType.PROTOBUF
+        && request.getParameter("format") == null;
   }
 
   @Operation(operationId = "lookUpSchema", summary = "Find the version that has a schema")
