@@ -1,6 +1,6 @@
 package io.ottla.common.metadata.registry;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 public record RegistryConfig(@Nullable CompatibilityLevel compatibility, @Nullable Boolean normalize,
     @Nullable CompatibilityPolicy policy) {
   public static final RegistryConfig UNSET = new RegistryConfig(null, null, null);
-  public static final RegistryConfig DEFAULT =
-      new RegistryConfig(CompatibilityLevel.BACKWARD, false, CompatibilityPolicy.STRICT);
 
   public boolean isEmpty() {
     return equals(UNSET);
@@ -22,8 +20,7 @@ public record RegistryConfig(@Nullable CompatibilityLevel compatibility, @Nullab
   }
 
   EffectiveConfig withDefaults() {
-    RegistryConfig all = orElse(DEFAULT);
-    return new EffectiveConfig(requireNonNull(all.compatibility), requireNonNull(all.normalize),
-        requireNonNull(all.policy));
+    return new EffectiveConfig(requireNonNullElse(compatibility, CompatibilityLevel.BACKWARD),
+        requireNonNullElse(normalize, false), requireNonNullElse(policy, CompatibilityPolicy.STRICT));
   }
 }

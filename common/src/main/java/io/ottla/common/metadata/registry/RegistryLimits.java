@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNullElse;
 public final class RegistryLimits {
   /** The limit for the text and the metadata of one schema, in UTF-8. */
   public static final int MAX_SCHEMA_BYTES = 1024 * 1024;
-  public static final int MAX_NESTING = 100;
   /** The limit for the direct and indirect references of one schema. */
   public static final int MAX_REFERENCES = 200;
   /** The limit for the live and soft-deleted versions of one subject. */
