@@ -80,6 +80,10 @@ final class AclOptions {
     return filters(removesOnlyLiterals() ? LITERAL : ANY);
   }
 
+  boolean hasSubjects() {
+    return !subjects.isEmpty();
+  }
+
   boolean removesOnlyLiterals() {
     return pattern == null && !resources().isEmpty();
   }
