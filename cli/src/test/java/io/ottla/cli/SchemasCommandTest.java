@@ -43,6 +43,25 @@ class SchemasCommandTest {
   }
 
   @Test
+  void anInvalidJsonFileMayBeAnAvroSchema() throws IOException {
+    Path file = Files.writeString(home.resolve("order.json"), "{\"type\":\"record\"}");
+    SERVER.stubFor(post("/subjects/s/versions")
+        .willReturn(okJson("{\"error_code\":42201,\"message\":\"bad \\u001b[32m\"}").withStatus(422)));
+    assertThat(run("register s " + file).err()).contains("bad ?[32m", "add --type avro");
+    assertThat(run("register s " + file + " --type json").err()).doesNotContain("avro");
+  }
+
+  @Test
+  void subjectAclsNeedTheRegistrysLevel() {
+    String[] add = {"acls", "add", "--allow-principal", "User:a", "--subject", "s"};
+    SERVER.answer(StubbedServer.CLUSTER + "/features", "{\"data\":[{\"level\":3}]}");
+    assertThat(SERVER.run(new Cli(home), add).err()).contains("requires metadata level 4");
+    SERVER.answer(StubbedServer.CLUSTER + "/features", "{\"data\":[{\"level\":4}]}");
+    SERVER.stubFor(post(StubbedServer.CLUSTER + "/acls:batch").willReturn(okJson("{}")));
+    assertThat(SERVER.run(new Cli(home), add).out()).containsPattern("SUBJECT +s +LITERAL");
+  }
+
+  @Test
   void checkExitsWithFourIfTheSchemaIsIncompatible() {
     SERVER.stubFor(post("/compatibility/subjects/s/versions?verbose=true")
         .willReturn(okJson("{\"is_compatible\":false,\"messages\":[\"no default\"]}")));

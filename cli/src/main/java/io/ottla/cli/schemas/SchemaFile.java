@@ -1,7 +1,10 @@
 package io.ottla.cli.schemas;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
+import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -21,6 +24,7 @@ import picocli.CommandLine.Parameters;
 final class SchemaFile {
   /** More than the broker's limit of 1 MiB takes in any encoding. */
   private static final int MAX_FILE_BYTES = 5 << 20;
+  private static final int INVALID_SCHEMA = 42_201;
   private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+?)(?::([1-9][0-9]{0,8}|latest))?");
 
   @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject, such as orders-value.")
@@ -53,8 +57,18 @@ final class SchemaFile {
     return normalize ? separator + "normalize=true" : "";
   }
 
-  /** Reads the file, and returns the schema body of a request. */
-  ObjectNode body(Console console, Registry registry) {
+  /** Reads the file, posts it as a schema body, and returns the successful response. */
+  JsonNode post(Console console, Registry registry, String path) {
+    Reply reply = registry.write("POST", path, body(console, registry));
+    if (reply.errorCode() == INVALID_SCHEMA) {
+      // The message can quote the file.
+      throw new CommandFailure(ExitCode.FAILED, RegistryImport.printable(ClusterClient.failure(reply).text()),
+          type == null && type() == Type.JSON ? "if the file is an Avro schema, add --type avro" : "");
+    }
+    return registry.checked(reply);
+  }
+
+  private ObjectNode body(Console console, Registry registry) {
     // A lone CR does not end a Protobuf comment, which would then hide the rest of the file.
     ObjectNode body = Json.object().put("schemaType", type().name())
         .put("schema", TextFile.read(console, file, MAX_FILE_BYTES, "a schema may have 1 MiB").replace('\r', '\n'));

@@ -116,10 +116,8 @@ public final class SchemasCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      Registry registry = registry();
-      JsonNode registered = registry.checked(registry.write("POST",
-          Registry.subjectPath(schema.subject()) + "/versions" + schema.normalization("?"),
-          schema.body(console(), registry)));
+      JsonNode registered = schema.post(console(), registry(),
+          Registry.subjectPath(schema.subject()) + "/versions" + schema.normalization("?"));
       ObjectNode result = Json.object().put("subject", schema.subject())
           .put("version", registered.path("version").asInt()).put("id", registered.path("id").asInt())
           .put("guid", registered.path("guid").asText());
@@ -143,8 +141,7 @@ public final class SchemasCommand extends CommandGroup {
     public Integer call() {
       String path = "/compatibility" + Registry.subjectPath(schema.subject())
           + (version == null ? "/versions" : versionPath(version)) + "?verbose=true" + schema.normalization("&");
-      Registry registry = registry();
-      JsonNode result = registry.checked(registry.write("POST", path, schema.body(console(), registry)));
+      JsonNode result = schema.post(console(), registry(), path);
       boolean compatible = result.path("is_compatible").asBoolean();
       print(result, (compatible ? "compatible with " : "incompatible with ") + schema.subject()
           + result.path("messages").valueStream().map(one -> "\n  " + RegistryImport.printable(one.asText()))
