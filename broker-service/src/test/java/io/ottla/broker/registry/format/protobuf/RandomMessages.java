@@ -79,7 +79,9 @@ final class RandomMessages {
       case BOOLEAN -> Boolean.valueOf(random.nextBoolean());
       case STRING -> text;
       case BYTE_STRING -> ByteString.copyFromUtf8(text);
-      case ENUM -> field.getEnumType().getValue(random.nextInt(field.getEnumType().getValueCount()));
+      // An alias is read back as the first value with its number.
+      case ENUM -> field.getEnumType().findValueByNumber(
+          field.getEnumType().getValue(random.nextInt(field.getEnumType().getValueCount())).getNumber());
       case MESSAGE -> message(field.getMessageType(), depth + 1);
     };
   }
