@@ -17,10 +17,10 @@ import java.util.function.Supplier;
  */
 final class ParserPermits {
   private static final int PERMITS = 2;
-  private static final int LARGE_CHARACTERS = 128 * 1024;
+  private static final int LARGE_CHARACTERS = 64 * 1024;
   private static final int MAX_WAIT_SECONDS = 10;
-  /** The peak heap for the densest texts, such as a list of empty objects. */
-  private static final int BYTES_PER_CHARACTER = 160;
+  /** The peak heap for the densest texts, such as short declarations in a long Protobuf package. */
+  private static final int BYTES_PER_CHARACTER = 300;
   /** Every format limits the number of a schema's elements, so that it needs no more than this. */
   private static final long MAX_TASK_BYTES = 56 * 1024 * 1024;
 
