@@ -103,7 +103,7 @@ public final class PeerClient implements AutoCloseable {
         .keepAlive(true).followRedirect(false).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
         .option(ChannelOption.TCP_NODELAY, true);
     this.client = WebClient.builder().clientConnector(new PeerConnector(http, peer, credentials)).baseUrl(baseUrl)
-        .build();
+        .exchangeStrategies(new ByteCodecs()).build();
     this.session = new PeerSession(credentials, client, peer, betweenControllers);
   }
 
