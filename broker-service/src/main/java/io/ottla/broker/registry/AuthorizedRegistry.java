@@ -15,6 +15,7 @@ import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.SubjectVersion;
+import io.ottla.common.registry.SchemaSize;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import io.ottla.common.wire.admin.RegisterSchemaResponse;
@@ -198,8 +199,9 @@ public final class AuthorizedRegistry {
   }
 
   private RegisteredVersion send(RegisterSchemaRequest request) {
-    RegisterSchemaResponse response = cluster.administer(request);
     SchemaContent content = request.content();
+    SchemaSize.requireStorable(content);
+    RegisterSchemaResponse response = cluster.administer(request);
     // The image lacks the schema if this broker is lagging, or if another client has already deleted it.
     StoredSchema stored = schemas.image().schema(response.id()).filter(one -> one.content().equals(content)).orElseGet(
         () -> new StoredSchema(response.id(), response.guid(), response.metadataIndex(), content,

@@ -29,6 +29,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.CompatibilityLevel;
 import io.ottla.common.metadata.registry.RegistryConfig;
 import io.ottla.common.metadata.registry.RegistryMode;
+import io.ottla.common.metadata.registry.SchemaContent;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.registry.RegistryChange;
@@ -224,6 +225,20 @@ class AuthorizedRegistryTest {
     register("s", documented(10_000));
 
     assertThat(charged.get()).isGreaterThan(10_000);
+  }
+
+  @Test
+  void oversizedMetadataIsNotSentToTheController() {
+    AtomicLong sent = new AtomicLong();
+    cluster.onRequest = sent::incrementAndGet;
+    // The second value is within the limit, but its JSON escapes exceed an entry of the metadata log.
+    for (String metadata : List.of("x".repeat(2 << 20), "\1".repeat(900_000))) {
+      SchemaContent content = new SchemaContent(SchemaType.AVRO, "\"int\"", List.of(), metadata);
+      assertFails(ErrorCode.SCHEMA_TOO_LARGE,
+          () -> registry.register("s", new Submission(content, null, null, null, null, false)));
+    }
+
+    assertThat(sent).hasValue(0);
   }
 
   @Test

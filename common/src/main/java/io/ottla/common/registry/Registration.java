@@ -6,7 +6,6 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RegisteredSchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SubjectVersionRecord;
-import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryLimits;
 import io.ottla.common.metadata.registry.RegistryMode;
@@ -39,11 +38,7 @@ final class Registration {
   }
 
   RegistryChange<RegisterSchemaResponse> decide() {
-    long bytes = RegistryLimits.schemaBytes(content);
-    if (bytes > RegistryLimits.MAX_SCHEMA_BYTES) {
-      throw ErrorCode.SCHEMA_TOO_LARGE.exception("The schema has " + bytes + " bytes, and the limit is "
-          + RegistryLimits.MAX_SCHEMA_BYTES + ". Move parts of it into referenced schemas.");
-    }
+    SchemaSize.require(content);
     Integer id = request.id();
     return id == null ? register() : importAs(id);
   }
@@ -164,22 +159,13 @@ final class Registration {
       throw notPermitted("The guid " + guid + " belongs to another schema.");
     }
     List<MetadataRecord> records = List.of(RegisteredSchemaRecord.of(id, guid, content), versionRecord);
-    requireFitsInEntry(records);
+    SchemaSize.requireFitsInEntry(records);
     return new RegistryChange<>(records, new RegisterSchemaResponse(id, version, guid, image.index() + 1));
   }
 
   private boolean decodesDifferently(StoredSchema other) {
     return other.type() != content.type() || !other.text().equals(content.text())
         || !other.references().equals(content.references());
-  }
-
-  /** JSON escapes can make a text six times as long. */
-  private static void requireFitsInEntry(List<MetadataRecord> records) {
-    if (records.stream().mapToLong(MetadataJson::sizeBound).sum() > MetadataRecord.MAX_ENTRY_BYTES
-        && MetadataJson.encode(records).length > MetadataRecord.MAX_ENTRY_BYTES) {
-      throw ErrorCode.SCHEMA_TOO_LARGE.exception("The schema and its references take more than "
-          + MetadataRecord.MAX_ENTRY_BYTES + " bytes when they are stored as JSON.");
-    }
   }
 
   private RegistryChange<RegisterSchemaResponse> unchanged(SubjectVersion known) {

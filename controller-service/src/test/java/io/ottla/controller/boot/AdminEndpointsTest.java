@@ -11,7 +11,10 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.registry.SchemaContent;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -22,6 +25,7 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.QuorumMessages.CredentialsChanged;
 import io.ottla.common.wire.QuorumMessages.CredentialsResponse;
+import io.ottla.common.wire.admin.AdminCall;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import io.ottla.common.wire.admin.AlterSecurityRequest.UserAction;
@@ -38,6 +42,7 @@ import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
+import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.broker.EndpointWire;
 import io.ottla.common.wire.broker.HeartbeatRequest;
@@ -145,6 +150,18 @@ final class AdminEndpointsTest {
     assertThat(response.ok()).isFalse();
     assertThat(response.error().code()).as(response.error().message()).isEqualTo(code);
     assertThat(response.error().message()).isNotBlank();
+  }
+
+  /** Together, the bodies exceed the controller's memory for registrations in progress. */
+  @Test
+  void theLargestSchemasRegisterOneAfterAnother() throws Exception {
+    for (String subject : List.of("a", "b", "c")) {
+      SchemaContent content = new SchemaContent(SchemaType.AVRO, "\"int\"", List.of(), "\1".repeat(680_000));
+      PeerResponse response = post(AdminCall.REGISTER_SCHEMA.path(),
+          new RegisterSchemaRequest(subject, content, MetadataImage.EMPTY.registry().revisions(subject, List.of())));
+
+      assertThat(response.ok()).as("subject %s", subject).isTrue();
+    }
   }
 
   @Test

@@ -7,8 +7,12 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.http.InternalExchange;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.time.MonotonicClock;
@@ -50,6 +54,8 @@ final class ClusterEndpoints {
   private final ControllerHost host;
   private final MonotonicClock clock;
   private final AclEnforcer authorizer;
+  /** Limits the bodies of the schema registrations in progress, which any producer can cause through any broker. */
+  private final MemoryBudget registrations = new MemoryBudget(2L * MetadataRecord.MAX_ENTRY_BYTES);
 
   ClusterEndpoints(ControllerHost host, MonotonicClock clock, AclEnforcer authorizer) {
     this.authorizer = authorizer;
@@ -68,16 +74,20 @@ final class ClusterEndpoints {
         InternalExchange.longParameter(in, "maxWaitMs", 0)));
     for (AdminCall call : AdminCall.values()) {
       routes.add("POST", call.path(), (in, controller) -> {
-        byte[] body = InternalExchange.body(in, MAX_BODY_BYTES);
-        AdminRequest<?> request = InternalExchange.json(body, call.request());
-        List<Caller> clients = InternalExchange.json(body, AdminClients.class).clients();
-        AdminRequest<?> whole = request instanceof UpdateFeaturesRequest update
-            ? update.with(controllers(controller))
-            : request;
-        return ControllerRoutes
-            .await(controller.administer(whole, image -> require(clients, image, request)));
+        try (HeldMemory memory =
+            call == AdminCall.REGISTER_SCHEMA ? registrations.open(MemoryUse.PRODUCE) : HeldMemory.unlimited()) {
+          return administer(call, InternalExchange.body(in, MAX_BODY_BYTES, memory), controller);
+        }
       });
     }
+  }
+
+  private Object administer(AdminCall call, byte[] body, Controller controller) throws InterruptedException {
+    AdminRequest<?> request = InternalExchange.json(body, call.request());
+    List<Caller> clients = InternalExchange.json(body, AdminClients.class).clients();
+    AdminRequest<?> whole =
+        request instanceof UpdateFeaturesRequest update ? update.with(controllers(controller)) : request;
+    return ControllerRoutes.await(controller.administer(whole, image -> require(clients, image, request)));
   }
 
   private interface BrokerHandler<T> {
