@@ -87,6 +87,8 @@ final class ProtobufCodecTest {
       {"total":0e-999999999,"weight":"1e2","state":1.0} | {"state":"DONE","weight":100.0}
       {"times":{"4294967295":"0001-01-01T00:00:00Z"}}   | {"times":{"4294967295":"0001-01-01T00:00:00Z"}}
       {"extra":[9007199254740992,123456789012345670000]} | {"extra":[9.007199254740992E15,1.2345678901234567E20]}
+      {"extra":[184467440737095516160,-0.0, 1 ]}        | {"extra":[1.844674407370955E20,-0.0,1.0]}
+      {"extra":{"a":-184467440737095516160.5}}          | {"extra":{"a":-1.844674407370955E20}}
       """)
   void everyFormOfInputIsAccepted(String input, String output) {
     byte[] payload = encode(ORDER, input);

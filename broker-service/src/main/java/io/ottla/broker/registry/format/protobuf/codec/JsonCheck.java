@@ -198,14 +198,17 @@ final class JsonCheck {
       message(field.message(), depth + 1);
       return;
     }
-    int start = (int) in.currentTokenLocation().getCharOffset();
     String replacement = JsonScalars.check(field, in);
     if (replacement != null) {
-      budget.allocate((long) BYTES_PER_JSON_BYTE * Math.max(0, replacement.length() - in.getTextLength()));
-      copyUpTo(start);
-      checked.append(replacement);
-      copied = (int) in.currentLocation().getCharOffset();
+      replaceToken(replacement);
     }
+  }
+
+  private void replaceToken(String replacement) throws IOException {
+    budget.allocate((long) BYTES_PER_JSON_BYTE * Math.max(0, replacement.length() - in.getTextLength()));
+    copyUpTo((int) in.currentTokenLocation().getCharOffset());
+    checked.append(replacement);
+    copied = (int) in.currentLocation().getCharOffset();
   }
 
   private void copyUpTo(int end) {
@@ -214,7 +217,7 @@ final class JsonCheck {
 
   private void dynamicValue(MessageType type, int depth) throws IOException {
     switch (in.currentToken()) {
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> JsonScalars.checkDynamicNumber(type.fields[1], in);
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> replaceToken(JsonScalars.checkDynamicNumber(type.fields[1], in));
       case VALUE_STRING -> JsonScalars.string(in);
       case START_OBJECT -> value(type.fields[4], depth);
       case START_ARRAY -> value(type.fields[5], depth);

@@ -131,14 +131,18 @@ final class JsonScalars {
     return Double.compare(value, -0.0) == 0 ? "-1e-400" : Double.toString(value);
   }
 
-  /** A {@code google.protobuf.Value} stores every number as a double, which must not change a large id. */
-  static void checkDynamicNumber(Field field, JsonParser in) throws IOException {
+  /**
+   * A {@code google.protobuf.Value} stores every number as a double, which must not change a large id. Returns the text
+   * that the library must get instead of the token, because Gson reads some long numbers as strings.
+   */
+  static String checkDynamicNumber(Field field, JsonParser in) throws IOException {
     double value = floatingPoint(field, in.getText());
     if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       BigDecimal integer = in.getDecimalValue();
       require(integer.compareTo(new BigDecimal(value)) == 0 || integer.compareTo(BigDecimal.valueOf(value)) == 0,
           "a google.protobuf.Value cannot hold this integer exactly; send it as a string");
     }
+    return exactText(value);
   }
 
   private static boolean isNumber(String text) {
