@@ -89,6 +89,7 @@ final class Keywords {
     if (nullable) {
       Subschema onlyNull = Subschema.of(location, List.of(new Types(Set.of(JsonType.NULL))));
       schema.define(List.of(new Union(List.of(own, onlyNull), false)));
+      schema.markNullable(own);
     }
     if (has("default")) {
       schema.markDefault();

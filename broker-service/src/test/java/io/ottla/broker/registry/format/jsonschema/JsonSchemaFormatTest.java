@@ -99,6 +99,10 @@ class JsonSchemaFormatTest {
       {'$schema':'https://example.com/our-own-meta-schema','const':1} | 1 | 2
       {'pattern':'^(?!x)'} | 'a' | 'x'
       {'type':'string','nullable':true,'format':'date'} | null | 1
+      {'oneOf':[{'type':'string','nullable':true},{'type':'null'}]} | null | 1
+      {'not':{'type':'string','nullable':true}} | null | 'a'
+      {'items':{'$ref':'#','nullable':true},'type':'array'} | [null,[null]] | [1]
+      {'items':{'enum':[],'nullable':true}} | [null] | [1]
       {'$ref':'#/definitions/a~1b%20c+','definitions':{'a/b c+':{'const':1},'x':{'pattern':'(a)\\\\1'}}} | 1 | 2
       {'items':{'$ref':'#one'},'definitions':{'a':{'$id':'#one','const':1}}} | [1] | [2]
       {'items':{'$id':'/items','items':{'$ref':'#/definitions/a'}},'definitions':{'a':{'const':1}}} | [[1]] | [[2]]

@@ -99,10 +99,17 @@ public final class SchemaPrinter {
   private void inline(Subschema schema) {
     depth++;
     text.append('{');
-    if (isFalse(schema)) {
+    Subschema own = schema.withoutNullable();
+    if (own == null) {
+      own = schema;
+    } else {
+      // Unlike the union with null, the validator's keyword never causes a rejection under oneOf, not or if.
+      member("nullable").append(true);
+    }
+    if (isFalse(own)) {
       member("allOf").append("[false]");
     } else {
-      schema.constraints().forEach(this::constraint);
+      own.constraints().forEach(this::constraint);
     }
     text.append('}');
     depth--;

@@ -2,6 +2,7 @@ package io.ottla.broker.registry.format.compatibility.jsonschema;
 
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constraint.AllOf;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the graph that a schema and its references form. It accepts the values that satisfy all its constraints.
@@ -13,6 +14,7 @@ public final class Subschema {
   private List<Constraint> constraints = List.of();
   private boolean hasDefault;
   private boolean shared;
+  private @Nullable Subschema withoutNullable;
 
   public Subschema(Location location) {
     this.location = location;
@@ -35,6 +37,17 @@ public final class Subschema {
   /** Records that the node can be reached on several paths. Every cycle must contain such a node. */
   public void markShared() {
     shared = true;
+  }
+
+  /** Records that the node is the union of null and another node, because it has the keyword {@code nullable}. */
+  public void markNullable(Subschema otherKeywords) {
+    withoutNullable = otherKeywords;
+  }
+
+  /** Returns the node of the other keywords if this node has {@code nullable}, and otherwise null. */
+  @Nullable
+  Subschema withoutNullable() {
+    return withoutNullable;
   }
 
   public Location location() {
