@@ -60,7 +60,7 @@ final class AvroSchema implements ParsedSchema, PayloadCodec {
     try (PayloadReader in = reader(payload, budget)) {
       if (root.kind == Schema.Type.BYTES) {
         // Serializers write the schema "bytes" without a length.
-        in.takeBinary(root, in.remaining());
+        in.skipBytes(root, in.remaining());
       } else {
         in.skip(root, 0);
       }

@@ -16,6 +16,13 @@ record Decimal(int precision, int scale) {
     return Math.min(precision, MAX_DIGITS);
   }
 
+  /** Rejects a value without bytes, which Avro's Java library cannot read. A stored one still decodes as zero. */
+  static void requireNotEmpty(int length) {
+    if (length == 0) {
+      throw new InvalidPayloadException("", "the decimal has no bytes; write zero as one zero byte");
+    }
+  }
+
   /** Checks that a stored value is within the precision. Only a large value near its limit causes an allocation. */
   void check(byte[] bytes, int from, int length, PayloadBudget budget) {
     int end = from + length;

@@ -76,7 +76,11 @@ final class Defaults {
       case FLOAT -> encoder.writeFloat((float) value.asDouble());
       case DOUBLE -> encoder.writeDouble(value.asDouble());
       case STRING -> encoder.writeString(value.textValue());
-      case BYTES -> encoder.writeBytes(value.textValue().getBytes(ISO_8859_1));
+      case BYTES -> {
+        byte[] bytes = value.textValue().getBytes(ISO_8859_1);
+        // Schemas use "" for a decimal's zero, but Avro's Java library cannot read a decimal without bytes.
+        encoder.writeBytes(type.decimal != null && bytes.length == 0 ? new byte[1] : bytes);
+      }
       case FIXED -> {
         spend(type.fixedSize);
         // Avro's Java reader pads or truncates the bytes, and published schemas rely on it.

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
@@ -23,6 +25,8 @@ final class JsonToAvro {
   private static final int ABSENT = 0;
   private static final int NO_BRANCH = -1;
   private static final int FAILED_TRIAL_STEPS = 10;
+  /** The size of a key with its entry in a set, without its characters. */
+  private static final int KEY_BYTES = 100;
   private static final int[] EMPTY = {};
 
   private final JsonTape json;
@@ -152,6 +156,10 @@ final class JsonToAvro {
     scalars.require(type, token, isMap ? JsonTape.OBJECT : JsonTape.ARRAY);
     int size = json.size(token);
     budget.spend(size);
+    // The decoder also uses dry runs, and must accept a stored map with a repeated key.
+    if (isMap && size > 1 && !dryRun) {
+      requireDistinctKeys(token);
+    }
     out.setItemCount(size);
     int item = json.first(token);
     for (int index = 0; index < size; index++) {
@@ -167,6 +175,22 @@ final class JsonToAvro {
       item = json.next(value);
     }
     out.writeArrayEnd();
+  }
+
+  private void requireDistinctKeys(int object) {
+    Set<String> keys = new HashSet<>();
+    long charged = 0;
+    for (int name = json.first(object), end = json.next(object); name < end; name = json.next(json.next(name))) {
+      long bytes = KEY_BYTES + 2L * json.length(name);
+      budget.spend(1);
+      budget.allocate(bytes);
+      charged += bytes;
+      String key = json.text(name);
+      if (!keys.add(key)) {
+        throw new InvalidPayloadException("", "the key occurs twice").within(key);
+      }
+    }
+    budget.free(charged);
   }
 
   private void writeProxyUnion(AvroType union, int token, int depth) throws IOException {

@@ -107,13 +107,21 @@ final class PayloadReader implements AutoCloseable {
       case LONG -> readLong();
       case FLOAT -> readFloat();
       case DOUBLE -> readDouble();
-      case BYTES -> takeBinary(type, readLength());
+      case BYTES -> skipBytes(type, readLength());
       case FIXED -> takeBinary(type, type.fixedSize);
       case STRING -> takeString(readLength());
       case ENUM -> readSymbol(type);
       case RECORD -> skipRecord(type, deeper(depth));
       case ARRAY, MAP -> skipItems(type, deeper(depth));
     }
+  }
+
+  /** Validates and skips the content of a bytes value. */
+  void skipBytes(AvroType type, int length) {
+    if (type.decimal != null) {
+      Decimal.requireNotEmpty(length);
+    }
+    takeBinary(type, length);
   }
 
   private void skipRecord(AvroType type, int depth) throws IOException {

@@ -153,6 +153,7 @@ final class ScalarEncoder {
       throw invalid("the " + type.describe() + " has " + type.fixedSize + " bytes, but the value has " + bytes.length);
     }
     if (type.decimal != null) {
+      Decimal.requireNotEmpty(bytes.length);
       type.decimal.check(bytes, 0, bytes.length, budget);
     }
     return bytes;

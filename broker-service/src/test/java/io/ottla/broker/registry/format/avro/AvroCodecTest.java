@@ -87,6 +87,8 @@ class AvroCodecTest {
       ORDER | {'id':7,'n/te':1} | /n~1te | no such field
       ORDER | {'note':null} | /id | missing
       ORDER | {'id':1,'id':2} | /id | twice
+      COUNTS | {'a':1,'b':2,'\\u0061':3} | /a | the key occurs twice
+      [ORDER,COUNTS] | {'a':1,'a':2} | /a | the key occurs twice
       ORDER | {'id':1,'note':2} | /note | expected one of [null, string]
       ORDER | {'id':1} x | `` | not JSON
       ORDER | {'id':1,} | `` | not JSON
@@ -204,6 +206,7 @@ class AvroCodecTest {
       {'type':'array','items':['boolean','float']} | [true,1.5,'NaN'] | [true,1.5,'NaN']
       'double' | 1 | 1.0
       [PRICE,'null'] | 'ÿ' | '-0.01'
+      PRICE | '' | '0.00'
       {'type':'enum','name':'E','symbols':['A','B']} | 'B' | 'B'
       {'type':'fixed','name':'F','size':3} | 'ÿ' | '/wAA'
       """)
@@ -212,6 +215,24 @@ class AvroCodecTest {
 
     assertThat(Avro.decode(schema, JsonMapping.PLAIN, Avro.encode(schema, JsonMapping.PLAIN, "{}")))
         .isEqualTo(Avro.json("{'f':" + output + "}"));
+  }
+
+  @Test
+  void aStoredMapWithARepeatedKeyIsStillDecoded() {
+    byte[] payload = HexFormat.of().parseHex("020402610202610400");
+
+    assertThat(Avro.decode(schema("[ORDER,COUNTS]"), JsonMapping.PLAIN, payload)).isEqualTo(Avro.json("{'a':1,'a':2}"));
+  }
+
+  @Test
+  void aDecimalWithoutBytesIsRejectedButStillDecoded() {
+    ParsedSchema record = schema(Avro.record("R", Avro.field("f", "PRICE", "''")));
+
+    assertThatThrownBy(() -> Avro.validate(record, new byte[1])).hasMessageContaining("no bytes");
+    assertThatThrownBy(() -> Avro.validate(schema("PRICE"), new byte[0])).hasMessageContaining("no bytes");
+    assertThatThrownBy(() -> Avro.encode(record, JsonMapping.PROXY, "{\"f\":\"\"}")).hasMessageContaining("no bytes");
+    assertThat(Avro.encode(record, JsonMapping.PLAIN, "{}")).containsExactly(2, 0);
+    assertThat(Avro.decode(record, JsonMapping.PLAIN, new byte[1])).isEqualTo(Avro.json("{'f':'0.00'}"));
   }
 
   @Test
