@@ -85,7 +85,10 @@ public final class RegistryRules {
       return new RegistryChange<>(List.of(), new AlterTopicConfigsResponse(image.index()));
     }
     requireWritable(image.registry(), null);
-    requireIdsRemain(image.registry(), nextId - 1);
+    if (nextId > RegistryLimits.MAX_NEXT_ID) {
+      throw ErrorCode.SCHEMA_TOO_LARGE.exception("The next id " + nextId + " is above the limit, "
+          + RegistryLimits.MAX_NEXT_ID + ". Too few ids would remain for new schemas. Use a lower id.");
+    }
     return new RegistryChange<>(List.of(new MetadataRecord.NextSchemaId(nextId)),
         new AlterTopicConfigsResponse(image.index() + 1));
   }

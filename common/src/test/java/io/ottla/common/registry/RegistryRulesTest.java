@@ -276,6 +276,16 @@ class RegistryRulesTest {
   }
 
   @Test
+  void aRestoreCanReserveAndImportTheIdsThatFollowTheHighestImportedId() {
+    registry.mode("a", RegistryMode.IMPORT, false);
+    registry.send(new RaiseSchemaIdRequest(2_000_000_002));
+    assertThat(registry.importAs("a", schema("x"), 2_000_000_001, 1, null)).isEqualTo("2000000001/1");
+    assertThat(registry.importAs("a", schema("y"), 2_000_000_002, 2, null)).as("not reserved").isEqualTo(TOO_LARGE);
+    assertThat(registry.send(new RaiseSchemaIdRequest(RegistryLimits.MAX_NEXT_ID + 1))).isEqualTo(TOO_LARGE);
+    assertThat(registry.register("b", "y")).isEqualTo("2000000002/1");
+  }
+
+  @Test
   void invalidNamesAndContextsAreRejected() {
     assertThat(Stream.of("", ":.prod:a", "a\nb", "\ud800", "a".repeat(SubjectNames.MAX_LENGTH + 1))
         .map(name -> registry.level(name, CompatibilityLevel.NONE))).containsOnly("INVALID_SUBJECT");

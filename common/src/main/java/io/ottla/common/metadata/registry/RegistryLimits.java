@@ -13,6 +13,11 @@ public final class RegistryLimits {
   public static final int MAX_VERSIONS = 10_000;
   /** The highest id to which an import may raise the counter. About 147 million ids remain for new schemas. */
   public static final int MAX_IMPORTED_ID = 2_000_000_000;
+  /**
+   * The highest value to which a client may set the counter. It is above {@link #MAX_IMPORTED_ID}, so that a restore
+   * can reserve the ids that were assigned after such an import. About 47 million ids remain.
+   */
+  public static final int MAX_NEXT_ID = 2_100_000_000;
 
   /** The approximate heap of a schema's objects and index entries, without its strings. */
   private static final int SCHEMA_OVERHEAD = 512;
