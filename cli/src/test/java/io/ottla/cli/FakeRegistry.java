@@ -67,6 +67,10 @@ final class FakeRegistry implements AutoCloseable {
         + one.path("id") + (isDeleted(one) ? " deleted" : "")).sorted().toList();
   }
 
+  synchronized List<String> texts() {
+    return versions.stream().map(FakeRegistry::text).sorted().toList();
+  }
+
   @Override
   public void close() {
     server.stop(0);
@@ -80,6 +84,9 @@ final class FakeRegistry implements AutoCloseable {
     String subject = path.size() > 1 ? path.get(1) : "";
     String query = "" + exchange.getRequestURI().getQuery();
     JsonNode body = Json.parse(exchange.getRequestBody().readAllBytes());
+    if (method.equals("POST") && normalizing.contains(subject) && !query.contains("normalize=false")) {
+      ((ObjectNode) body).put("schema", "normalized" + text(body));
+    }
     Object result;
     if (method.equals("GET")) {
       result = read(path, subject, query);
@@ -129,14 +136,19 @@ final class FakeRegistry implements AutoCloseable {
     Stream.of(levels, modes).forEach(settings -> subjects.addAll(settings.keySet()));
     versions.forEach(one -> subjects.add(one.path("subject").asText()));
     subjects.remove("");
+    Map<Integer, ObjectNode> schemas = new TreeMap<>();
     for (String subject : subjects) {
       if (hidden.contains(subject)) {
         of(subject, true).forEach(one -> export.withArrayProperty("hiddenIds").add(one.path("id")));
       } else {
         withSettings(export.withArrayProperty("subjects").addObject().put("subject", subject), subject)
-            .putArray("versions").addAll(of(subject, true).toList());
+            .putArray("versions")
+            .addAll(of(subject, true).map(one -> one.deepCopy().retain("version", "id", "deleted")).toList());
+        of(subject, true).forEach(one -> schemas.put(one.path("id").asInt(),
+            one.deepCopy().remove(List.of("subject", "version", "deleted"))));
       }
     }
+    export.putArray("schemas").addAll(schemas.values());
     return export;
   }
 
@@ -152,7 +164,7 @@ final class FakeRegistry implements AutoCloseable {
     String mode = modes.getOrDefault(subject, modes.getOrDefault("", "READWRITE"));
     if (path.getFirst().equals("mode")) {
       modes.put(subject, body.path("mode").asText());
-    } else if (mode.equals("READONLY") || (method.equals("POST") && !query.equals("force=true"))) {
+    } else if (mode.equals("READONLY") || (method.equals("POST") && !query.contains("force=true"))) {
       return 42_205;
     } else if (path.getFirst().equals("schemas")) {
       nextId = body.path("nextId").asInt();

@@ -1,5 +1,6 @@
 package io.ottla.cli.backup;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -8,6 +9,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +74,11 @@ record BackupDirectory(Path path) {
       }
     }
     Path draft = Files.createFile(path.resolve("cluster.json.tmp"), FOR_OWNER_ONLY);
-    Files.writeString(draft, cluster.toPrettyString() + "\n");
+    try (Writer out = Files.newBufferedWriter(draft)) {
+      Json.mapper().writerWithDefaultPrettyPrinter().without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+          .writeValue(out, cluster);
+      out.write('\n');
+    }
     flush(draft);
     flush(path.resolve("topics"));
     Files.move(draft, clusterFile(), StandardCopyOption.ATOMIC_MOVE);

@@ -4,11 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.schemas.SchemaVersion.VersionKey;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -58,13 +62,22 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
 
   /** Parses a broker's export, or the result of {@link #toJson}. A missing node is an empty registry. */
   public static RegistryCopy of(JsonNode json) {
+    Map<Integer, SchemaVersion> schemas = new HashMap<>();
+    json.path("schemas").forEach(one -> schemas.put(one.path("id").asInt(), SchemaVersion.of("", one, false)));
     SortedMap<String, Subject> subjects = new TreeMap<>();
     for (JsonNode subject : json.path("subjects")) {
       String name = subject.path("subject").asText();
       NavigableMap<Integer, SchemaVersion> versions = new TreeMap<>();
       for (JsonNode version : subject.path("versions")) {
-        versions.put(version.path("version").asInt(),
-            SchemaVersion.of(name, version, version.path("deleted").asBoolean()));
+        VersionKey key = new VersionKey(name, version.path("version").asInt());
+        SchemaVersion schema = schemas.get(version.path("id").asInt());
+        if (schema == null) {
+          throw new CommandFailure(ExitCode.FAILED, RegistryImport
+              .printable("the copy of the registry lacks the schema of " + key + " (id " + version.path("id") + ")"));
+        }
+        // All versions with one id share the body.
+        versions.put(key.version(),
+            new SchemaVersion(key, schema.id(), schema.guid(), version.path("deleted").asBoolean(), schema.body()));
       }
       subjects.put(name, new Subject(name, Settings.of(subject), versions));
     }
@@ -72,8 +85,12 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
         json.path("hiddenIds").valueStream().map(JsonNode::asInt).collect(Collectors.toSet()));
   }
 
+  /** Returns the format of a broker's export, which has each schema once however many versions use it. */
   public ObjectNode toJson() {
     ObjectNode json = global.addTo(Json.object().put("nextId", nextId));
+    SortedMap<Integer, ObjectNode> schemas = new TreeMap<>();
+    versions().forEach(version -> schemas.computeIfAbsent(version.id(), _ -> version.schemaJson()));
+    json.putArray("schemas").addAll(schemas.values());
     ArrayNode list = json.putArray("subjects");
     for (Subject subject : subjects.values()) {
       ArrayNode versions = subject.settings().addTo(list.addObject().put("subject", subject.name()))

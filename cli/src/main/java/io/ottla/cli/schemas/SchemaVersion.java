@@ -20,7 +20,7 @@ public record SchemaVersion(VersionKey key, int id, String guid, boolean deleted
     }
   }
 
-  /** Converts a version object of the registry's API, or the result of {@link #toJson}. */
+  /** Converts a version object of the registry's API, or the result of {@link #schemaJson}. */
   static SchemaVersion of(String subject, JsonNode json, boolean deleted) {
     ObjectNode body = Json.object().put("schemaType", json.path("schemaType").asText("AVRO"))
         .put("schema", json.path("schema").asText());
@@ -44,14 +44,21 @@ public record SchemaVersion(VersionKey key, int id, String guid, boolean deleted
 
   /** Returns the body of the request that imports this version. */
   ObjectNode toImport() {
-    ObjectNode json = Json.object().put("version", key.version()).put("id", id);
+    return schemaJson().put("version", key.version());
+  }
+
+  /** Returns the fields that are equal in all versions with this id. */
+  ObjectNode schemaJson() {
+    ObjectNode json = Json.object().put("id", id);
     if (!guid.isEmpty()) {
       json.put("guid", guid);
     }
     return json.setAll(body);
   }
 
+  /** Returns the entry in a subject's list of versions. */
   ObjectNode toJson() {
-    return toImport().put("deleted", deleted);
+    ObjectNode json = Json.object().put("version", key.version()).put("id", id);
+    return deleted ? json.put("deleted", true) : json;
   }
 }

@@ -88,7 +88,8 @@ class RegistryAccessApiTest {
       assertThat(server.get("alice", path).body()).as(path).contains(DENIED).doesNotContain("b1", "money");
     }
     assertThat(call("alice", "GET /schemas", "")).isEqualTo("[]");
-    assertThat(call("alice", "GET /schemas/export", "")).isEqualTo("{'nextId':3,'subjects':[],'hiddenIds':[1,2]}");
+    assertThat(call("alice", "GET /schemas/export", ""))
+        .isEqualTo("{'nextId':3,'schemas':[],'subjects':[],'hiddenIds':[1,2]}");
     for (String fields : List.of(REFERENCE, REFERENCE + ",'id':9")) {
       assertThat(call("alice", "POST /compatibility/subjects/a-1-value/versions", body(PRICED, fields)))
           .isEqualTo(DENIED);

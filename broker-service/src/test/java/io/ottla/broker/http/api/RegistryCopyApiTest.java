@@ -31,8 +31,27 @@ class RegistryCopyApiTest {
     call("PUT /config/s", "{'normalize':true}");
     call("PUT /mode/s", "{'mode':'READONLY'}");
 
-    assertThat(call("GET /schemas/export", "")).isEqualTo("{'nextId':2,'config':{'compatibility':'FULL'},'subjects':"
-        + "[{'subject':'s','config':{'normalize':true},'mode':'READONLY','versions':[]}],'hiddenIds':[]}");
+    assertThat(call("GET /schemas/export", "")).isEqualTo("{'nextId':2,'config':{'compatibility':'FULL'},'schemas':[],"
+        + "'subjects':[{'subject':'s','config':{'normalize':true},'mode':'READONLY','versions':[]}],'hiddenIds':[]}");
+  }
+
+  @Test
+  void anExportHasEachSchemaOnce() throws Exception {
+    for (String subject : List.of("a", "b")) {
+      call("POST /subjects/" + subject + "/versions", body("'double'", ",'metadata':{'properties':{'k':'v'}}"));
+    }
+    assertThat(call("GET /schemas/export", "")).containsOnlyOnce("double")
+        .containsOnlyOnce("'metadata':{'properties':{'k':'v'}}").contains("'schemas':[{'id':1,'guid':'",
+            "{'subject':'a','versions':[{'version':1,'id':1}]},{'subject':'b','versions':[{'version':1,'id':1}]}");
+  }
+
+  @Test
+  void anImportCanOverrideTheNormalizationOfItsSubject() throws Exception {
+    call("PUT /config/a", "{'normalize':true}");
+    String schema = body("{'type':'int','z':1,'a':2}", ",'id':7");
+    for (String subject : List.of("a", "b")) {
+      assertThat(call("POST /subjects/" + subject + "/versions?force=true&normalize=false", schema)).contains("'id':7");
+    }
   }
 
   @Test
