@@ -107,6 +107,15 @@ class SchemasImportTest {
   }
 
   @Test
+  void aSubjectThatNormalizesKeepsTheTextsOfTheSource() {
+    source.normalizing.add("a-value");
+    run();
+    assertThat(target.texts()).isEqualTo(source.texts());
+    Outcome repeat = run();
+    assertThat(repeat.exitCode()).as(repeat.err()).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
   void anOttlaSourceAlsoHasSubjectsWithoutVersionsAndReportsHiddenOnes() {
     source.isOttla = true;
     source.levels.put("planned", "FORWARD");

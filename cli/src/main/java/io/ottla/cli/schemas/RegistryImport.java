@@ -20,6 +20,8 @@ import java.util.function.Predicate;
  */
 public final class RegistryImport {
   private static final int NOT_PERMITTED = 42_205;
+  /** Overrides the subject's config, which would otherwise change the text that belongs to an id. */
+  private static final String AS_IS = "&normalize=false";
 
   private final Registry registry;
   private final RegistryCopy target;
@@ -67,7 +69,7 @@ public final class RegistryImport {
   /** Registries print a schema differently, so the broker compares the source's text with its own. */
   private static boolean isSameSchema(Registry registry, SchemaVersion wanted, SchemaVersion existing) {
     String subject = existing.key().subject();
-    Reply reply = registry.write("POST", Registry.subjectPath(subject) + "?deleted=true", wanted.body());
+    Reply reply = registry.write("POST", Registry.subjectPath(subject) + "?deleted=true" + AS_IS, wanted.body());
     return reply.status() != 404 && reply.status() != 422
         && SchemaVersion.of(subject, registry.checked(reply), false).body().equals(existing.body());
   }
@@ -111,7 +113,7 @@ public final class RegistryImport {
   }
 
   private boolean add(SchemaVersion version) {
-    String path = Registry.subjectPath(version.key().subject()) + "/versions?force=true";
+    String path = Registry.subjectPath(version.key().subject()) + "/versions?force=true" + AS_IS;
     return accepted(registry.write("POST", path, version.toImport()),
         version.key() + " (id " + version.id() + ") was not imported");
   }
