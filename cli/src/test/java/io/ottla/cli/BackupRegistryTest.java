@@ -12,6 +12,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.urlMatching;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.tomakehurst.wiremock.matching.RequestPatternBuilder;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backs up a typed topic whose only record has a schema of another subject, and restores it into another cluster. */
 @Tag("extended")
@@ -109,6 +112,37 @@ class BackupRegistryTest {
     SERVER.verify(1, postRequestedFor(urlMatching("/topics/t\\?(?!.*encode).*")).withRequestBody(containing(STORED)));
     SERVER.verify(1, postRequestedFor(urlPathEqualTo(C + "/topics/t/configs:alter"))
         .withRequestBody(containing("value.schema.validation")));
+  }
+
+  @Test
+  void aSchemaOfSeveralSubjectsIsStoredOnce() throws IOException {
+    source.add("a", 1, 10, "shared-text", "money");
+    source.add("b", 3, 10, "shared-text", "money").put("deleted", true);
+    run("backup");
+    assertThat(Files.readString(home.resolve("backup/cluster.json"))).containsOnlyOnce("shared-text").endsWith("}\n");
+    restore();
+    assertThat(target.contents()).isEqualTo(source.contents());
+    assertThat(target.texts()).isEqualTo(source.texts());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"999,false", "1001,true"})
+  void onlyAHigherSizeLimitIsSetBeforeTheImport(long limit, boolean before) {
+    String configs =
+        "{\"data\":[{\"name\":\"schema.registry.max.bytes\",\"value\":\"%d\",\"source\":\"%s\"}]}";
+    SERVER.answer(C + "/broker-configs", configs.formatted(limit, "DYNAMIC_DEFAULT_BROKER_CONFIG"));
+    run("backup");
+    SERVER.answer(C + "/broker-configs", configs.formatted(1000, "DEFAULT_CONFIG"));
+    SERVER.stubFor(post(C + "/broker-configs:alter").willReturn(okJson("{}")));
+    target.writeLimit = 3;
+    assertThat(restore().err()).contains("the schemas cannot be restored");
+    RequestPatternBuilder setsLimit =
+        postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter")).withRequestBody(containing("" + limit));
+    SERVER.verify(before ? 1 : 0, setsLimit);
+
+    target.writeLimit = Integer.MAX_VALUE;
+    assertThat(restore().exitCode()).isEqualTo(ExitCode.OK);
+    SERVER.verify(before ? 2 : 1, setsLimit);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ottla.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Maintenance;
@@ -40,6 +41,7 @@ public final class Restore {
   /** Cluster-wide settings that can delete records of the topics that inherit them. */
   private static final Pattern DELETES_RECORDS = Pattern.compile("log\\.(retention|cleanup|cleaner)\\..*");
   private static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
+  private static final String REGISTRY_LIMIT = "schema.registry.max.bytes";
 
   private final Console console;
   private final ClusterClient client;
@@ -94,11 +96,16 @@ public final class Restore {
     StoredRegistry registry = StoredRegistry.check(console, client, directory, cluster, wanted, options);
     boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
     ObjectNode missing = users ? restoreAcls(cluster) : Json.object();
+    Map<String, String> defaults = configs(cluster.path("configs"));
+    // A registry may exceed a limit that was lowered later, so only a higher limit is set before the import.
+    String lowerLimit = whole && lowersRegistryLimit(defaults) ? defaults.remove(REGISTRY_LIMIT) : null;
     if (whole) {
-      restoreDefaults(configs(cluster.path("configs")), options.replicationFactor(),
-          existing.stream().anyMatch(topic -> !topic.internal()));
+      restoreDefaults(defaults, options.replicationFactor(), existing.stream().anyMatch(topic -> !topic.internal()));
     }
-    registry.restore(); // after the defaults, which include the registry's size limit
+    registry.restore();
+    if (lowerLimit != null) {
+      maintenance.alterClusterConfigs(new Changes(Map.of(REGISTRY_LIMIT, lowerLimit), List.of(), false));
+    }
     TopicRestore topicRestore = topicRestore(directory, cluster, options);
     PausedTopics paused = new PausedTopics(console, topicRestore, path, cluster, queues);
     List<String> waiting = new ArrayList<>();
@@ -290,6 +297,13 @@ public final class Restore {
           "cannot read the records of topic " + name(topic) + " in the backup (" + e + "); nothing was restored",
           "use another copy of the backup, or restore the other topics with --topic");
     }
+  }
+
+  private boolean lowersRegistryLimit(Map<String, String> defaults) {
+    String limit = defaults.get(REGISTRY_LIMIT);
+    return limit != null && maintenance.brokerConfigs(Optional.empty()).valueStream()
+        .anyMatch(current -> name(current).equals(REGISTRY_LIMIT)
+            && new TextNode(limit).asLong(Long.MAX_VALUE) < current.path("value").asLong());
   }
 
   /**
