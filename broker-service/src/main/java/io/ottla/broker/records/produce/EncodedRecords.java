@@ -3,6 +3,7 @@ package io.ottla.broker.records.produce;
 import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.broker.schema.Violation;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.settings.RecordPart;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class EncodedRecords {
   private final ProducerRecords records;
   private final @Nullable SelectedSchema[] schemas;
   private final Map<Integer, Problem> problems;
+  private final @Nullable OttlaException catchUpFailure;
 
   /**
    * The reason why a record cannot be written.
@@ -26,16 +28,21 @@ public final class EncodedRecords {
    */
   record Problem(ErrorCode code, String message, RecordPart part, @Nullable Violation violation) {}
 
-  /** @param schemas the schema of each key and value, at its {@link #slot} */
-  EncodedRecords(ProducerRecords records, @Nullable SelectedSchema[] schemas, Map<Integer, Problem> problems) {
+  /**
+   * @param schemas the schema of each key and value, at its {@link #slot}
+   * @param catchUpFailure the reason why the problems may result from an outdated schema, or null
+   */
+  EncodedRecords(ProducerRecords records, @Nullable SelectedSchema[] schemas, Map<Integer, Problem> problems,
+      @Nullable OttlaException catchUpFailure) {
     this.records = records;
     this.schemas = schemas;
     this.problems = problems;
+    this.catchUpFailure = catchUpFailure;
   }
 
   /** Returns the records of a request that does not use the registry. */
   public static EncodedRecords unchanged(List<ProducerRecord> records) {
-    return new EncodedRecords(ProducerRecords.of(records), NO_SCHEMAS, Map.of());
+    return new EncodedRecords(ProducerRecords.of(records), NO_SCHEMAS, Map.of(), null);
   }
 
   static int slot(int index, RecordPart part) {
@@ -49,6 +56,13 @@ public final class EncodedRecords {
 
   public boolean hasProblems() {
     return !problems.isEmpty();
+  }
+
+  /** Throws CONTROLLER_NOT_AVAILABLE if the records may be valid for a version that is unknown to this broker. */
+  void requireCurrentSchemas() {
+    if (catchUpFailure != null) {
+      throw catchUpFailure;
+    }
   }
 
   @Nullable

@@ -94,7 +94,9 @@ public final class GuardedRequest {
     try {
       schema = schemaCheck.apply(command);
     } catch (OttlaException e) {
-      if (e.code().retriable() || e.code().outcome() != Outcome.REFUSED) {
+      // A replay needs no current schema, so it also succeeds without a controller.
+      if ((e.code().retriable() && e.code() != ErrorCode.CONTROLLER_NOT_AVAILABLE)
+          || e.code().outcome() != Outcome.REFUSED) {
         throw e;
       }
       invalid = e;

@@ -43,7 +43,9 @@ public final class RecordEncoder {
   private final RecordEncodings encodings;
   private final IntFunction<TopicImage> topics;
   private final HeldMemory memory;
-  private final SchemaSelector selector;
+  private SchemaSelector selector;
+  private boolean triedCatchUp;
+  private @Nullable OttlaException catchUpFailure;
 
   /** @param topics returns the topic of the record at an index */
   public RecordEncoder(RegisteredSchemas schemas, ProducerRecords records, RecordEncodings encodings,
@@ -60,9 +62,41 @@ public final class RecordEncoder {
     return encode(_ -> SELECTED);
   }
 
-  /** @param keySchemas returns the id with which an earlier attempt has encoded the key at an index */
+  /**
+   * A record that a latest version rejects may match a newer version that another broker has registered. In that case
+   * the broker catches up, and encodes all records again if it finds one.
+   *
+   * @param keySchemas returns the id with which an earlier attempt has encoded the key at an index
+   */
   EncodedRecords encode(IntUnaryOperator keySchemas) {
-    return new Pass(keySchemas).run(true);
+    long before = memory.bytes();
+    Pass pass = new Pass(keySchemas);
+    pass.run(true);
+    if (pass.dependsOnLatest() && catchUp() && selector.isOutdated()) {
+      selector = new SchemaSelector(schemas, encodings.registry());
+      pass = new Pass(keySchemas);
+      memory.hold(before);
+      pass.run(true);
+    }
+    if (pass.growth > 0) {
+      encodings.quota().accept(pass.growth);
+    }
+    return pass.result();
+  }
+
+  /** Returns false if the catch-up fails, or if this request has already tried it. */
+  private boolean catchUp() {
+    if (triedCatchUp) {
+      return false;
+    }
+    triedCatchUp = true;
+    try {
+      schemas.catchUp();
+      return true;
+    } catch (OttlaException e) {
+      catchUpFailure = e;
+      return false;
+    }
   }
 
   /**
@@ -70,7 +104,9 @@ public final class RecordEncoder {
    * topic need not exist.
    */
   public EncodedRecords encodeKeys(IntUnaryOperator keySchemas) {
-    return new Pass(keySchemas).run(false);
+    Pass pass = new Pass(keySchemas);
+    pass.run(false);
+    return pass.result();
   }
 
   /** One conversion of all records, with a work limit of its own. */
@@ -96,7 +132,7 @@ public final class RecordEncoder {
     }
 
     /** Converts all keys first, so that the partitions do not depend on the work that the values take. */
-    EncodedRecords run(boolean complete) {
+    void run(boolean complete) {
       memory.addUpToAll((long) RECORD_BYTES * records.size());
       try {
         for (int i = 0; i < records.size(); i++) {
@@ -110,10 +146,15 @@ public final class RecordEncoder {
       } finally {
         encoder.releaseMemory();
       }
-      if (complete && growth > 0) {
-        encodings.quota().accept(growth);
-      }
-      return new EncodedRecords(stored(), selected, problems);
+    }
+
+    /** Returns whether a newer version of a subject could remove a problem. */
+    boolean dependsOnLatest() {
+      return !problems.isEmpty() && selector.hasSelectedLatest();
+    }
+
+    EncodedRecords result() {
+      return new EncodedRecords(stored(), selected, problems, dependsOnLatest() ? catchUpFailure : null);
     }
 
     private void convert(int index, RecordPart part, boolean complete) {

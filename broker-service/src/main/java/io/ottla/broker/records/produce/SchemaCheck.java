@@ -46,6 +46,7 @@ public final class SchemaCheck {
     if (!(topic.hasSchema() || encoded.hasProblems()) || command.validation() == Validation.WITHOUT_SCHEMA) {
       return PASSED;
     }
+    encoded.requireCurrentSchemas();
     SchemaValidator.Session session = validator.open(memory);
     Map<Integer, Failure> failures = new HashMap<>();
     Map<Failure, Failure> distinct = new HashMap<>(); // the records of a large request often fail alike
@@ -104,6 +105,7 @@ public final class SchemaCheck {
    */
   public static void requireAll(SchemaValidator validator, MetadataImage image, Map<String, List<Integer>> byTopic,
       EncodedRecords encoded, HeldMemory memory) {
+    encoded.requireCurrentSchemas();
     SchemaValidator.Session session = validator.open(memory);
     Rejection rejection = new Rejection();
     try {

@@ -15,9 +15,11 @@ import io.ottla.common.metadata.registry.SubjectVersion;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.metadata.settings.SubjectNameStrategy;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ public final class SchemaSelector {
   private final @Nullable AuthorizedRegistry authorized;
   private final Map<Record, SelectedSchema> selected = new HashMap<>();
   private final Map<Record, RuntimeException> failed = new HashMap<>();
+  /** The ids that have been selected as the latest version of each subject. */
+  private final Map<String, Set<Integer>> latestIds = new HashMap<>();
 
   private record Wanted(String topic, RecordPart part, Encoding encoding) {}
 
@@ -59,6 +63,16 @@ public final class SchemaSelector {
       ResolvedSchema schema = existing(id, schemas.find(id));
       return new SelectedSchema(id, schema.type(), messagePath(schema.type(), schema.parsed(), encoding), null, null);
     });
+  }
+
+  public boolean hasSelectedLatest() {
+    return !latestIds.isEmpty();
+  }
+
+  /** Returns whether this broker's metadata now has another latest version than a selection has used. */
+  public boolean isOutdated() {
+    return latestIds.entrySet().stream().anyMatch(used -> schemas.image().latest(used.getKey())
+        .filter(latest -> used.getValue().equals(Set.of(latest.id()))).isEmpty());
   }
 
   /** Returns the parsed form of a selected schema. */
@@ -121,6 +135,9 @@ public final class SchemaSelector {
     SubjectSchema found = choice.text() != null ? registered(topic, part, encoding, choice, choice.text())
         : byVersion(topic, part, encoding, choice);
     ResolvedSchema schema = found.schema();
+    if (choice.isLatest()) {
+      latestIds.computeIfAbsent(found.subject(), _ -> new HashSet<>()).add(schema.id());
+    }
     requireType(choice, schema);
     return new SelectedSchema(schema.id(), schema.type(), messagePath(schema.type(), schema.parsed(), encoding),
         found.subject(), found.version());

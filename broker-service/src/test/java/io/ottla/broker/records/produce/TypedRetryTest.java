@@ -169,6 +169,41 @@ class TypedRetryTest {
   }
 
   @Test
+  void aBrokerCatchesUpBeforeItRejectsARecordWithItsLatestVersion() {
+    for (String part : List.of("key", "value")) {
+      broker.change(TestSubjects.register(broker.image(), "orders-" + part, SchemaType.AVRO, "\"boolean\""));
+      broker.set(part + ".schema.validation", "full");
+    }
+    AtomicLong catchUps = new AtomicLong();
+    broker.onCatchUp = () -> {
+      catchUps.incrementAndGet();
+      addVersion(KEYS);
+      addVersion("orders-value");
+      return true;
+    };
+
+    RecordResults results = produce("k", 3);
+    assertThat(results).hasOnlyElementsOfType(RecordResult.Written.class);
+    assertThat(schemaId(results, RecordPart.VALUE)).isEqualTo(3);
+    assertThat(produce("k", 3)).isEqualTo(results);
+    assertThat(catchUps).hasValue(1);
+  }
+
+  @Test
+  void ifTheCatchUpFailsOnlyAReplaySucceeds() {
+    addVersion("orders-value");
+    broker.set("value.schema.validation", "full");
+    RecordResults original = produce("k", 3);
+    broker.change(TestSubjects.register(broker.image(), "orders-value", SchemaType.AVRO, "\"boolean\""));
+    broker.onCatchUp = () -> false;
+
+    assertThat(produce("k", 3)).isEqualTo(original);
+    assertThatThrownBy(() -> produce("new", 3)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.CONTROLLER_NOT_AVAILABLE));
+    assertThat(broker.records()).hasSize(3);
+  }
+
+  @Test
   void aReplayReportsTheSchemasOfTheOriginal() {
     produce("plain", 2);
     for (String part : List.of("key", "value")) {
