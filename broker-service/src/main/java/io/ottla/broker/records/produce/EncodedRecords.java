@@ -20,6 +20,7 @@ public final class EncodedRecords {
   private final @Nullable SelectedSchema[] schemas;
   private final Map<Integer, Problem> problems;
   private final @Nullable OttlaException catchUpFailure;
+  private final @Nullable String missingSchema;
 
   /**
    * The reason why a record cannot be written.
@@ -33,16 +34,17 @@ public final class EncodedRecords {
    * @param catchUpFailure the reason why the problems may result from an outdated schema, or null
    */
   EncodedRecords(ProducerRecords records, @Nullable SelectedSchema[] schemas, Map<Integer, Problem> problems,
-      @Nullable OttlaException catchUpFailure) {
+      @Nullable OttlaException catchUpFailure, @Nullable String missingSchema) {
     this.records = records;
     this.schemas = schemas;
     this.problems = problems;
     this.catchUpFailure = catchUpFailure;
+    this.missingSchema = missingSchema;
   }
 
   /** Returns the records of a request that does not use the registry. */
   public static EncodedRecords unchanged(List<ProducerRecord> records) {
-    return new EncodedRecords(ProducerRecords.of(records), NO_SCHEMAS, Map.of(), null);
+    return new EncodedRecords(ProducerRecords.of(records), NO_SCHEMAS, Map.of(), null, null);
   }
 
   static int slot(int index, RecordPart part) {
@@ -63,6 +65,12 @@ public final class EncodedRecords {
     if (catchUpFailure != null) {
       throw catchUpFailure;
     }
+  }
+
+  /** Returns the reason why a record has no usable schema, or null if all problems are in the data. */
+  @Nullable
+  String missingSchema() {
+    return missingSchema;
   }
 
   @Nullable

@@ -267,7 +267,9 @@ public final class GuardedRequest {
       // A partly written request cannot be rejected as a whole, so each missing record is validated separately.
       invalid = null;
       outcome.revalidated();
-      command = command.withValidation(Validation.EACH_RECORD);
+      if (command.validation() != Validation.SKIP_INVALID) {
+        command = command.withValidation(Validation.EACH_RECORD);
+      }
       schema = schemaCheck.apply(command);
       write(route(), schemaCheck);
     }

@@ -124,6 +124,8 @@ public final class RecordEncoder {
     private @Nullable Selection previous;
     private boolean previousAccepted;
     private long growth;
+    /** The reason why a record has no usable schema, whatever its data is. */
+    private @Nullable String missingSchema;
 
     private record Selection(TopicImage topic, RecordPart part, Encoding encoding, SelectedSchema schema) {}
 
@@ -154,7 +156,7 @@ public final class RecordEncoder {
     }
 
     EncodedRecords result() {
-      return new EncodedRecords(stored(), selected, problems, dependsOnLatest() ? catchUpFailure : null);
+      return new EncodedRecords(stored(), selected, problems, dependsOnLatest() ? catchUpFailure : null, missingSchema);
     }
 
     private void convert(int index, RecordPart part, boolean complete) {
@@ -170,7 +172,7 @@ public final class RecordEncoder {
           selected[EncodedRecords.slot(index, part)] = schema;
           encode(index, part, encoding, schema, data);
           if (complete) {
-            validation.requireAccepted(topics.apply(index), part, schema);
+            requireLive(topics.apply(index), part, schema);
           }
         } else if (complete) {
           validation.validate(topics.apply(index), part, data, records.headers(index));
@@ -182,6 +184,9 @@ public final class RecordEncoder {
       } catch (OttlaException e) {
         if (e.code().retriable() || e.code().outcome() != Outcome.REFUSED) {
           throw e;
+        }
+        if (e.code() == ErrorCode.RECORD_SCHEMA_UNAVAILABLE) {
+          missingSchema = e.getMessage();
         }
         reject(index, new Problem(e.code(), e.getMessage(), part, null));
       }
@@ -214,7 +219,11 @@ public final class RecordEncoder {
     private SelectedSchema select(TopicImage topic, RecordPart part, Encoding encoding) {
       Selection last = previous;
       if (last == null || last.topic() != topic || last.part() != part || !last.encoding().equals(encoding)) {
-        last = new Selection(topic, part, encoding, selector.select(topic, part, encoding));
+        try {
+          last = new Selection(topic, part, encoding, selector.select(topic, part, encoding));
+        } catch (InvalidPayloadException e) {
+          throw missing(part, e);
+        }
         previous = last;
         previousAccepted = false;
       }
@@ -223,9 +232,22 @@ public final class RecordEncoder {
 
     private void requireAccepted(TopicImage topic, RecordPart part, SelectedSchema schema) {
       if (!previousAccepted) {
-        validation.requireAccepted(topic, part, schema);
+        requireLive(topic, part, schema);
         previousAccepted = true;
       }
+    }
+
+    private void requireLive(TopicImage topic, RecordPart part, SelectedSchema schema) {
+      try {
+        validation.requireAccepted(topic, part, schema);
+      } catch (InvalidPayloadException e) {
+        throw missing(part, e);
+      }
+    }
+
+    private InvalidPayloadException missing(RecordPart part, InvalidPayloadException cause) {
+      missingSchema = "The " + part.label() + " has no usable schema: " + cause.getMessage() + ".";
+      return cause;
     }
 
     private void encode(int index, RecordPart part, Encoding encoding, SelectedSchema schema, ByteBuffer json) {

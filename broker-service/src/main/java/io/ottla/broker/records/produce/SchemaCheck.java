@@ -47,13 +47,18 @@ public final class SchemaCheck {
       return PASSED;
     }
     encoded.requireCurrentSchemas();
+    boolean skips = command.validation() == Validation.SKIP_INVALID;
+    String missingSchema = encoded.missingSchema();
+    if (skips && missingSchema != null) {
+      throw ErrorCode.RECORD_SCHEMA_UNAVAILABLE.exception(missingSchema);
+    }
     SchemaValidator.Session session = validator.open(memory);
     Map<Integer, Failure> failures = new HashMap<>();
     Map<Failure, Failure> distinct = new HashMap<>(); // the records of a large request often fail alike
     Rejection rejection = new Rejection();
     try {
       for (int i = 0; i < encoded.records().size() && !rejection.isFull(); i++) {
-        if (command.validation() != Validation.EACH_RECORD) {
+        if (!skips && command.validation() != Validation.EACH_RECORD) {
           rejection.check(session, topic, encoded, i);
           continue;
         }

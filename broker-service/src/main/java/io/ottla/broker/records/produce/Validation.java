@@ -4,6 +4,8 @@ package io.ottla.broker.records.produce;
 public enum Validation {
   /** An invalid record fails, and the other records are written. */
   EACH_RECORD,
+  /** Like {@link #EACH_RECORD}, but a missing schema fails the whole request, because failed records are dropped. */
+  SKIP_INVALID,
   /** A value that violates the topic's schema fails the whole request. Any other invalid record fails only itself. */
   SCHEMA_FIRST,
   /** Any invalid record that the receiving broker can detect fails the whole request before anything is written. */

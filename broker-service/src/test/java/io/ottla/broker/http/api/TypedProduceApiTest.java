@@ -196,6 +196,27 @@ class TypedProduceApiTest {
   }
 
   @Test
+  void aMissingSchemaDropsNoLines() throws Exception {
+    broker.set("value.schema.validation", "full");
+    String skip = BODY + "?skip_invalid=true";
+    String partlyValid = "[{'id':7,'note':'rush'},{'id':'x'}]";
+    read(200, post(skip, JSON, "{'id':7,'note':'rush'}", "Idempotency-Key", "whole"));
+    read(200, post(skip, JSON, partlyValid, "Idempotency-Key", "part"));
+    cluster.change(TestSubjects.delete(cluster.image(), "orders-value", false));
+
+    for (String selection : List.of("", "&value_schema_id=latest", "&value_schema_id=1")) {
+      read(503, post(skip + selection, JSON, "{'id':7}"));
+    }
+    read(503, post(skip, JSON, "{'id':7}", "Idempotency-Key", "new"));
+    read(503, post(skip, JSON, partlyValid, "Idempotency-Key", "part"));
+    read(200, post(skip, JSON, "{'id':7,'note':'rush'}", "Idempotency-Key", "whole"));
+    assertThat(read(422, post(BODY, JSON, "{'id':7}")).path("error_code").asInt()).isEqualTo(42211);
+    broker.set("value.subject.name.strategy", "RECORD_NAME");
+    assertThat(read(503, post(skip, JSON, "{'id':7}")).toString()).contains("value_message");
+    assertThat(values()).containsExactly(RUSH, RUSH);
+  }
+
+  @Test
   void aRecordNameSelectsTheSubject() throws Exception {
     register("shop.Order", ORDER);
     broker.set("value.schema.validation", "full");

@@ -78,7 +78,8 @@ final class SkippingProduce {
 
   /** Writes the valid lines, then the dead letters, and responds with their counts. */
   void run(ProduceCommand command, SourceLines lines, GuardHeaders guard, boolean async) throws IOException {
-    int written = unusable == null ? writeValid(command, lines, guard) : writeAll(command, lines, guard, unusable);
+    int written = unusable == null ? writeValid(command.withValidation(Validation.SKIP_INVALID), lines, guard)
+        : writeAll(command, lines, guard, unusable);
     List<Invalid> invalid = lines.invalid();
     if (deadLetters == null && unchecked != null) {
       respondTooLarge(unchecked, written);
@@ -159,6 +160,9 @@ final class SkippingProduce {
       return command.records().isEmpty() ? records.produce(command, memory)
           : guard.produce(records, command, memory, response);
     } catch (OttlaException e) {
+      if (e.code() == ErrorCode.RECORD_SCHEMA_UNAVAILABLE) {
+        throw ErrorCode.LEADER_NOT_AVAILABLE.exception(e.getMessage() + " No line was written or dropped.");
+      }
       // The status of this temporary failure is 409, which shippers do not retry.
       throw e.code() == ErrorCode.IDEMPOTENCY_KEY_IN_USE ? partlyWritten(e.getMessage()) : e;
     }
