@@ -180,7 +180,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       return SchemaCheck.countingRejections(schemas.topicSchemas(), command,
           () -> request.run(image, keys, keyChanges));
     }
-    KeyFence fence = keys == null ? null : new KeyFence(image.index(), null);
+    KeyFence fence = keys == null ? null : KeyFence.ofPlainKeys(image, topic);
     return topic.hasSchema()
         ? SchemaCheck.countingRejections(schemas.topicSchemas(), command,
             () -> new TopicLog(image, topic, memory).write(command, EncodedRecords.unchanged(command.records()), fence))

@@ -76,6 +76,7 @@ public final class SingleBroker implements AutoCloseable {
   private final TestHost host;
   private final AtomicLong producerIds = new AtomicLong();
   private volatile MetadataImage image = MetadataImage.EMPTY;
+  private volatile MetadataImage leaderImage = MetadataImage.EMPTY;
 
   public SingleBroker(Path root) throws IOException, InterruptedException {
     host = new TestHost(root, 1);
@@ -136,9 +137,16 @@ public final class SingleBroker implements AutoCloseable {
     apply();
   }
 
-  private void apply() {
-    host.manager.metadata().onDelta(MetadataDelta.between(image, log.image()));
+  /** Changes the metadata of the gateways. The leaders receive the change together with the next one. */
+  public void changeAheadOfLeaders(List<MetadataRecord> records) {
+    log.add(records.toArray(MetadataRecord[]::new));
     image = log.image();
+  }
+
+  private void apply() {
+    host.manager.metadata().onDelta(MetadataDelta.between(leaderImage, log.image()));
+    image = log.image();
+    leaderImage = image;
   }
 
   public MetadataImage image() {

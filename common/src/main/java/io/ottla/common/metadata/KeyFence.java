@@ -18,6 +18,14 @@ public record KeyFence(long metadataIndex, @Nullable String subject) {
   /** A topic setting that clients can neither read nor change. */
   private static final String SETTING = "ottla.key.encoding.changed";
 
+  /**
+   * Returns the fence of keys that are not encoded. Only the key settings can move them, so a leader need not have any
+   * later entry of the image.
+   */
+  public static KeyFence ofPlainKeys(MetadataImage image, TopicImage topic) {
+    return new KeyFence(settingsChangedAt(image, topic), null);
+  }
+
   /** Returns the record for the entry that gives a topic a new typing, if that changes the encoding of its keys. */
   public static Optional<ConfigRecord> recordOfChange(MetadataImage image, TopicImage topic, TopicTyping next) {
     TopicTyping.Rule before = topic.typing().key();

@@ -86,6 +86,9 @@ public final class MovableKeys {
    * @param after the image from after the encoding
    */
   KeyFence fence(EncodedRecords encoded, TopicImage topic, MetadataImage before, MetadataImage after) {
+    if (!topic.typing().key().isTyped() && indexes().noneMatch(index -> encoding(index).namesSchema())) {
+      return KeyFence.ofPlainKeys(before, topic);
+    }
     List<String> subjects = indexes().mapToObj(index -> encoded.schema(index, RecordPart.KEY))
         .filter(Objects::nonNull).map(SelectedSchema::subject).distinct().toList();
     if (subjects.size() > 1) {

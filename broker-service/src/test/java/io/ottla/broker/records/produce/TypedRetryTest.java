@@ -204,6 +204,19 @@ class TypedRetryTest {
   }
 
   @Test
+  void aLookupForPlainKeysNeedsNoUnrelatedMetadata() {
+    addVersion("orders-value");
+    broker.grow(5, System.currentTimeMillis());
+    for (String validation : List.of("none", "full")) {
+      broker.set("value.schema.validation", validation);
+      broker.changeAheadOfLeaders(TestSubjects.register(broker.image(), validation, SchemaType.AVRO, "\"long\""));
+      broker.lookups.set(0);
+      assertThat(produce(validation, 12)).hasOnlyElementsOfType(RecordResult.Written.class);
+      assertThat(broker.lookups).hasPositiveValue();
+    }
+  }
+
+  @Test
   void aReplayReportsTheSchemasOfTheOriginal() {
     produce("plain", 2);
     for (String part : List.of("key", "value")) {
