@@ -4,21 +4,25 @@ import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.time.MonotonicClock;
-import java.util.Map;
-import java.util.Objects;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers since when the keys of each topic have had their encoding. The metadata has no times, so a change counts
- * from the first request that sees it on this broker. Thread-safe.
+ * An LRU cache of the times since which the keys of each topic and subject have had their encoding. The metadata has no
+ * times, so a change counts from the first request that sees it on this broker, or that follows an eviction.
+ * Thread-safe.
  */
 public final class KeyChanges {
-  private final MonotonicClock clock;
-  private final Map<UUID, Change> byTopic = new ConcurrentHashMap<>();
+  static final int MAX_ENTRIES = 10_000;
 
-  private record Change(long index, @Nullable String subject, long seenAtMs) {}
+  private final MonotonicClock clock;
+  private final SequencedMap<Keys, Change> changes = new LinkedHashMap<>();
+
+  private record Keys(UUID topicId, @Nullable String subject) {}
+
+  private record Change(long index, long seenAtMs) {}
 
   public KeyChanges(MonotonicClock clock) {
     this.clock = clock;
@@ -28,12 +32,21 @@ public final class KeyChanges {
   boolean isRecent(MetadataImage image, TopicImage topic, KeyFence fence) {
     long index = fence.changedAt(image, topic);
     long nowMs = clock.millis();
-    Change change = byTopic.merge(topic.id(), new Change(index, fence.subject(), nowMs),
-        (known, seen) -> known.index() == index && Objects.equals(known.subject(), seen.subject()) ? known : seen);
+    Change change = firstSeen(new Keys(topic.id(), fence.subject()), new Change(index, nowMs));
     return nowMs - change.seenAtMs() - GuardedRouting.HISTORY_MARGIN_MS < image.settings(topic).idempotencyWindowMs();
   }
 
-  public void evictDeletedTopics(MetadataImage image) {
-    byTopic.keySet().removeIf(topic -> image.topic(topic).isEmpty());
+  private synchronized Change firstSeen(Keys keys, Change seen) {
+    Change known = changes.get(keys);
+    Change first = known != null && known.index() == seen.index() ? known : seen;
+    changes.putLast(keys, first);
+    if (changes.size() > MAX_ENTRIES) {
+      changes.pollFirstEntry();
+    }
+    return first;
+  }
+
+  public synchronized void evictDeletedTopics(MetadataImage image) {
+    changes.keySet().removeIf(keys -> image.topic(keys.topicId()).isEmpty());
   }
 }

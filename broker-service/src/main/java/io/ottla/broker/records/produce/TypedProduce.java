@@ -76,7 +76,9 @@ public final class TypedProduce {
     }
     MetadataImage after = log.image();
     KeyFence fence = keys.fence(encoded, topic, image, after);
-    IntUnaryOperator earlier = keys.mayBeEncoded(image, topic) && changes.isRecent(after, topic, fence)
+    // Without a subject, the fence does not show when the keys have lost their schema.
+    boolean lostSchema = fence.subject() == null && encoded.missingSchema() != null;
+    IntUnaryOperator earlier = keys.mayBeEncoded(image, topic) && (lostSchema || changes.isRecent(after, topic, fence))
         ? earlierEncoding(keys, encoded, fence) : null;
     if (earlier != null) {
       memory.hold(before);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -214,6 +215,20 @@ class TypedRetryTest {
       assertThat(produce(validation, 12)).hasOnlyElementsOfType(RecordResult.Written.class);
       assertThat(broker.lookups).hasPositiveValue();
     }
+  }
+
+  @Test
+  void eachSubjectHasItsOwnWindowAndAnEvictedSubjectIsRecent() {
+    AtomicLong clock = new AtomicLong();
+    KeyChanges changes = new KeyChanges(clock::get);
+    Predicate<String> recent = subject -> changes.isRecent(broker.image(), broker.topic(), new KeyFence(0, subject));
+    List<String> subjects = List.of("a", "b");
+    subjects.forEach(this::addVersion);
+    assertThat(subjects).allMatch(recent);
+    clock.addAndGet(86_400_000 + GuardedRouting.HISTORY_MARGIN_MS);
+    assertThat(subjects).noneMatch(recent);
+    assertThat(IntStream.range(0, KeyChanges.MAX_ENTRIES).mapToObj(Integer::toString)).allMatch(recent);
+    assertThat(subjects).allMatch(recent);
   }
 
   @Test
