@@ -9,6 +9,7 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ enum TimeType {
         case DATE -> LocalDate.parse(text).toEpochDay();
         case TIME_MILLIS, TIME_MICROS -> {
           LocalTime time = LocalTime.parse(text);
-          yield units(time.toSecondOfDay(), time.getNano());
+          yield units(time.toSecondOfDay(), time.get(ChronoField.NANO_OF_SECOND));
         }
         case TIMESTAMP_MILLIS, TIMESTAMP_MICROS, TIMESTAMP_NANOS -> {
           OffsetDateTime time = OffsetDateTime.parse(text);
@@ -72,7 +73,7 @@ enum TimeType {
         }
         default -> {
           LocalDateTime time = LocalDateTime.parse(text);
-          yield units(time.toEpochSecond(ZoneOffset.UTC), time.getNano());
+          yield units(time.toEpochSecond(ZoneOffset.UTC), time.get(ChronoField.NANO_OF_SECOND));
         }
       };
     } catch (DateTimeException e) {
