@@ -52,6 +52,9 @@ final class StateWriter {
     create("segments", 20, Map.of("segment.bytes", "1024"));
     create("jobs", 1, Map.of());
     create("typed", 1, Map.of());
+    create("encoded", 1, Map.of("value.schema.validation", "full"));
+    assertThat(send("PUT", "/config/encoded-value", Map.of("compatibility", "NONE"))).isEqualTo(200);
+    assertThat(register(-1)).isEqualTo(200);
     assertThat(send("PUT", "/queues/delayed", Map.of("topic", "jobs"))).isEqualTo(201);
     try (KafkaSocket kafka = connect()) {
       kafka.exchange(new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData()
@@ -85,8 +88,17 @@ final class StateWriter {
         send("PUT", "/topics/typed/schema", Map.of("enum", many(2_000, i -> step * 2_000 + i)));
         produce("typed", 1, _ -> Map.of("value", step * 2_000), Map.of());
       }
+      case REGISTRY -> {
+        register(step);
+        produce("encoded", 1, _ -> Map.of("value", "s0"), Map.of());
+      }
       case COMPACTION -> throw new IllegalArgumentException("the cleaner holds its share only during a pass");
     }
+  }
+
+  private int register(int step) {
+    return send("POST", "/subjects/encoded-value/versions", Map.of("schema", "{\"type\":\"enum\",\"name\":\"E"
+        + (step + 1) + "\",\"symbols\":" + many(500, i -> "\"s" + i + "\"") + "}"));
   }
 
   private void addProducer() throws IOException {
