@@ -351,9 +351,7 @@ public final class QueueAdmin {
   public String rotateSecret(String name, long keepOldMs) {
     String secret = WebhookSignature.newSecret(shared.random());
     changeWebhook(AlterQueueRequest.Action.ROTATE_SECRET, name,
-        old -> new Webhook(old.url(), old.timeoutMs(), old.state(),
-            secret, keepOldMs == 0 ? null : old.secret(), shared.wallClock().getAsLong() + keepOldMs)
-            .decoding(old.decode()));
+        old -> old.rotatedTo(secret, keepOldMs != 0, shared.wallClock().getAsLong() + keepOldMs));
     return secret;
   }
 

@@ -119,6 +119,11 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
         new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0).decoding(false))));
     records.add(new MetadataRecord.QueueRecord(queue.replayingFrom(List.of(4L, 5L)).repositioning(List.of(6L))));
+    records.add(new MetadataRecord.QueueRecord(
+        queue.with(queue.settings().withOrdering(true).withFilter("key = a"), null).pausing(true)));
+    records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
+        new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0).limitedTo(50)
+            .sending(List.of(new Webhook.Header("Authorization", "Bearer t"))))));
     records.addAll(oneOfEachOfRegistry());
     records.add(new AclRecord(new Acl(ResourceType.SUBJECT, "shop/", PatternType.PREFIXED, "User:amy", Acl.ANY,
         AclOperation.WRITE, Permission.ALLOW)));

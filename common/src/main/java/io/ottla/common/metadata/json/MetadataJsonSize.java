@@ -53,6 +53,7 @@ final class MetadataJsonSize {
   /** The maximum encoded size of one character in bytes, which is the length of a JSON Unicode escape. */
   private static final int CHARACTER = 6;
   private static final int ENDPOINT = 60;
+  private static final int HEADER = 40;
   private static final int REFERENCE = 50;
   private static final int FEATURE = 2 * NUMBER + 10;
 
@@ -118,9 +119,17 @@ final class MetadataJsonSize {
         + 2 * (numbers(queue.startOffsets()) + numbers(queue.settings().retryDelaysMs()))
         + (webhook == null ? 0 : text(webhook.url()) + text(webhook.secret()) + text(webhook.oldSecret()))
         + (webhook == null || webhook.decode() == null ? 0 : ",\"decode\":false".length())
+        + (queue.settings().ordered() ? ",\"keyOrder\":true".length() : 0)
+        + (queue.settings().filter() == null ? 0 : ",\"filter\":\"\"".length() + text(queue.settings().filter()))
+        + (queue.pausedNow() ? ",\"paused\":true".length() : 0) + (webhook == null ? 0 : boundOfRequests(webhook))
         + bound(queue.owner()) + (queue.generations() == null ? 0 : FIXED + numbers(queue.generations().listed()))
         + (queue.deadLetterSecret() == null ? 0
             : FIXED + text(queue.deadLetterSecret().secret()) + text(queue.deadLetterSecret().publicKey()));
+  }
+
+  private static int boundOfRequests(Webhook webhook) {
+    return (webhook.rateLimitPerSecond() == null ? 0 : ",\"rateLimitPerSecond\":".length() + NUMBER)
+        + webhook.customHeaders().size() * HEADER + webhook.headerCharacters() * CHARACTER;
   }
 
   private static int bound(@Nullable QueueOwner owner) {

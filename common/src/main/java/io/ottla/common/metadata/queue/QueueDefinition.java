@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param owner null if the settings were last set below metadata level 4, or while authentication was disabled
  * @param deadLetterSecret null for a queue from before metadata level 4, until its next dead letter at that level
  * @param generations null if all partitions and the redriven copies have the latest generation
+ * @param paused true or null; see {@link #pausedNow}. Set only from metadata level 4, and never for a subscription.
  */
 public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
     int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
-    @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations) {
+    @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations,
+    @Nullable Boolean paused) {
   /** The maximum number of queues in a cluster, not counting subscriptions. */
   public static final int MAX_QUEUES = 10_000;
   /** The limit for the start offsets of all queues together, which every node holds in memory. */
@@ -34,6 +36,15 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   public QueueDefinition {
     startOffsets = List.copyOf(startOffsets);
+    paused = Boolean.TRUE.equals(paused) ? paused : null; // the default is not stored
+  }
+
+  /** Creates a definition that is not paused. */
+  public QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
+      int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
+      @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations) {
+    this(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings, webhook, owner,
+        deadLetterSecret, generations, null);
   }
 
   /** Creates a definition without an owner and a secret. */
@@ -66,7 +77,18 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, with these settings. */
   public QueueDefinition with(QueueSettings newSettings, @Nullable Webhook newWebhook) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        newSettings, newWebhook, owner, deadLetterSecret, generations);
+        newSettings, newWebhook, owner, deadLetterSecret, generations, paused);
+  }
+
+  /** Returns whether a queue leases nothing. A subscription has a {@link Webhook#state} instead. */
+  public boolean pausedNow() {
+    return paused != null;
+  }
+
+  /** Returns the next revision, paused or resumed. Requires metadata level 4. */
+  public QueueDefinition pausing(boolean pause) {
+    return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
+        settings, webhook, owner, deadLetterSecret, generations, pause);
   }
 
   /** Returns the next revision, which discards the state of all records and starts at these offsets. */
@@ -95,7 +117,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
    */
   public QueueDefinition skippingGenerationsTo(int used) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, used, startOffsets, settings,
-        webhook, owner, deadLetterSecret, allGenerations());
+        webhook, owner, deadLetterSecret, allGenerations(), paused);
   }
 
   /** Returns whether the queue has had no seek since {@link #skippingGenerationsTo}, which a quorum recovery calls. */
@@ -120,7 +142,8 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
     return !changed ? this
         : new QueueDefinition(name, queueId, revision, topicId, createdMs, start, Math.max(generation, other.latest()),
             offsets, settings, webhook, owner, deadLetterSecret,
-            new Generations(listed, Math.max(own.others(), other.others()), Math.max(own.copies(), other.copies())));
+            new Generations(listed, Math.max(own.others(), other.others()), Math.max(own.copies(), other.copies())),
+            paused);
   }
 
   public Generations allGenerations() {
@@ -133,18 +156,18 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   private QueueDefinition nextGeneration(List<Long> offsets, @Nullable Generations next) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation + 1, offsets,
-        settings, webhook, owner, deadLetterSecret, next);
+        settings, webhook, owner, deadLetterSecret, next, paused);
   }
 
   /** Returns the same revision, with this owner. */
   public QueueDefinition ownedBy(@Nullable QueueOwner newOwner) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, newOwner, deadLetterSecret, generations);
+        webhook, newOwner, deadLetterSecret, generations, paused);
   }
 
   /** Returns the same revision, with this secret. */
   public QueueDefinition signingWith(DeadLetterSecret secret) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, owner, secret, generations);
+        webhook, owner, secret, generations, paused);
   }
 }

@@ -13,14 +13,38 @@ import org.jspecify.annotations.Nullable;
  *     of them at metadata level 4
  * @param decode whether records with a schema id are posted as JSON, or null if only those of a typed topic are; set
  *     only from metadata level 4
+ * @param rateLimitPerSecond the limit on requests, or null; set only from metadata level 4
+ * @param headers the custom request headers, or null if there are none; set only from metadata level 4
  */
 public record Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
-    long oldSecretUntilMs, @Nullable Long restarts, @Nullable Boolean decode) {
+    long oldSecretUntilMs, @Nullable Long restarts, @Nullable Boolean decode,
+    @Nullable Integer rateLimitPerSecond, @Nullable List<Header> headers) {
   public enum State {
     ACTIVE,
     PAUSED,
     /** The receiver has responded with status 410. */
     DISABLED
+  }
+
+  /**
+   * A custom request header.
+   *
+   * @param secret the value. Tools that print metadata mask every field with this name.
+   */
+  public record Header(String name, String secret) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  public Webhook {
+    headers = headers == null || headers.isEmpty() ? null : List.copyOf(headers);
+  }
+
+  public Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
+      long oldSecretUntilMs, @Nullable Long restarts, @Nullable Boolean decode) {
+    this(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, restarts, decode, null, null);
   }
 
   public Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
@@ -29,11 +53,38 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
   }
 
   public Webhook decoding(@Nullable Boolean next) {
-    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, restarts, next);
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, restarts, next, rateLimitPerSecond,
+        headers);
+  }
+
+  public Webhook limitedTo(@Nullable Integer perSecond) {
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, restarts, decode, perSecond,
+        headers);
+  }
+
+  public Webhook sending(List<Header> next) {
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, restarts, decode, rateLimitPerSecond,
+        next);
+  }
+
+  /** Returns this webhook with a new secret. The current secret also signs until {@code untilMs} if it is kept. */
+  public Webhook rotatedTo(String next, boolean keepsOld, long untilMs) {
+    return new Webhook(url, timeoutMs, state, next, keepsOld ? secret : null, untilMs, restarts, decode,
+        rateLimitPerSecond, headers);
+  }
+
+  public List<Header> customHeaders() {
+    return headers == null ? List.of() : headers;
+  }
+
+  /** Returns the total length of the names and values of the custom headers. */
+  public int headerCharacters() {
+    return customHeaders().stream().mapToInt(header -> header.name().length() + header.secret().length()).sum();
   }
 
   public Webhook in(State next) {
-    return new Webhook(url, timeoutMs, next, secret, oldSecret, oldSecretUntilMs, restarts, decode);
+    return new Webhook(url, timeoutMs, next, secret, oldSecret, oldSecretUntilMs, restarts, decode, rateLimitPerSecond,
+        headers);
   }
 
   /**
@@ -46,7 +97,8 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
     if (counts && isNewOrResumed(previous)) {
       total = Objects.requireNonNullElse(total, 0L) + 1;
     }
-    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, total, decode);
+    return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, total, decode, rateLimitPerSecond,
+        headers);
   }
 
   /** Returns whether the URL has changed, or the subscription was resumed, since an earlier revision. */
@@ -74,7 +126,7 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
     return scheme + "//" + parts[2] + (parts[2].matches("(?s).*:\\d+") ? "" : defaultPort);
   }
 
-  /** Omits the secrets and the URL, which may contain a token, because this text may be logged. */
+  /** Omits the secrets, the headers and the URL, which may contain a token, because this text may be logged. */
   @Override
   public String toString() {
     return "Webhook[" + state + "]";

@@ -104,7 +104,7 @@ class MetadataJsonTest {
         EndSessions.userKey PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
         PartitionChange.removing PartitionChange.replicas Queue.deadLetterSecret Queue.generations Queue.owner \
-        Queue.webhook Quota.clientId Quota.ip \
+        Queue.paused Queue.webhook Quota.clientId Quota.ip \
         Quota.user Quota.value RegisterBroker.rack RegisteredSchema.metadata \
         RegistrySettings.compatibility RegistrySettings.mode RegistrySettings.normalize RegistrySettings.policy \
         Schema.document ScramCredential.keyId""");
