@@ -215,7 +215,7 @@ final class PushWorker {
   private synchronized Settlement settlement(QueueState state, Message message, Permit permit,
       WebhookSender.Result result, Now now) {
     PushThrottle.Retry retry = permit.throttle().end(permit.attempt(), result.status(), result.retryAfterMs(),
-        PushRetries.isSuspect(state, message.lease()), state::unsettled, now);
+        PushRetries.isSuspect(state, message.lease()), state::unblocked, now);
     int status = Objects.requireNonNullElse(result.status(), 0);
     if (status / 100 == 2) {
       retries.accepted(state);

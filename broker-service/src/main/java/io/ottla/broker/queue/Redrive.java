@@ -1,6 +1,7 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.queue.core.KeyOrder;
 import io.ottla.broker.queue.core.LetterLedger;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.QueueState;
@@ -231,12 +232,13 @@ final class Redrive {
   private @Nullable Consumer<QueueState> reopenSigned(LetterVerifier verifier, LetterSignature signature,
       LetterPosition position, Record letter, DeadLetter.Origin origin) {
     LetterPosition copy = signature.content() == LetterSignature.Content.OMITTED ? null : position;
+    long key = copy == null ? KeyOrder.UNKNOWN : KeyOrder.hash(DeadLetter.original(letter, origin.offset()).key());
     if (signature.queueId().equals(queue.queueId())) {
       ownLetters++;
       if (exists(origin)) {
-        return state -> state.partition(origin.partition()).reopen(origin.offset(), copy);
+        return state -> state.partition(origin.partition()).reopen(origin.offset(), copy, key);
       }
-      return copy == null ? null : state -> state.reopenCopy(position);
+      return copy == null ? null : state -> state.reopenCopy(position, key);
     }
     if (copy == null) {
       return null;
@@ -247,9 +249,9 @@ final class Redrive {
     boolean equal = isInRange(moved) && DeadLetter.original(letter, moved.offset()).equals(read(moved));
     return state -> {
       if (equal && state.partition(moved.partition()).isSettled(moved.offset())) {
-        state.partition(moved.partition()).reopen(moved.offset(), position);
+        state.partition(moved.partition()).reopen(moved.offset(), position, key);
       } else {
-        state.reopenCopy(position);
+        state.reopenCopy(position, key);
       }
     };
   }

@@ -110,7 +110,7 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
         long dueAtMs = record.dueAtMs() <= DeliverAt.latest(state.definition().settings(), now.epochMs())
             ? record.dueAtMs()
             : now.epochMs() + QueueSettings.MAX_DELAY_MS;
-        state.partition(record.partition()).admit(record.offset(), dueAtMs, record.letter(), now);
+        state.partition(record.partition()).admit(record.offset(), dueAtMs, record.letter(), KeyOrder.UNKNOWN, now);
       }
     }
     return unsettled.size();

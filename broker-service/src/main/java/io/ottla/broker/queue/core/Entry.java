@@ -40,6 +40,8 @@ final class Entry {
   /** The dead letter of a redriven original, which takes its place if the original is removed. */
   @Nullable
   LetterPosition letter;
+  /** Null unless the queue is ordered. */
+  KeyOrder.@Nullable Node node;
 
   Entry(long offset) {
     this.offset = offset;
@@ -50,7 +52,23 @@ final class Entry {
     return deliveries > 0 || holder == RETURNED;
   }
 
+  /** Returns the hash of the record's key, which only an ordered queue knows. */
+  long key() {
+    return node == null ? KeyOrder.UNKNOWN : node.key;
+  }
+
+  /** Returns whether another unsettled record of the same key precedes this one. */
+  boolean isBlocked() {
+    return node != null && node.isBlocked();
+  }
+
+  /** Returns whether only another record of the same key keeps this one from being delivered. */
+  boolean waitsForKey() {
+    return state == State.AVAILABLE && isBlocked();
+  }
+
   long heapBytes() {
-    return HEAP_BYTES + 2L * reason.length() + (letter == null ? 0 : LETTER_BYTES);
+    return HEAP_BYTES + 2L * reason.length() + (letter == null ? 0 : LETTER_BYTES)
+        + (node == null ? 0 : KeyOrder.NODE_BYTES);
   }
 }

@@ -1,6 +1,7 @@
 package io.ottla.broker.queue.core;
 
 import java.util.Comparator;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -25,10 +26,19 @@ final class EntryIndex {
   private final NavigableSet<Entry> dying = new TreeSet<>(BY_OFFSET);
   /** The dying records that were never delivered. They count as waiting, so that they take no lease from others. */
   private int dyingUndelivered;
+  /** The number of due records that wait for their keys. They are not in {@link #available}. */
+  private int waitingForKey;
 
   @Nullable
   Entry get(long offset) {
     return entries.get(offset);
+  }
+
+  /** Returns the last entry below an offset, or null. */
+  @Nullable
+  Entry below(long offset) {
+    Map.Entry<Long, Entry> lower = entries.lowerEntry(offset);
+    return lower == null ? null : lower.getValue();
   }
 
   NavigableMap<Long, Entry> byOffset() {
@@ -56,20 +66,28 @@ final class EntryIndex {
   }
 
   int waiting() {
-    return available.size() + delayed.size() + dyingUndelivered;
+    return available.size() + waitingForKey + delayed.size() + dyingUndelivered;
+  }
+
+  int waitingForKey() {
+    return waitingForKey;
   }
 
   void add(Entry entry) {
     if (entries.put(entry.offset, entry) != null) {
       throw new IllegalStateException("offset " + entry.offset + " has two entries");
     }
-    index(entry.state).add(entry);
+    addByState(entry);
     dyingUndelivered += isDyingUndelivered(entry) ? 1 : 0;
   }
 
   void remove(Entry entry) {
     entries.remove(entry.offset);
-    index(entry.state).remove(entry);
+    if (entry.waitsForKey()) {
+      waitingForKey--;
+    } else {
+      index(entry.state).remove(entry);
+    }
     dyingUndelivered -= isDyingUndelivered(entry) ? 1 : 0;
   }
 
@@ -77,7 +95,26 @@ final class EntryIndex {
   void endFirstDelay() {
     Entry entry = delayed.removeFirst();
     entry.state = Entry.State.AVAILABLE;
-    available.add(entry);
+    addByState(entry);
+  }
+
+  private void addByState(Entry entry) {
+    if (entry.waitsForKey()) {
+      waitingForKey++;
+    } else {
+      index(entry.state).add(entry);
+    }
+  }
+
+  /** Follows a change of {@link Entry#isBlocked}, the only change that needs no removal. */
+  void onBlockedChanged(Entry entry) {
+    if (entry.waitsForKey()) {
+      available.remove(entry);
+      waitingForKey++;
+    } else if (entry.state == Entry.State.AVAILABLE) {
+      available.add(entry);
+      waitingForKey--;
+    }
   }
 
   private static boolean isDyingUndelivered(Entry entry) {

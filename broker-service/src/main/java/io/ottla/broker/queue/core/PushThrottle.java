@@ -85,7 +85,7 @@ public final class PushThrottle {
    * @param status null if there was no response
    * @param retryAfterMs the wait that the receiver has requested, or 0
    * @param suspect whether the record has also failed in an earlier outage, so that it is of no use as a probe
-   * @param unsettled returns the number of records that the subscription tracks, including this one
+   * @param unsettled returns the number of tracked records that can be probes, including this one
    */
   public Retry end(Attempt attempt, @Nullable Integer status, long retryAfterMs, boolean suspect, IntSupplier unsettled,
       Now now) {

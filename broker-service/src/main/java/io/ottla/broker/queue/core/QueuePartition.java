@@ -6,6 +6,7 @@ import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.function.LongBinaryOperator;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *               +-----------------+-release, expiry-+  +--reject, last delivery--> DYING --copied--> settled
  * </pre>
  *
- * <p>A record whose delivery time is too far ahead dies without a delivery.
+ * <p>A record whose delivery time is too far ahead dies without a delivery. In an ordered queue, an AVAILABLE record
+ * can be leased only if the {@link KeyOrder} does not block it.
  */
 public final class QueuePartition {
   /** The result of {@link #settle} for a holder that no longer holds the record. */
@@ -44,6 +46,8 @@ public final class QueuePartition {
    * has no {@link StoredSeeks}. That seek's state stays valid, because it has overwritten a part of the earlier state.
    */
   private int storedGeneration;
+  /** The monotonic time of the last read that reached a limit and found only records that wait for their keys. */
+  long stalledAtMs = Long.MIN_VALUE;
 
   QueuePartition(QueueState queue, int number) {
     this.queue = queue;
@@ -83,7 +87,7 @@ public final class QueuePartition {
   QueueCounts counts(long endOffset) {
     return new QueueCounts(entries.available().size() + Math.max(0, endOffset - next), entries.leased().size(),
         entries.delayed().size(), dead,
-        entries.dying().size(), stored.lost());
+        entries.dying().size(), stored.lost(), 0, 0, entries.waitingForKey());
   }
 
   /** Returns how many more records may be leased. A dead record counts until it is copied. */
@@ -103,9 +107,13 @@ public final class QueuePartition {
     return entries.byOffset().size();
   }
 
-  /** Returns the available records in offset order. */
+  int waitingForKey() {
+    return entries.waitingForKey();
+  }
+
+  /** Returns the records that can be leased, in offset order. */
   NavigableSet<Entry> available() {
-    return entries.available();
+    return queue.order().holdsBack(number) ? Collections.emptyNavigableSet() : entries.available();
   }
 
   Stream<DeadRecord> dying() {
@@ -122,6 +130,11 @@ public final class QueuePartition {
   private DeadRecord dead(Entry entry) {
     return new DeadRecord(leaseOf(entry), entry.deliveries, entry.rejected, entry.reason,
         Copies.areIn(number) ? new LetterPosition(Copies.topicPartition(number), entry.offset) : entry.letter);
+  }
+
+  @Nullable
+  Entry entry(long offset) {
+    return entries.get(offset);
   }
 
   Collection<Entry> entriesFrom(long offset) {
@@ -147,11 +160,11 @@ public final class QueuePartition {
 
   /** Starts to track the next record of the partition. The offsets between {@link #next} and it have no records. */
   Entry admit(long offset, long deliverAtMs, Now now) {
-    return admit(offset, deliverAtMs, null, now);
+    return admit(offset, deliverAtMs, null, KeyOrder.UNKNOWN, now);
   }
 
   /** @param letter a complete copy of the record, or null */
-  Entry admit(long offset, long deliverAtMs, @Nullable LetterPosition letter, Now now) {
+  Entry admit(long offset, long deliverAtMs, @Nullable LetterPosition letter, long key, Now now) {
     if (offset < next) {
       throw new IllegalStateException("offset " + offset + " was admitted before; the next offset is " + next);
     }
@@ -159,6 +172,7 @@ public final class QueuePartition {
     Entry entry = new Entry(offset);
     entry.untilMs = deliverAtMs;
     entry.letter = letter;
+    queue.order().placeLast(entry, number, key);
     if (deliverAtMs > DeliverAt.latest(queue.definition().settings(), now.epochMs())) {
       dieUndelivered(entry, now);
     } else {
@@ -205,7 +219,7 @@ public final class QueuePartition {
     if (entry.letter == null) {
       lose(entry.offset, 1);
     } else {
-      queue.reopenCopy(entry.letter);
+      queue.reopenCopy(entry.letter, entry.key());
     }
   }
 
@@ -214,6 +228,18 @@ public final class QueuePartition {
     List<Entry> gone = entries.byOffset().subMap(from, Math.max(from, to)).values().stream()
         .filter(entry -> entry.state == Entry.State.AVAILABLE || entry.state == Entry.State.DELAYED).toList();
     gone.forEach(this::lose);
+    // The key of a removed record that is still leased can no longer be read.
+    Entry leased;
+    while ((leased = queue.order().firstUnknown(number, from)) != null && leased.offset < to) {
+      setKey(leased, KeyOrder.NO_KEY);
+    }
+  }
+
+  /** Sets the unknown key of a record of an ordered queue. */
+  void setKey(Entry entry, long key) {
+    unlink(entry);
+    queue.order().setKey(entry, key);
+    link(entry, entry.state);
   }
 
   /** Follows the log start offset, and counts the waiting records and the unread offsets below it as lost. */
@@ -235,11 +261,11 @@ public final class QueuePartition {
 
   /** Makes a dead record available again, with a delivery count of zero. Does nothing if the record is not dead. */
   public void reopen(long offset) {
-    reopen(offset, null);
+    reopen(offset, null, KeyOrder.UNKNOWN);
   }
 
   /** @param letter a complete copy of the record, or null */
-  public void reopen(long offset, @Nullable LetterPosition letter) {
+  public void reopen(long offset, @Nullable LetterPosition letter, long key) {
     Entry entry = entries.get(offset);
     if (offset < next && (entry == null || entry.state == Entry.State.DYING)) {
       if (entry != null) {
@@ -247,6 +273,7 @@ public final class QueuePartition {
       }
       Entry reopened = new Entry(offset);
       reopened.letter = letter;
+      queue.order().placeAfter(entries.below(offset), reopened, number, key);
       link(reopened, Entry.State.AVAILABLE);
       queue.markDeliverable();
     }
@@ -264,8 +291,8 @@ public final class QueuePartition {
   // ---- deliveries
 
   Message lease(Entry entry, Record record, long holder, int leaseMs, Now now) {
-    if (entry.state != Entry.State.AVAILABLE || entry.offset != record.offset()) {
-      throw new IllegalStateException("offset " + record.offset() + " is not available, but " + entry.state);
+    if (entry.state != Entry.State.AVAILABLE || entry.isBlocked() || entry.offset != record.offset()) {
+      throw new IllegalStateException("offset " + record.offset() + " cannot be leased in the state " + entry.state);
     }
     unlink(entry);
     entry.deliveries++;
@@ -289,7 +316,8 @@ public final class QueuePartition {
       boolean repeatable = how.action() == Settlement.Action.ACK || how.action() == Settlement.Action.REJECT;
       return repeatable && offset < next ? 0 : LOST;
     }
-    if (!queue.rules().isHolder(entry, holder)) {
+    if (!queue.rules().isHolder(entry, holder) || (how.action() == Settlement.Action.EXTEND
+        && !queue.rules().mayExtend(entry, entry.isBlocked() || queue.order().holdsBack(number)))) {
       return LOST;
     }
     unlink(entry);
@@ -421,15 +449,25 @@ public final class QueuePartition {
     queue.changed(this);
   }
 
-  private void add(Entry entry) {
+  void add(Entry entry) {
+    queue.order().add(entry);
     entries.add(entry);
     queue.account(entry, 1);
   }
 
+  void remove(Entry entry) {
+    entries.remove(entry);
+    queue.order().remove(entry);
+    queue.account(entry, -1);
+  }
+
+  void onBlockedChanged(Entry entry) {
+    entries.onBlockedChanged(entry);
+  }
+
   private void unlink(Entry entry) {
     boolean wasFull = freeLeases() == 0;
-    entries.remove(entry);
-    queue.account(entry, -1);
+    remove(entry);
     stored.markChanged(entry.offset);
     queue.changed(this);
     if (wasFull) {
@@ -473,6 +511,7 @@ public final class QueuePartition {
     }
     for (Entry entry : stored.restorePage(slot, in, generation == storedGeneration)) {
       entry.expiryMs = now.monotonicMs() + queue.rules().restoredLeaseMs(entry, now);
+      queue.order().placeAfter(null, entry, number, queue.rules().restoredKey(entry));
       add(entry);
       advanceTo(entry.offset + 1);
     }

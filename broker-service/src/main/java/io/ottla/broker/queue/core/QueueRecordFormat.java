@@ -27,6 +27,7 @@ import java.util.UUID;
  *  entry        offset - first offset, deliveries, holder, and one of:
  *               0 (available) | 1 (delayed), until | 2 (leased), until, length | 3 (dying), rejected, reason
  *               [4 to 7 mean the same, followed by the partition and the offset of the entry's dead letter]
+ *               [with 8 added, the hash of the record's key comes last, or 0 if it has none; only if ordered]
  *  reason       optional text; absent if it equals the page's previous reason
  * </pre>
  *
@@ -42,6 +43,7 @@ public final class QueueRecordFormat {
   private static final int VERSION = 1;
   /** The bit in the state of an entry that has a dead letter. */
   private static final int HAS_LETTER = 4;
+  private static final int HAS_KEY = 8;
 
   private QueueRecordFormat() {
   }
@@ -81,7 +83,7 @@ public final class QueueRecordFormat {
     for (Entry entry : entries) {
       out.number(entry.offset - first).number(entry.deliveries).number(entry.holder);
       LetterPosition letter = entry.letter;
-      int flag = letter == null ? 0 : HAS_LETTER;
+      int flag = (letter == null ? 0 : HAS_LETTER) | (entry.key() == KeyOrder.UNKNOWN ? 0 : HAS_KEY);
       switch (entry.state) {
         case AVAILABLE -> out.number(flag);
         case DELAYED -> out.number(flag | 1).number(entry.untilMs);
@@ -93,6 +95,9 @@ public final class QueueRecordFormat {
       }
       if (letter != null) {
         out.number(letter.partition()).number(letter.offset());
+      }
+      if ((flag & HAS_KEY) != 0) {
+        out.number(entry.key());
       }
     }
     return (lost > 0 ? out.number(lost) : out).bytes();
@@ -107,7 +112,7 @@ public final class QueueRecordFormat {
       entry.deliveries = in.natural();
       entry.holder = in.number();
       int state = in.integer();
-      switch (state & ~HAS_LETTER) {
+      switch (state & ~(HAS_LETTER | HAS_KEY)) {
         case 0 -> entry.state = Entry.State.AVAILABLE;
         case 1 -> {
           entry.state = Entry.State.DELAYED;
@@ -127,6 +132,7 @@ public final class QueueRecordFormat {
         default -> throw new RecordReader.MalformedStateException("unknown record state " + state);
       }
       entry.letter = (state & HAS_LETTER) == 0 ? null : new LetterPosition(in.natural(), in.number());
+      entry.node = (state & HAS_KEY) == 0 ? null : new KeyOrder.Node(entry, in.number());
       entries.add(entry);
     }
     return entries;

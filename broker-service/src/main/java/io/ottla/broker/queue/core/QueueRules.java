@@ -29,6 +29,40 @@ public class QueueRules {
     return window.isReplay(signer, serial);
   }
 
+  /** Returns whether a record of an ordered queue holds back the later records of its key. */
+  boolean holdsKey(Entry entry) {
+    return entry.state != Entry.State.DYING;
+  }
+
+  /** Returns whether a record also holds back the earlier records of its key, which a redrive can reopen. */
+  boolean precedesEarlierRecords(Entry entry) {
+    return entry.state == Entry.State.LEASED;
+  }
+
+  /**
+   * Returns whether a holder may extend a lease. After the lease has expired, another record may have taken the key.
+   *
+   * @param heldBack whether the order by key would keep the record from being delivered
+   */
+  boolean mayExtend(Entry entry, boolean heldBack) {
+    return entry.state == Entry.State.LEASED || !heldBack;
+  }
+
+  /** Returns whether a partition must deliver nothing, given which records have keys that are not known. */
+  boolean waitsForUnknownKeys(boolean inPartition, boolean leasedInQueue) {
+    return inPartition || leasedInQueue;
+  }
+
+  /** Returns the key of a record after a failover. */
+  long restoredKey(Entry stored) {
+    return stored.key();
+  }
+
+  /** Returns how many of a partition's records make reading ahead unnecessary. Blocked records serve no receiver. */
+  int deliverable(QueuePartition partition) {
+    return partition.available().size();
+  }
+
   boolean isDue(long deliverAtMs, Now now) {
     return deliverAtMs <= now.epochMs();
   }

@@ -38,6 +38,7 @@ public final class QueueState {
   /** Changes of the queue as a whole, which are written after those of the partitions. */
   private final List<StateRecord> trailing = new ArrayList<>();
   private final LetterLedger letters = new LetterLedger(this);
+  private final KeyOrder order;
   private QueueDefinition definition;
   private RedriveCursor redriveCursor = RedriveCursor.NONE;
   private @Nullable PushFailure lastFailure;
@@ -58,6 +59,7 @@ public final class QueueState {
     this.memory = memory;
     this.rules = rules;
     this.level = level;
+    this.order = new KeyOrder(this, definition.settings().ordered());
   }
 
   /**
@@ -68,9 +70,9 @@ public final class QueueState {
   public void restore(Collection<StateRecord> records, Now now) {
     held = records.isEmpty() && definition.hasSkippedGenerations() && !isRestoring();
     // The type is the first byte of a key. The seeks come first, and each header precedes its pages.
-    Comparator<StateRecord> order =
+    Comparator<StateRecord> byType =
         Comparator.comparingInt(one -> one.key()[0] == QueueRecordFormat.SEEKS ? 0 : one.key()[0]);
-    for (StateRecord record : records.stream().sorted(order).toList()) {
+    for (StateRecord record : records.stream().sorted(byType).toList()) {
       RecordReader key = new RecordReader(record.key());
       RecordReader value = QueueRecordFormat.value(Objects.requireNonNull(record.value()));
       int type = key.type();
@@ -116,6 +118,7 @@ public final class QueueState {
       definition = next;
       memory.add(definition.owner(), heapBytes);
       sought.forEach(QueuePartition::reset);
+      order.setEnabled(next.settings().ordered(), partitions.values());
       applyRestarts(previous);
       markDeliverable();
     }
@@ -212,9 +215,9 @@ public final class QueueState {
     List.copyOf(active.values()).forEach(partition -> partition.expire(now));
   }
 
-  /** Returns the number of records that the queue has read and not settled. */
-  public int unsettled() {
-    return active.values().stream().mapToInt(QueuePartition::unsettled).sum();
+  /** Returns the number of records that the queue has read and not settled, except those that wait for their keys. */
+  public int unblocked() {
+    return active.values().stream().mapToInt(partition -> partition.unsettled() - partition.waitingForKey()).sum();
   }
 
   public boolean hasDying() {
@@ -258,11 +261,11 @@ public final class QueueState {
     return letters;
   }
 
-  /** Makes a dead letter available in place of its original. */
-  public void reopenCopy(LetterPosition letter) {
+  /** Makes a dead letter available in place of its original. The key is a {@link KeyOrder#hash}, or unknown. */
+  public void reopenCopy(LetterPosition letter, long key) {
     QueuePartition copies = partition(Copies.partitionOf(letter.partition()));
     copies.advanceTo(letter.offset() + 1);
-    copies.reopen(letter.offset());
+    copies.reopen(letter.offset(), null, key);
   }
 
   /** Returns the partitions of the {@link Copies}. */
@@ -338,7 +341,7 @@ public final class QueueState {
 
   /** Returns whether a tracked record may have become deliverable since the last call. */
   public boolean takeDeliverable() {
-    boolean result = deliverable;
+    boolean result = order.takeUnblocked() || deliverable;
     deliverable = false;
     return result;
   }
@@ -412,6 +415,10 @@ public final class QueueState {
 
   void countLost(long count) {
     newLosses += count;
+  }
+
+  KeyOrder order() {
+    return order;
   }
 
   QueueRules rules() {

@@ -16,8 +16,8 @@ import java.util.function.LongBinaryOperator;
 
 /**
  * A short-lived cache of a queue's available records, which plans the reads of the topic and leases the cached records.
- * Without it, a worker that receives one record at a time would make the coordinator fetch a whole batch for each. Not
- * thread-safe.
+ * Without it, a worker that receives one record at a time would make the coordinator fetch a whole batch for each. An
+ * ordered queue also caches the next records of each key, so that an acknowledgement needs no read. Not thread-safe.
  */
 public final class ReadAhead {
   public static final int MAX_RECORDS = 4096;
@@ -29,6 +29,11 @@ public final class ReadAhead {
   private static final int MIN_READ_BYTES = 64 * 1024;
   private static final int MAX_READ_BYTES = 2 * 1024 * 1024;
   private static final long MAX_CACHED_BYTES = 2L * MAX_READ_BYTES;
+  /** Blocked records are cached only below this size, so that they alone never cause an eviction. */
+  private static final long MAX_BLOCKED_BYTES = MAX_CACHED_BYTES * 3 / 4;
+  private static final int MIN_CACHED_PER_KEY = 16;
+  /** At a limit, each settled record would otherwise cause a read that admits only one more blocked record. */
+  private static final long STALL_MS = 200;
 
   private final QueueState queue;
   private final Map<Entry, Record> records = new HashMap<>();
@@ -40,6 +45,7 @@ public final class ReadAhead {
   private long readMs;
   private int firstToRead;
   private int lastServed = -1;
+  private int lastReread = -1;
 
   /**
    * A read of the topic, which the caller must execute and pass to {@link #apply}.
@@ -119,7 +125,11 @@ public final class ReadAhead {
 
   /** Plans a read of the available records that are not cached, for receivers that want this many records. */
   public Plan planReread(int demand) {
-    return planReread(queue.active().headMap(Copies.FIRST_PARTITION).values(), demand, MAX_RECORDS);
+    // Rereads are an ordered queue's usual reads, so its partitions take turns.
+    int last = queue.order().isEnabled() ? lastReread : -1;
+    List<QueuePartition> partitions = new ArrayList<>(queue.active().subMap(last + 1, Copies.FIRST_PARTITION).values());
+    partitions.addAll(queue.active().headMap(last + 1).values());
+    return planReread(partitions, demand, MAX_RECORDS);
   }
 
   /** Like {@link #planReread(int)}, for the {@link Copies} in the dead-letter topic. */
@@ -133,7 +143,11 @@ public final class ReadAhead {
     for (QueuePartition partition : queue.delivers() ? partitions : List.<QueuePartition>of()) {
       List<Entry> missing = partition.available().stream().limit(Math.min(partition.freeLeases(), demand))
           .filter(entry -> !records.containsKey(entry)).toList();
-      if (!missing.isEmpty()) {
+      Entry unknown = queue.order().firstUnknown(partition.number(), 0);
+      if (unknown != null || (!missing.isEmpty() && partition.waitingForKey() > 0)) {
+        offsets.put(partition.number(), (unknown != null ? unknown : missing.getFirst()).offset);
+        span = Math.max(span, Math.max(window, demand));
+      } else if (!missing.isEmpty()) {
         long first = missing.getFirst().offset;
         offsets.put(partition.number(), first);
         span += partition.available().tailSet(missing.getFirst()).stream().limit(Math.max(window, demand))
@@ -152,14 +166,19 @@ public final class ReadAhead {
     for (int i = 0; i < partitions && queue.delivers(); i++) {
       int number = (firstToRead + i) % partitions;
       QueuePartition partition = queue.existing(number);
-      if (partition == null ? queue.mayGrow()
-          : partition.canAdmit() && partition.available().size() < Math.min(partition.freeLeases(), demand)) {
+      if (partition == null ? queue.mayGrow() : needsRecords(partition, demand, now)) {
         offsets.put(number, queue.next(number));
       } else {
         blocked = true;
       }
     }
     return plan(offsets, Math.max(window, demand), true, blocked);
+  }
+
+  private boolean needsRecords(QueuePartition partition, int demand, Now now) {
+    boolean stalled = partition.waitingForKey() > 0 && partition.stalledAtMs > now.monotonicMs() - STALL_MS;
+    return !stalled && partition.canAdmit() && !queue.order().holdsBack(partition.number())
+        && queue.rules().deliverable(partition) < Math.min(partition.freeLeases(), demand);
   }
 
   private Plan plan(SequencedMap<Integer, Long> offsets, int maxRecords, boolean admits, boolean blocked) {
@@ -188,48 +207,78 @@ public final class ReadAhead {
     if (plan.admits()) {
       admit(partition, found, next, removed, now);
     } else {
-      refill(partition, found, from, next);
+      refill(partition, found, from, next, now);
     }
     return true;
   }
 
   private void admit(QueuePartition partition, List<Record> found, long next, LongBinaryOperator removed, Now now) {
     firstToRead = partition.number() + 1;
-    readMs = now.monotonicMs();
-    window = Math.min(MAX_RECORDS, window + found.size());
+    widen(found.size(), now);
+    int available = partition.available().size();
+    Map<Long, Integer> cachedByKey = new HashMap<>();
     for (Record record : found) {
       if (!partition.canAdmit()) {
+        if (partition.available().size() == available) {
+          partition.stalledAtMs = now.monotonicMs();
+        }
         return;
       }
       if (record.offset() >= partition.next()) {
         partition.countGap(record.offset(), true, removed);
-        Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), now);
-        if (entry.state == Entry.State.AVAILABLE) {
-          cache(entry, record);
-        }
+        long key = queue.order().isEnabled() ? KeyOrder.hash(record.key()) : KeyOrder.UNKNOWN;
+        cache(partition.admit(record.offset(), DeliverAt.of(record.headers()), null, key, now), record, cachedByKey);
       }
     }
     partition.countGap(next, false, removed);
     partition.advanceTo(next);
   }
 
-  private void refill(QueuePartition partition, List<Record> found, long from, long next) {
+  private void widen(int read, Now now) {
+    readMs = now.monotonicMs();
+    window = Math.min(MAX_RECORDS, window + read);
+  }
+
+  private void refill(QueuePartition partition, List<Record> found, long from, long next, Now now) {
+    if (queue.order().isEnabled() && !Copies.areIn(partition.number())) {
+      lastReread = partition.number();
+      widen(found.size(), now);
+    }
+    Map<Long, Integer> cachedByKey = new HashMap<>();
     long gap = from;
     for (Record record : found) {
-      partition.forget(gap, record.offset()); // removed by compaction
+      if (gap < record.offset()) {
+        partition.forget(gap, record.offset()); // removed by compaction
+      }
       gap = record.offset() + 1;
-      Entry entry = partition.available().ceiling(new Entry(record.offset()));
-      if (entry != null && entry.offset == record.offset()) {
-        cache(entry, record);
+      Entry entry = partition.entry(record.offset());
+      if (entry != null) {
+        if (queue.order().isEnabled() && entry.key() == KeyOrder.UNKNOWN) {
+          partition.setKey(entry, KeyOrder.hash(record.key()));
+        }
+        cache(entry, record, cachedByKey);
       }
     }
     partition.forget(gap, next);
   }
 
-  private void cache(Entry entry, Record record) {
-    if (records.putIfAbsent(entry, record) == null) {
+  /** @param cachedByKey the number of blocked records of each key that this read has cached */
+  private void cache(Entry entry, Record record, Map<Long, Integer> cachedByKey) {
+    if (entry.state == Entry.State.AVAILABLE && (!entry.isBlocked() || isNeededSoon(entry, cachedByKey))
+        && records.putIfAbsent(entry, record) == null) {
       heapBytes += heapBytes(record);
     }
+  }
+
+  /** Returns whether a blocked record follows records that can be delivered, within its key's share of the cache. */
+  private boolean isNeededSoon(Entry blocked, Map<Long, Integer> cachedByKey) {
+    if (heapBytes >= MAX_BLOCKED_BYTES) {
+      return false;
+    }
+    Entry previous = queue.order().previous(blocked);
+    long share = Math.max(MIN_CACHED_PER_KEY, MAX_BLOCKED_BYTES / bytesPerRecord / queue.order().keys());
+    return (previous.state == Entry.State.LEASED || records.containsKey(previous))
+        && cachedByKey.merge(blocked.key(), 1, Integer::sum) <= share;
   }
 
   /** Returns the estimated heap size of a record. */

@@ -31,12 +31,12 @@ class LetterRecordGoldenTest {
     sample.takeChanges(); // the stored seeks, whose sample is in QueueRecordGoldenTest
     QueuePartition partition = sample.partition(7);
     partition.advanceTo(40);
-    partition.reopen(33, new LetterPosition(2, 51));
+    partition.reopen(33, new LetterPosition(2, 51), KeyOrder.UNKNOWN);
     sample.settle(
         partition.lease(partition.available().first(), new Record(33, TIME_MS, null, null, List.of()), -77, 9, NOW)
             .lease(),
         new Settlement(Settlement.Action.REJECT, 0, "invalid"), NOW);
-    sample.reopenCopy(new LetterPosition(2, 52));
+    sample.reopenCopy(new LetterPosition(2, 52), KeyOrder.UNKNOWN);
     sample.letters().nextBatch(3);
     sample.letters().addWritten(11);
     sample.letters()

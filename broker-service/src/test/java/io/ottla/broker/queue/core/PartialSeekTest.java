@@ -33,7 +33,7 @@ class PartialSeekTest {
 
   @Test
   void copiesSurviveAReplayButNotAnEarlierPurge() {
-    queue.state.reopenCopy(new LetterPosition(0, 5));
+    queue.state.reopenCopy(new LetterPosition(0, 5), KeyOrder.UNKNOWN);
     queue.flush();
     queue.state.update(queue.state.definition().replayingFrom(List.of()).repositioning(List.of(0L)));
     queue.failOver();
