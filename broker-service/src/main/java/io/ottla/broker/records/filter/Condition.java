@@ -12,19 +12,28 @@ final class Condition {
   private final List<JsonText.Step> path;
   private final Operator operator;
   private final boolean isString;
+  private final boolean ignoresCase;
   /** The content of a string literal, or any other literal as it was written. */
   private final Bytes text;
   private final @Nullable Decimal number;
   private final Substring substring;
 
-  /** @param isString false if the text is a JSON number, {@code true}, {@code false} or {@code null} */
-  Condition(List<JsonText.Step> path, Operator operator, Bytes text, boolean isString) {
+  /**
+   * @param isString false if the text is a JSON number, {@code true}, {@code false} or {@code null}
+   * @param ignoresCase whether text is compared after {@link CaseFolding}
+   */
+  Condition(List<JsonText.Step> path, Operator operator, Bytes text, boolean isString, boolean ignoresCase) {
     this.path = path;
     this.operator = operator;
     this.isString = isString;
-    this.text = text;
+    this.ignoresCase = ignoresCase;
+    this.text = comparable(text);
     this.number = !isString && isNumber(text) ? Decimal.of(text) : null;
-    this.substring = new Substring(text);
+    this.substring = new Substring(this.text);
+  }
+
+  private Bytes comparable(Bytes operand) {
+    return ignoresCase ? CaseFolding.fold(operand) : operand;
   }
 
   private static boolean isNumber(Bytes json) {
@@ -44,7 +53,7 @@ final class Condition {
       return false;
     }
     if (operator == Operator.CONTAINS) {
-      return value.at(0) == '"' ? substring.occursIn(JsonText.content(value)) : contains(value);
+      return value.at(0) == '"' ? substring.occursIn(comparable(JsonText.content(value))) : contains(value);
     }
     return test(null, value);
   }
@@ -71,9 +80,9 @@ final class Condition {
    * Searches the bytes as they are, and JSON also as a reader sees it, because many producers escape non-ASCII text.
    */
   private boolean contains(Bytes stored) {
-    return substring.occursIn(stored)
+    return substring.occursIn(comparable(stored))
         || (JsonText.hasEscapes(stored) && JsonText.root(stored) != null
-            && substring.occursIn(JsonText.unescaped(stored)));
+            && substring.occursIn(comparable(JsonText.unescaped(stored))));
   }
 
   /**
@@ -82,7 +91,8 @@ final class Condition {
    */
   private boolean test(@Nullable Bytes raw, @Nullable Bytes json) {
     OptionalInt order = compare(raw, json);
-    boolean equal = (order.isPresent() && order.getAsInt() == 0) || (isString && raw != null && raw.compare(text) == 0);
+    boolean equal = (order.isPresent() && order.getAsInt() == 0)
+        || (isString && raw != null && comparable(raw).compare(text) == 0);
     return switch (operator) {
       case EQUAL -> equal;
       case NOT_EQUAL -> !equal;
@@ -98,7 +108,7 @@ final class Condition {
   private OptionalInt compare(@Nullable Bytes raw, @Nullable Bytes json) {
     if (isString) {
       Bytes operand = json != null && json.at(0) == '"' ? JsonText.content(json) : raw;
-      return operand == null ? OptionalInt.empty() : OptionalInt.of(operand.compare(text));
+      return operand == null ? OptionalInt.empty() : OptionalInt.of(comparable(operand).compare(text));
     }
     if (json != null && number != null && isNumber(json)) {
       return OptionalInt.of(Decimal.of(json).compareTo(number));

@@ -1,11 +1,13 @@
 package io.ottla.broker.records.filter;
 
+import io.ottla.broker.records.filter.RecordFilter.Expression;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,50 +16,146 @@ import org.jspecify.annotations.Nullable;
  * A recursive-descent parser of the filter language. An instance parses one text.
  *
  * <pre>
- * filter  = [ term { "and" term } ]
- * term    = field operator literal | word | string
+ * filter  = [ term { "and" term } ] | or
+ * or      = and { "or" and }
+ * and     = factor { "and" factor }
+ * factor  = "not" factor | "(" or ")" | term
+ * term    = field operator literal | field ( "=*" | "!=*" | "~*" ) string | word | string
  * field   = ( "key" | "value" ) { "." ( name | string ) | "[" digits "]" } | "header." ( word | string )
  * literal = string | number | "true" | "false" | "null"
  * </pre>
+ *
+ * <p>The first alternative of {@code filter}, the plain form, takes precedence. It has no reserved words, and its words
+ * and names may contain parentheses. Earlier versions had only that form, so their filters keep their meaning.
  */
 final class FilterParser {
   static final int MAX_LENGTH = 1_000;
   static final int MAX_TERMS = 16;
   static final int MAX_STEPS = 16;
+  static final int MAX_DEPTH = 16;
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,9})?");
   private static final Pattern FIELD = Pattern.compile("(key|value|header)([.\\[].*)?", Pattern.DOTALL);
   private static final Set<String> KEYWORDS = Set.of("true", "false", "null");
+  private static final String POSITION = "position";
 
   private final String text;
+  private final boolean plain;
   private int at;
+  private int terms;
+  private boolean grouped;
 
-  FilterParser(String text) {
+  private FilterParser(String text, boolean plain) {
     this.text = text;
+    this.plain = plain;
   }
 
-  List<RecordFilter.Term> terms() {
+  static RecordFilter parse(String text) {
     if (text.length() > MAX_LENGTH) {
       throw error(MAX_LENGTH, "a filter has at most " + MAX_LENGTH + " characters");
     }
-    List<RecordFilter.Term> terms = new ArrayList<>();
-    while (skipSpaces()) {
-      int start = at;
-      if (!terms.isEmpty() && !word("").equalsIgnoreCase("and")) {
-        throw error(start, "expected 'and'; put text that contains spaces in double quotes");
+    try {
+      return new RecordFilter(new FilterParser(text, true).plainFilter(), warning(text));
+    } catch (OttlaException notPlain) {
+      try {
+        return new RecordFilter(new FilterParser(text, false).booleanFilter(), null);
+      } catch (OttlaException e) {
+        throw position(notPlain) > position(e) ? notPlain : e; // the form that got further is the intended one
       }
-      if (!skipSpaces()) {
-        throw error(at, "expected a term after 'and'");
-      }
-      if (terms.size() == MAX_TERMS) {
-        throw error(at, "a filter has at most " + MAX_TERMS + " terms");
-      }
-      terms.add(term());
     }
-    return List.copyOf(terms);
   }
 
-  private RecordFilter.Term term() {
+  /** Returns a warning if a filter in the plain form would have a group in the other form. */
+  private static @Nullable String warning(String text) {
+    FilterParser parser = new FilterParser(text, false);
+    try {
+      parser.booleanFilter();
+    } catch (OttlaException e) {
+      return null;
+    }
+    return !parser.grouped ? null : "The filter searches for its parentheses as text, because it consists only of "
+        + "terms joined by 'and'. To group terms, put a space after each opening parenthesis.";
+  }
+
+  private Expression plainFilter() {
+    List<Expression> operands = new ArrayList<>();
+    while (skipSpaces()) {
+      if (!operands.isEmpty() && !keyword("and")) {
+        throw expectedConnective();
+      }
+      operands.add(term());
+    }
+    return new RecordFilter.And(List.copyOf(operands));
+  }
+
+  private Expression booleanFilter() {
+    Expression root = or(0);
+    if (skipSpaces()) {
+      throw isAt(')') ? error(at, "the parenthesis closes no group") : expectedConnective();
+    }
+    return root;
+  }
+
+  private OttlaException expectedConnective() {
+    return error(at, "expected 'and' or 'or'; put text that contains spaces or parentheses in double quotes");
+  }
+
+  private Expression or(int depth) {
+    List<Expression> operands = new ArrayList<>();
+    do {
+      operands.add(and(depth));
+    } while (keyword("or"));
+    return operands.size() == 1 ? operands.getFirst() : new RecordFilter.Or(List.copyOf(operands));
+  }
+
+  private Expression and(int depth) {
+    List<Expression> operands = new ArrayList<>();
+    do {
+      operands.add(factor(depth));
+    } while (keyword("and"));
+    return operands.size() == 1 ? operands.getFirst() : new RecordFilter.And(List.copyOf(operands));
+  }
+
+  private Expression factor(int depth) {
+    skipSpaces();
     int start = at;
+    if (keyword("and") || keyword("or")) {
+      throw error(start, "expected a term; to search for 'and' or 'or', put the word in double quotes");
+    }
+    boolean negated = keyword("not");
+    if (!negated && !isAt('(')) {
+      return term();
+    }
+    if (depth == MAX_DEPTH) {
+      throw error(start, "parentheses and 'not' are nested at most " + MAX_DEPTH + " deep");
+    }
+    if (negated) {
+      return new RecordFilter.Not(factor(depth + 1));
+    }
+    at++;
+    grouped = true;
+    Expression group = or(depth + 1);
+    if (!isAt(')')) {
+      throw error(at, "expected 'and', 'or' or the end of the group that starts at position " + start);
+    }
+    at++;
+    return group;
+  }
+
+  /** Skips white space, and consumes the next word if it is this keyword. */
+  private boolean keyword(String keyword) {
+    skipSpaces();
+    int start = at;
+    boolean found = word("").equalsIgnoreCase(keyword);
+    at = found ? at : start;
+    return found;
+  }
+
+  private Expression term() {
+    skipSpaces();
+    int start = at;
+    if (start < text.length() && terms++ == MAX_TERMS) {
+      throw error(start, "a filter has at most " + MAX_TERMS + " terms");
+    }
     boolean quoted = isAt('"');
     Bytes bare = quoted ? string() : utf8(word(""));
     if (at == start) {
@@ -70,7 +168,7 @@ final class FilterParser {
     }
     skipSpaces();
     if (operator() == null) {
-      return new RecordFilter.OnValue(new Condition(List.of(), Operator.CONTAINS, bare, true));
+      return new RecordFilter.OnValue(new Condition(List.of(), Operator.CONTAINS, bare, true, false));
     }
     if (!isField) {
       throw error(start, "expected key, value, value.<path> or header.<name> before the operator; put text that "
@@ -80,7 +178,7 @@ final class FilterParser {
     return comparison();
   }
 
-  private RecordFilter.Term comparison() {
+  private Expression comparison() {
     return switch (word(".[")) {
       case "key" -> new RecordFilter.OnKey(condition(path()));
       case "value" -> new RecordFilter.OnValue(condition(path()));
@@ -130,20 +228,25 @@ final class FilterParser {
     skipSpaces();
     Operator operator = operator();
     if (operator == null) {
-      throw error(at, "expected one of the operators =, !=, <, <=, >, >= and ~");
+      throw error(at, "expected one of the operators =, !=, <, <=, >, >=, ~, =*, !=* and ~*");
     }
+    boolean isEquality = operator == Operator.EQUAL || operator == Operator.NOT_EQUAL;
+    boolean ignoresCase = isAt('*') && (isEquality || operator == Operator.CONTAINS);
+    at += ignoresCase ? 1 : 0;
     skipSpaces();
     if (isAt('"')) {
-      return new Condition(path, operator, string(), true);
+      return new Condition(path, operator, string(), true, ignoresCase);
+    }
+    if (ignoresCase) {
+      throw error(at, "expected a string in double quotes");
     }
     int start = at;
     String literal = word("");
-    boolean isEquality = operator == Operator.EQUAL || operator == Operator.NOT_EQUAL;
     if (!NUMBER.matcher(literal).matches() && !(isEquality && KEYWORDS.contains(literal))) {
       throw error(start,
           "expected a string in double quotes" + (isEquality ? ", a number, true, false or null" : " or a number"));
     }
-    return new Condition(path, operator, utf8(literal), false);
+    return new Condition(path, operator, utf8(literal), false, false);
   }
 
   /** Consumes an operator, or returns null if there is none. */
@@ -173,10 +276,11 @@ final class FilterParser {
     return JsonText.content(string);
   }
 
-  /** Consumes the characters up to a space, a quote, an operator or one of the delimiters. */
+  /** Consumes the characters up to a space, a quote, an operator, a grouping parenthesis or one of the delimiters. */
   private String word(String delimiters) {
     int start = at;
-    while (at < text.length() && !Character.isWhitespace(text.charAt(at)) && "\"=<>~".indexOf(text.charAt(at)) < 0
+    String reserved = plain ? "\"=<>~" : "\"=<>~()";
+    while (at < text.length() && !Character.isWhitespace(text.charAt(at)) && reserved.indexOf(text.charAt(at)) < 0
         && delimiters.indexOf(text.charAt(at)) < 0 && !text.startsWith("!=", at)) {
       at++;
     }
@@ -201,6 +305,10 @@ final class FilterParser {
 
   private static OttlaException error(int position, String problem) {
     return new OttlaException(ErrorCode.INVALID_QUERY_PARAMETER,
-        "The filter is malformed at position " + position + ": " + problem + ".", Map.of("position", position));
+        "The filter is malformed at position " + position + ": " + problem + ".", Map.of(POSITION, position));
+  }
+
+  private static int position(OttlaException error) {
+    return (Integer) Objects.requireNonNull(error.details().get(POSITION));
   }
 }

@@ -5,21 +5,32 @@ import io.ottla.common.record.PackedRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed filter, such as {@code key = "a" and value.amount > 10}: a conjunction of terms. Immutable. */
+/**
+ * A parsed filter, such as {@code key = "a" and not value.amount > 10}. The number of its terms is limited, and each
+ * takes time linear in the size of a record. Immutable.
+ */
 public final class RecordFilter {
-  private final List<Term> terms;
+  private final Expression root;
+  private final @Nullable String warning;
 
-  /** A condition on one field of a record. */
-  sealed interface Term {}
+  /** A node of the syntax tree. */
+  sealed interface Expression {}
 
-  record OnKey(Condition condition) implements Term {}
+  record OnKey(Condition condition) implements Expression {}
 
-  record OnValue(Condition condition) implements Term {}
+  record OnValue(Condition condition) implements Expression {}
 
-  record OnHeader(String name, Condition condition) implements Term {}
+  record OnHeader(String name, Condition condition) implements Expression {}
 
-  private RecordFilter(List<Term> terms) {
-    this.terms = terms;
+  record Not(Expression operand) implements Expression {}
+
+  record And(List<Expression> operands) implements Expression {}
+
+  record Or(List<Expression> operands) implements Expression {}
+
+  RecordFilter(Expression root, @Nullable String warning) {
+    this.root = root;
+    this.warning = warning;
   }
 
   /**
@@ -28,7 +39,12 @@ public final class RecordFilter {
    * @throws io.ottla.common.error.OttlaException INVALID_QUERY_PARAMETER, with the detail {@code position}
    */
   public static RecordFilter parse(String text) {
-    return new RecordFilter(new FilterParser(text).terms());
+    return FilterParser.parse(text);
+  }
+
+  /** Returns a warning if the filter searches for parentheses that look like grouping, and otherwise null. */
+  public @Nullable String warning() {
+    return warning;
   }
 
   /** Returns whether the record at this index matches. No content of a record makes this method fail. */
@@ -43,43 +59,49 @@ public final class RecordFilter {
    * @param valueJson the JSON that replaces the stored value, or null
    */
   public boolean matches(PackedRecords records, int index, byte @Nullable [] keyJson, byte @Nullable [] valueJson) {
-    for (Term term : terms) {
-      boolean holds = switch (term) {
-        case OnKey(Condition condition) -> keyJson != null ? condition.testDecoded(Bytes.of(keyJson))
-            : condition.test(field(records.bytes(index), records.keyAt(index), records.keySize(index)));
-        case OnValue(Condition condition) -> valueJson != null ? condition.testDecoded(Bytes.of(valueJson))
-            : condition.test(field(records.bytes(index), records.valueAt(index), records.valueSize(index)));
-        case OnHeader(String name, Condition condition) -> anyMatches(records.headers(index), name, condition);
+    return test(records, index, Operand.of(keyJson), Operand.of(valueJson)) == Truth.TRUE;
+  }
+
+  /** Evaluates the filter. A result other than UNKNOWN holds for any content of the unknown operands. */
+  public Truth test(PackedRecords records, int index, Operand key, Operand value) {
+    return new Subject(records, index, key, value).test(root);
+  }
+
+  private record Subject(PackedRecords records, int index, Operand key, Operand value) {
+    Truth test(Expression expression) {
+      return switch (expression) {
+        case OnKey(Condition condition) ->
+            key.test(condition, records.bytes(index), records.keyAt(index), records.keySize(index));
+        case OnValue(Condition condition) ->
+            value.test(condition, records.bytes(index), records.valueAt(index), records.valueSize(index));
+        case OnHeader(String name, Condition condition) -> Truth.of(anyHeaderMatches(name, condition));
+        case Not(Expression operand) -> test(operand).negated();
+        case And(List<Expression> operands) -> combine(operands, Truth.FALSE);
+        case Or(List<Expression> operands) -> combine(operands, Truth.TRUE);
       };
-      if (!holds) {
-        return false;
-      }
     }
-    return true;
-  }
 
-  /** Returns whether the record meets the terms on headers. If it does not, there is no need to decode it. */
-  public boolean matchesHeaders(PackedRecords records, int index) {
-    for (Term term : terms) {
-      if (term instanceof OnHeader(String name, Condition condition)
-          && !anyMatches(records.headers(index), name, condition)) {
-        return false;
+    /** @param decisive the value of one operand that determines the result */
+    private Truth combine(List<Expression> operands, Truth decisive) {
+      Truth result = decisive.negated();
+      for (Expression operand : operands) {
+        Truth next = test(operand);
+        if (next == decisive) {
+          return decisive;
+        }
+        result = next == Truth.UNKNOWN ? next : result;
       }
+      return result;
     }
-    return true;
-  }
 
-  private static @Nullable Bytes field(byte[] array, int at, int size) {
-    return size < 0 ? null : new Bytes(array, at, at + size);
-  }
-
-  private static boolean anyMatches(List<Header> headers, String name, Condition condition) {
-    for (Header header : headers) {
-      byte[] value = header.value();
-      if (header.key().equals(name) && condition.test(value == null ? null : Bytes.of(value))) {
-        return true;
+    private boolean anyHeaderMatches(String name, Condition condition) {
+      for (Header header : records.headers(index)) {
+        byte[] content = header.value();
+        if (header.key().equals(name) && condition.test(content == null ? null : Bytes.of(content))) {
+          return true;
+        }
       }
+      return false;
     }
-    return false;
   }
 }

@@ -1,4 +1,4 @@
-/** The filter language of searches. */
+/** The filter language of searches, tails, queues and subscriptions. */
 @NullMarked
 package io.ottla.broker.records.filter;
 

@@ -4,7 +4,9 @@ import io.ottla.broker.records.decode.DecodedField;
 import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.decode.RecordDecoder;
 import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.filter.Operand;
 import io.ottla.broker.records.filter.RecordFilter;
+import io.ottla.broker.records.filter.Truth;
 import io.ottla.common.record.PackedRecords;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +32,8 @@ final class SearchHits implements SearchScan.Hits {
     if (decoder == null) {
       return SearchScan.Verdict.of(filter.matches(records, index));
     }
-    if (!filter.matchesHeaders(records, index)) {
-      return SearchScan.Verdict.MISS;
+    if (filter.test(records, index, Operand.UNKNOWN, Operand.UNKNOWN) == Truth.FALSE) {
+      return SearchScan.Verdict.MISS; // the headers decide, so the record need not be decoded
     }
     decoder.discardResults();
     DecodedRecord decoded = decoder.decode(topic, records, index);

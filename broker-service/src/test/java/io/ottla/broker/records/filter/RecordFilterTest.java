@@ -87,7 +87,18 @@ class RecordFilterTest {
       key = "a                | 6
       key = "\\x"             | 6
       key = 1 and             | 11
-      key = 1 or key = 2      | 8
+      key = 1 xor key = 2     | 8
+      a or                    | 4
+      a or or b               | 5
+      a or not                | 8
+      (a or b                 | 7
+      (a or b c)              | 8
+      a or b)                 | 6
+      a or ()                 | 6
+      f(x) or b               | 5
+      f(x) and key =          | 14
+      key =* 1                | 7
+      key <* "a"              | 5
       a and size > 1          | 6
       "key" = 1               | 0
       = 1                     | 0

@@ -1,0 +1,32 @@
+package io.ottla.broker.records.filter;
+
+import org.jspecify.annotations.Nullable;
+
+/** The form in which a filter tests a record's key or value. */
+public final class Operand {
+  public static final Operand STORED = new Operand(null);
+  /** The key or value has not been decoded yet, or cannot be decoded. */
+  public static final Operand UNKNOWN = new Operand(null);
+
+  private final @Nullable Bytes json;
+
+  private Operand(@Nullable Bytes json) {
+    this.json = json;
+  }
+
+  /** Returns the operand for decoded JSON, or {@link #STORED} for null. */
+  public static Operand of(byte @Nullable [] json) {
+    return json == null ? STORED : new Operand(Bytes.of(json));
+  }
+
+  /** @param size the size of the stored bytes, or -1 for a null key or value, which needs no decoding */
+  Truth test(Condition condition, byte[] stored, int at, int size) {
+    if (json != null) {
+      return Truth.of(condition.testDecoded(json));
+    }
+    if (size < 0) {
+      return Truth.of(condition.test(null));
+    }
+    return equals(UNKNOWN) ? Truth.UNKNOWN : Truth.of(condition.test(new Bytes(stored, at, at + size)));
+  }
+}
