@@ -6,6 +6,7 @@ import io.ottla.broker.group.core.Assignment.Part;
 import io.ottla.broker.group.core.Poll;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.tail.TailFilter;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -125,6 +126,11 @@ public final class ConsumerPoll implements AutoCloseable {
   /** Drops the records that {@link #read} has found at or after the given end offset of their partition. */
   public void endAt(ToLongFunction<TopicIdPartition> ends) {
     cursor.endAt(ends);
+  }
+
+  /** Drops the records that {@link #read} has found and that do not match. A delivery moves the consumer past them. */
+  void select(TailFilter.Page page) {
+    cursor.select(page);
   }
 
   /** Returns the consumer's partitions, with their positions before this poll's records. */

@@ -7,6 +7,7 @@ import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.tail.TailEvents;
+import io.ottla.broker.records.tail.TailFilter;
 import io.ottla.broker.records.tail.TailOutput;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,12 +110,16 @@ public final class GroupTail {
     }
   }
 
-  /** Starts to stream the events on another thread, which leaves the group when the tail ends. */
-  public void start(TailOutput output) {
-    session.start(Tails.Kind.GROUP, output, () -> run(output), this::leave);
+  /**
+   * Starts to stream the events on another thread, which leaves the group when the tail ends.
+   *
+   * @param filter null to send every record
+   */
+  public void start(TailOutput output, @Nullable TailFilter filter) {
+    session.start(Tails.Kind.GROUP, output, () -> run(output, filter), this::leave);
   }
 
-  private void run(TailOutput output) {
+  private void run(TailOutput output, @Nullable TailFilter filter) {
     output.member(member);
     session.flush();
     while (recordsLeft > 0 && !reachedEnds) {
@@ -121,10 +127,10 @@ public final class GroupTail {
       session.keepAlive();
       try {
         findEnds();
-        int sent = poll(output);
+        boolean found = poll(output, filter);
         holdIdleMemory();
         session.succeeded();
-        if (sent == 0 && !reachedEnds && !ends.isEmpty()) {
+        if (!found && !reachedEnds && !ends.isEmpty()) {
           session.pause(FINITE_POLL_MS); // records beyond the ends make a poll return immediately
         }
       } catch (OttlaException e) {
@@ -139,10 +145,11 @@ public final class GroupTail {
     output.end();
   }
 
-  /** Polls once, writes the records to the client, and returns their number. */
-  private int poll(TailOutput output) {
+  /** Polls once, writes the records to the client, and returns whether it has sent or scanned any. */
+  private boolean poll(TailOutput output, @Nullable TailFilter filter) {
     long burstBytes = session.access().burstBytes();
-    long maxRecords = Math.min(recordsLeft, Math.clamp(burstBytes / EVENT_BYTES, 1, PAGE_RECORDS));
+    long maxRecords = Math.min(filter == null ? recordsLeft : Long.MAX_VALUE,
+        Math.clamp(burstBytes / EVENT_BYTES, 1, PAGE_RECORDS));
     int timeoutMs = session.options().follow() ? (int) session.untilKeepAliveMs() : FINITE_POLL_MS;
     try (ConsumerPoll poll = new ConsumerPoll(groups, records.readingFrom(session.options().replica()), reset,
         session::nowMs, new ConsumerPoll.Request(group,
@@ -159,6 +166,12 @@ public final class GroupTail {
         poll.endAt(this::end);
         reachedEnds = poll.assignment().complete() && poll.assignment().parts().stream().allMatch(this::isAtEnd);
       }
+      boolean scanned = filter != null && poll.count() > 0;
+      if (filter != null) {
+        try (TailFilter.Page tested = filter.page(recordsLeft, session.memory())) {
+          poll.select(tested);
+        }
+      }
       List<TailEvents.Records> page = encode(poll.deliverable(), output);
       int count = page.stream().mapToInt(TailEvents.Records::encodable).sum();
       if (count == 0 && !page.isEmpty()) {
@@ -168,11 +181,11 @@ public final class GroupTail {
         output.repeatPage();
         page = encode(poll.deliverable(), output);
       }
-      int sent = page.isEmpty() ? 0 : send(page);
+      int sent = page.isEmpty() && !scanned ? 0 : send(page); // a scan also waits for the quota
       session.flush();
       recordsLeft -= sent;
       poll.confirmAndWait();
-      return sent;
+      return sent > 0 || scanned;
     } finally {
       output.endPage();
     }

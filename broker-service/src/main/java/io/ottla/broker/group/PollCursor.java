@@ -11,6 +11,7 @@ import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.broker.records.tail.TailFilter;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -107,6 +108,24 @@ final class PollCursor {
       Position from = Objects.requireNonNull(cursor.part.position());
       cursor.reached = Math.min(cursor.reached, Math.max(from.offset(), ends.applyAsLong(id)));
     });
+  }
+
+  /** Drops the records that do not match, and ends each partition's range before its first untested record. */
+  void select(TailFilter.Page page) {
+    List<TopicRecords> selected = new ArrayList<>();
+    for (TopicRecords topic : found) {
+      List<PartitionRecords> parts = new ArrayList<>();
+      for (PartitionRecords part : topic.parts()) {
+        TailFilter.Selection selection = page.select(topic.topic(), part);
+        parts.add(selection.matches());
+        PartitionCursor cursor = cursors.get(new TopicIdPartition(topic.topicId(), part.partition()));
+        if (cursor != null) {
+          cursor.reached = Math.min(cursor.reached, selection.untested());
+        }
+      }
+      selected.add(new TopicRecords(topic.topic(), topic.topicId(), parts));
+    }
+    found = selected;
   }
 
   Assignment assignment() {

@@ -104,6 +104,28 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     return bytes;
   }
 
+  /** Returns the total size of all keys, values and headers. */
+  public long contentBytes() {
+    long bytes = payloadBytes();
+    for (int i = 0; i < count; i++) {
+      for (Header header : headers(i)) {
+        byte[] value = header.value();
+        bytes += header.key().length() + (value == null ? 0 : value.length);
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the records at these indexes, without copying their keys and values. */
+  public PackedRecords select(int[] indexes) {
+    long[] selected = new long[indexes.length * FIELDS];
+    for (int i = 0; i < indexes.length; i++) {
+      System.arraycopy(fields, (first + Objects.checkIndex(indexes[i], count)) * FIELDS, selected, i * FIELDS, FIELDS);
+    }
+    return new PackedRecords(selected, chunks, Arrays.stream(indexes).mapToObj(this::headers).toList(), 0,
+        indexes.length);
+  }
+
   @Override
   public Record get(int index) {
     return new Record(offset(index), timestamp(index), copy(bytes(index), keyAt(index), keySize(index)),

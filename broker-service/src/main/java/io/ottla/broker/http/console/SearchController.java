@@ -7,6 +7,7 @@ import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
@@ -35,6 +36,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -132,6 +134,7 @@ public final class SearchController {
                 + "'partition'.");
       }
       response.setHeader("Topic-Id", image.id().toString());
+      Optional.ofNullable(filter.warning()).ifPresent(warning -> Warnings.add(response, warning));
       if (!body.prepare(request, response)) {
         return;
       }

@@ -36,6 +36,11 @@ public final class Decoding {
     return known != null && known.isTyped();
   }
 
+  /** Returns whether the keys or the values of the topic may be decoded. */
+  boolean appliesTo(String topic, RecordPart part) {
+    return mode == DecodeMode.TYPED ? isTyped(topic, part) : mode != DecodeMode.NEVER;
+  }
+
   /** Starts a page whose keys and values have at most {@code maxBytes} after decoding. */
   public DecodedPage page(int maxBytes, HeldMemory memory) {
     return new DecodedPage(this, maxBytes, memory);

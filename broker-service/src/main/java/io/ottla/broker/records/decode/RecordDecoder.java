@@ -34,7 +34,7 @@ public final class RecordDecoder implements AutoCloseable {
   /** Memory is reserved in steps of this size, because all requests share the budget. */
   private static final int STEP = 16 * 1024;
   private static final int MAX_MESSAGE_LENGTH = 500;
-  private static final DecodedField NO_SCHEMA_ID =
+  static final DecodedField NO_SCHEMA_ID =
       new DecodedField.Failed("The data has no schema id, neither as a prefix nor in a header.");
 
   private final Decoding decoding;

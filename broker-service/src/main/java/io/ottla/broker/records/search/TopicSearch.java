@@ -14,7 +14,6 @@ import io.ottla.broker.records.tail.TopicTail;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.record.PackedRecords;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +123,7 @@ public final class TopicSearch {
       return;
     }
     session.check();
-    page.records().forEach(part -> readBytes.accept(size(part.records())));
+    page.records().forEach(part -> readBytes.accept(part.records().contentBytes()));
     String topic = session.topics().getFirst().name();
     try (RecordDecoder decoder = decoding.appliesTo(topic) ? decoding.decoder(session.memory()) : null) {
       scan.scan(page, new SearchHits(topic, decoder, output, this::proceed));
@@ -192,16 +191,5 @@ public final class TopicSearch {
       }
       scan.resolve(offsets);
     }
-  }
-
-  private static long size(PackedRecords records) {
-    long bytes = records.payloadBytes();
-    for (int i = 0; i < records.size(); i++) {
-      for (io.ottla.common.record.Header header : records.headers(i)) {
-        byte[] value = header.value();
-        bytes += header.key().length() + (value == null ? 0 : value.length);
-      }
-    }
-    return bytes;
   }
 }

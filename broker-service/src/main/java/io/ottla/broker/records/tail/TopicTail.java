@@ -85,13 +85,17 @@ public final class TopicTail {
     cursor.startUnlocatedAt(startMs);
   }
 
-  /** Starts to stream the events on another thread. */
-  public void start(TailOutput output) {
+  /**
+   * Starts to stream the events on another thread.
+   *
+   * @param filter null to send every record
+   */
+  public void start(TailOutput output, @Nullable TailFilter filter) {
     session.start(wholeTopic ? Tails.Kind.TOPIC : Tails.Kind.PARTITION, output,
-        () -> run(new PacedEvents(output, session)), waits::clear);
+        () -> run(new PacedEvents(output, session), filter), waits::clear);
   }
 
-  private void run(TailEvents events) {
+  private void run(TailEvents events, @Nullable TailFilter filter) {
     cursor.begin(events);
     int idleRounds = 0;
     while (true) {
@@ -101,7 +105,7 @@ public final class TopicTail {
         cursor.grow(session.topics().getFirst().partitions().size());
       }
       long beganMs = session.nowMs();
-      Round round = round(events);
+      Round round = round(events, filter);
       session.flush();
       if (cursor.hasEnded()) {
         return;
@@ -131,7 +135,7 @@ public final class TopicTail {
   private record Round(boolean advanced, List<Integer> unavailable, @Nullable OttlaException failure) {}
 
   /** Reads and sends one page. The records are garbage when this method returns, so an idle tail holds none. */
-  private Round round(TailEvents events) {
+  private Round round(TailEvents events, @Nullable TailFilter filter) {
     locate();
     cursor.advance(events);
     session.flush();
@@ -139,9 +143,14 @@ public final class TopicTail {
     if (positions.isEmpty()) {
       return new Round(false, List.of(), null);
     }
+    if (filter != null) { // a scan that writes nothing must also keep the connection open, and respect the quota
+      session.keepAlive();
+      session.awaitQuota();
+    }
     TopicReadResult result;
     try {
-      result = records.readNow(command(session, positions, cursor.recordsLeft()), session.memory());
+      result = filter == null ? records.readNow(command(session, positions, cursor.recordsLeft()), session.memory())
+          : scan(positions, filter);
     } catch (OttlaException e) {
       return new Round(false, List.of(), e);
     }
@@ -151,6 +160,12 @@ public final class TopicTail {
     } catch (TailCursor.Deferred e) {
       return new Round(false, List.of(), e.reason());
     }
+  }
+
+  private TopicReadResult scan(List<ReadPosition> positions, TailFilter filter) {
+    int bytes = (int) Math.min(PAGE_BYTES, session.access().burstBytes());
+    TopicReadResult read = records.readNow(command(session, positions, Integer.MAX_VALUE, bytes), session.memory());
+    return filter.apply(topic, read, cursor.recordsLeft(), session.memory());
   }
 
   private void awaitRecords(List<Integer> unavailable, long maxWaitMs) {
@@ -204,8 +219,13 @@ public final class TopicTail {
   }
 
   private static TopicReadCommand command(TailSession session, List<ReadPosition> positions, int maxRecords) {
+    return command(session, positions, maxRecords, PAGE_BYTES);
+  }
+
+  private static TopicReadCommand command(TailSession session, List<ReadPosition> positions, int maxRecords,
+      int maxBytes) {
     TopicImage image = session.topics().getFirst();
-    return new TopicReadCommand(image.name(), positions, OffsetSpec.latest(), PAGE_BYTES, 1, maxRecords, 1, image.id(),
+    return new TopicReadCommand(image.name(), positions, OffsetSpec.latest(), maxBytes, 1, maxRecords, 1, image.id(),
         AccessCheck.NONE, PAGE_HEAP_BYTES, session.options().isolation());
   }
 }

@@ -129,6 +129,22 @@ class TailAccessApiTest {
     assertThat(tail.rest()).as("the debt of ten seconds outlasts the maximum age").isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({TOPIC + "?offset=earliest", GROUP + "&offset=earliest"})
+  void aTailWithoutMatchesIsChargedForItsScanAndSendsKeepAlives(String path) throws Exception {
+    setQuota("alice", 1e9); // repays the debt of an earlier test
+    assertThat(open("alice", TOPIC + "?follow=false", TailType.LINES).rest()).isEmpty();
+    server.cluster.log.add(new Record(0, 1, null, new byte[20_000], List.of()));
+    setQuota("alice", 1e3);
+    try (OpenTail tail = open("alice", path + "&filter=x&keepalive=1000", TailType.LINES)) {
+      assertThat(tail.line()).isEmpty();
+      await().atMost(Duration.ofSeconds(5))
+          .until(() -> server.get("alice", "/topics/a-1/partitions/0/records?offset=1").statusCode() == 429);
+    } finally {
+      setQuota("alice", 1e9);
+    }
+  }
+
   @Test
   void aTailIsPacedByTheConsumerQuota() throws Exception {
     setQuota("bob", 1e3);

@@ -36,8 +36,10 @@ class BooleanFilterTest {
   void everyReleasedFilterKeepsItsMatches() {
     Random random = new Random(1);
     List<String> words = List.of("a", "b", "or", "OR", "not", "and", "(", "(", ")", ")", "*", " ");
-    List<String> tokens = Stream.concat(words.stream(), Stream.of(" and ", " and ", " and ", " or ", "not ", "\"", "(a", "b)",
-        "\"a or (b)\"", "value.f(x) = 1", "value.or ~ \"not\"", "header.h=1", "key != \"*\"", "value", "~")).toList();
+    List<String> tokens = Stream
+        .concat(words.stream(), Stream.of(" and ", " and ", " and ", " or ", "not ", "\"", "(a", "b)",
+            "\"a or (b)\"", "value.f(x) = 1", "value.or ~ \"not\"", "header.h=1", "key != \"*\"", "value", "~"))
+        .toList();
     PackedRecords records = PackedRecords.of(Stream.concat(Stream.generate(() -> join(random, words, 12)).limit(30),
         Stream.of("a or (b)", "{\"f(x)\":1,\"or\":\"not (a)\"}")).map(BooleanFilterTest::record).toList());
     int ambiguous = 0;

@@ -5,6 +5,7 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
 import io.ottla.broker.records.decode.DecodeMode;
+import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.tail.TailOptions;
 import io.ottla.common.error.ErrorCode;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -19,13 +20,17 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The query parameters that all live tails share.
  *
  * @param control whether an NDJSON tail also has ids and events other than records
+ * @param filter null to send every record
+ * @param tested how the filter decodes records, which does not depend on the format
  */
-record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, boolean control, TailOptions options) {
+record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, boolean control, TailOptions options,
+    @Nullable RecordFilter filter, DecodeMode tested) {
   /** The OpenAPI description of the parameters and the response of every tail. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameters({
@@ -34,6 +39,9 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
           schema = @Schema(implementation = Boolean.class, defaultValue = "true")),
       @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The tail ends after this many records.",
           schema = @Schema(implementation = Integer.class, minimum = "1")),
+      @Parameter(name = "filter", in = ParameterIn.QUERY, description = "Sends only the records that match this "
+          + "filter, such as `key = \"a\" or value.amount > 10`. The tail's position also moves past the others. The "
+          + "response then has the header `Filter-Applied: true`.", schema = @Schema(implementation = String.class)),
       @Parameter(name = "format", in = ParameterIn.QUERY, description = "The encoding of keys and values: `auto`, "
           + "`json`, `text` or `binary`.", schema = @Schema(implementation = String.class, defaultValue = "auto")),
       @Parameter(name = "keepalive", in = ParameterIn.QUERY, description = "After this many milliseconds without "
@@ -73,12 +81,16 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
   static TailParameters of(TailType type, HttpServletRequest request) {
     int maxRecords = QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
     EmbeddedFormat format = format(request);
-    return new TailParameters(type, format, DecodeParameter.mode(request, format),
+    String filter = QueryParameters.text(request, "filter");
+    DecodeMode shown = DecodeParameter.mode(request, format);
+    return new TailParameters(type, format, shown,
         QueryParameters.flag(request, "control", false),
         new TailOptions(QueryParameters.flag(request, "follow", true),
             maxRecords == Integer.MAX_VALUE ? TailOptions.UNLIMITED : maxRecords,
             QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000), QueryParameters.isolation(request),
-            QueryParameters.replica(request)));
+            QueryParameters.replica(request)),
+        filter == null ? null : RecordFilter.parse(filter),
+        shown == DecodeMode.NEVER ? DecodeMode.of(DecodeParameter.of(request)) : shown);
   }
 
   private static EmbeddedFormat format(HttpServletRequest request) {

@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.records.read.PaginationHeaders;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TailOpener;
@@ -16,9 +17,11 @@ import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.TopicReadCommand;
+import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.tail.AuthorizedTail;
 import io.ottla.broker.records.tail.TailEvents.Gap;
 import io.ottla.broker.records.tail.TailFacade;
+import io.ottla.broker.records.tail.TailFilter;
 import io.ottla.broker.records.tail.TailOutput;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
@@ -32,9 +35,10 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
@@ -70,7 +74,8 @@ public final class TailRequests implements TailOpener {
    * @param ids formats an event id, or is null if the events have none
    * @param start starts the tail's thread, which then owns the session
    */
-  record Prepared(@Nullable Function<List<ReadPosition>, String> ids, Consumer<TailOutput> start) {}
+  record Prepared(@Nullable Function<List<ReadPosition>, String> ids,
+      BiConsumer<TailOutput, @Nullable TailFilter> start) {}
 
   @Override
   public void partition(ReadCommand command, TailType type, HttpServletRequest request, HttpServletResponse response)
@@ -162,16 +167,29 @@ public final class TailRequests implements TailOpener {
       TailSession session = tails.session(topics, query.options(), access);
       release = session::release;
       Prepared tail = prepare.apply(session);
+      TailFilter filter = filter(query, context, body, response);
       if (!body.prepare(request, response)) {
         return;
       }
       tail.start().accept(new TailWriter(body, query, tail.ids(), ErrorResponseWriter.detached(request),
-          decodings.forReader(context.caller(), query.decode()), session));
+          decodings.forReader(context.caller(), query.decode()), session), filter);
       release = () -> {};
       body.detach(request, response);
     } finally {
       release.run();
     }
+  }
+
+  private @Nullable TailFilter filter(TailParameters query, RequestContext context, StreamedResponse body,
+      HttpServletResponse response) {
+    RecordFilter filter = query.filter();
+    if (filter == null) {
+      return null;
+    }
+    response.setHeader("Filter-Applied", "true"); // a broker of an earlier version ignores the parameter
+    Optional.ofNullable(filter.warning()).ifPresent(warning -> Warnings.add(response, warning));
+    // The scanned bytes count as part of the response, so that the quota also limits a tail without matches.
+    return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), body::addExtraBytes);
   }
 
   private static UUID requireId(TopicImage topic, @Nullable UUID wanted) {
