@@ -39,9 +39,6 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
           schema = @Schema(implementation = Boolean.class, defaultValue = "true")),
       @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The tail ends after this many records.",
           schema = @Schema(implementation = Integer.class, minimum = "1")),
-      @Parameter(name = "filter", in = ParameterIn.QUERY, description = "Sends only the records that match this "
-          + "filter, such as `key = \"a\" or value.amount > 10`. The tail's position also moves past the others. The "
-          + "response then has the header `Filter-Applied: true`.", schema = @Schema(implementation = String.class)),
       @Parameter(name = "format", in = ParameterIn.QUERY, description = "The encoding of keys and values: `auto`, "
           + "`json`, `text` or `binary`.", schema = @Schema(implementation = String.class, defaultValue = "auto")),
       @Parameter(name = "keepalive", in = ParameterIn.QUERY, description = "After this many milliseconds without "
@@ -77,6 +74,13 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
   @Parameter(name = "lastEventId", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
       description = "Like `last_event_id`, over which it takes precedence. Polyfills of `EventSource` send it.")
   @interface Polyfilled {}
+
+  /** The OpenAPI description of the filter. It comes last, because generated clients pass parameters by position. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "filter", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "Sends only the records that match this filter, such as `key = \"a\" or value.amount > 10`. The "
+          + "tail's position also moves past the others. The response then has the header `Filter-Applied: true`.")
+  @interface Filtered {}
 
   static TailParameters of(TailType type, HttpServletRequest request) {
     int maxRecords = QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);

@@ -68,6 +68,7 @@ public final class TailsController {
   @TailParameters.Polyfilled
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
+  @TailParameters.Filtered
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED)
   @GetMapping("/topics/{topic}/partitions/{partition}/records/")
   void partition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -90,6 +91,7 @@ public final class TailsController {
   @PartitionSelection.Described
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
+  @TailParameters.Filtered
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED_IN_TOPIC)
   @GetMapping("/topics/{topic}/records/")
   void topic(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
@@ -114,6 +116,7 @@ public final class TailsController {
   @ReadParameters.Isolated
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
+  @TailParameters.Filtered
   @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @ChangesState
   @GetMapping("/consumers/{group}/records")
