@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.core.PushRate;
 import io.ottla.broker.queue.core.PushRetries;
 import io.ottla.broker.queue.core.PushThrottle;
 import io.ottla.broker.queue.core.QueueState;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * The worker of a push subscription. It receives records as any worker does, posts each one on its own thread, and
  * settles it according to the response. The subscriptions of a broker share its limits for attempts equally, so a slow
  * receiver cannot take the capacity of the others. A {@link PushThrottle} slows the subscription while its receiver is
- * overloaded. Thread-safe.
+ * overloaded. A rate limit restricts how many records are leased, so no leased record waits for it. Thread-safe.
  */
 final class PushWorker {
   private static final Logger LOG = LoggerFactory.getLogger(PushWorker.class);
@@ -56,12 +57,14 @@ final class PushWorker {
   private final QueueServices services;
   private final AtomicBoolean receiving = new AtomicBoolean();
   private final AtomicBoolean disabling = new AtomicBoolean();
+  private final AtomicBoolean awaitingToken = new AtomicBoolean();
   private final AtomicInteger attempts = new AtomicInteger();
   private final AtomicLong attemptBytes = new AtomicLong();
   /** The revision whose receiver has responded with 410. It makes no further attempts while it is being disabled. */
   private volatile long goneRevision;
   // The following fields are guarded by this object's monitor. A thread that holds it never takes the store's lock.
   private final PushRetries retries = new PushRetries();
+  private final PushRate rate = new PushRate();
   private PushThrottle throttle;
   private Webhook throttled;
   private int sending;
@@ -108,6 +111,28 @@ final class PushWorker {
     sending--;
   }
 
+  private @Nullable Integer rateLimit() {
+    return Objects.requireNonNull(store.definition().webhook()).rateLimitPerSecond();
+  }
+
+  private synchronized int takeTokens(int wanted) {
+    return rate.take(wanted, rateLimit(), services.time().get().monotonicMs());
+  }
+
+  /** Returns how many requests the rate limit allows now. If it allows none, a timer pumps at the next token. */
+  private synchronized int tokens() {
+    long nowMs = services.time().get().monotonicMs();
+    Integer limit = rateLimit();
+    int tokens = rate.available(limit, nowMs);
+    if (tokens == 0 && awaitingToken.compareAndSet(false, true)) {
+      services.scheduler().schedule(rate.waitMs(limit, nowMs), () -> {
+        awaitingToken.set(false);
+        pump();
+      });
+    }
+    return tokens;
+  }
+
   /** Receives more records if the subscription is active and below its limits. */
   void pump() {
     QueueDefinition subscription = store.definition();
@@ -118,6 +143,11 @@ final class PushWorker {
     int free = Math.min(limit(), Math.clamp(MAX_ATTEMPTS_PER_BROKER / sharing, 1, MAX_ATTEMPTS)) - attempts.get();
     long freeBytes = services.budget().limit() / BUDGET_FRACTION / sharing - attemptBytes.get();
     if (free <= 0 || freeBytes <= 0 || !isActive(subscription) || !receiving.compareAndSet(false, true)) {
+      return;
+    }
+    free = Math.min(free, tokens());
+    if (free == 0) {
+      receiving.set(false);
       return;
     }
     receivers.receive(new QueueCall.Receive(QueueCall.Target.of(subscription),
@@ -138,14 +168,19 @@ final class PushWorker {
   private void start(List<Message> messages) {
     attempts.addAndGet(messages.size());
     messages.forEach(message -> attemptBytes.addAndGet(ReadAhead.heapBytes(message.record())));
+    int allowed = takeTokens(messages.size()); // too few only if the limit was lowered during the receive request
     receiving.set(false);
-    messages.forEach(message -> services.scheduler().execute(() -> attempt(message)));
+    for (int i = 0; i < messages.size(); i++) {
+      Message message = messages.get(i);
+      boolean hasToken = i < allowed;
+      services.scheduler().execute(() -> attempt(message, hasToken));
+    }
     if (!messages.isEmpty()) { // otherwise the next tick receives again
       services.scheduler().execute(this::pump);
     }
   }
 
-  private void attempt(Message message) {
+  private void attempt(Message message, boolean hasToken) {
     long bytes = ReadAhead.heapBytes(message.record());
     try (HeldMemory held = services.budget().open(MemoryUse.READ)) {
       held.holdAnyway(bytes);
@@ -155,7 +190,7 @@ final class PushWorker {
       long decodedBytes = held.bytes() - bytes;
       bytes += decodedBytes;
       attemptBytes.addAndGet(decodedBytes);
-      Permit permit = content != null && isActive(subscription) && message.lease().isCurrentIn(subscription)
+      Permit permit = hasToken && content != null && isActive(subscription) && message.lease().isCurrentIn(subscription)
           ? acquire(webhook) : null;
       if (content == null) {
         store.change((state, now) -> state.settle(message.lease(), DECODE_LATER, now));

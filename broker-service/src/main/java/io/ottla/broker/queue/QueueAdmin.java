@@ -58,14 +58,6 @@ public final class QueueAdmin {
       MonotonicClock clock, RandomSource random, QueueOwners owners) {}
 
   /**
-   * The webhook that a client has specified.
-   *
-   * @param secret null to create a secret for a new subscription, and to keep the secret of an existing one
-   * @param decode see {@link Webhook#decode}
-   */
-  public record Push(String url, int timeoutMs, @Nullable String secret, @Nullable Boolean decode) {}
-
-  /**
    * A queue as the caller may see it.
    *
    * @param status null if the queue's coordinator has not responded in time
@@ -150,7 +142,7 @@ public final class QueueAdmin {
    *
    * @param push null for a queue
    */
-  public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable Push push) {
+  public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push) {
     TopicImage topic = validate(name, topicName, settings, push);
     boolean[] created = {false};
     QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
@@ -167,7 +159,7 @@ public final class QueueAdmin {
             : Stream.<String>empty(), QueueWarnings.of(stored, cluster.image()).stream()).toList());
   }
 
-  private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable Push push) {
+  private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable PushSettings push) {
     TopicName.problem(name).ifPresent(problem -> {
       throw ErrorCode.INCOMPLETE_REQUEST.exception(problem.replace("Topic name", "The name"));
     });
@@ -195,24 +187,25 @@ public final class QueueAdmin {
     if (deadLetters != null && image.topic(deadLetters).filter(one -> one.hasSchema() || one.isTyped()).isPresent()) {
       cluster.requireOnTopic(AclOperation.ALTER_CONFIGS, deadLetters); // dead letters bypass the schema
     }
-    if (push != null && push.decode() != null) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'decode'");
+    if (settings.ordered()) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'ordering'");
+    }
+    if (settings.filter() != null) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'filter'");
     }
     if (push != null) {
+      push.requireLevel(cluster);
       shared.destinations().resolve(WebhookUrl.parse(push.url()), DNS_TIMEOUT_MS);
     }
     return topic;
   }
 
   private QueueDefinition create(String name, TopicImage topic, QueueStart start, QueueSettings settings,
-      @Nullable Push push) {
+      @Nullable PushSettings push) {
     if (shared.isGroup().test(name)) {
       throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + name + " belongs to a consumer group.");
     }
-    Webhook webhook = push == null ? null
-        : new Webhook(push.url(), push.timeoutMs(), Webhook.State.ACTIVE,
-            Objects.requireNonNullElseGet(push.secret(), () -> WebhookSignature.newSecret(shared.random())), null, 0)
-            .decoding(push.decode());
+    Webhook webhook = push == null ? null : push.create(shared.random());
     String label =
         start instanceof QueueStart.AtTime(long time) ? Long.toString(time) : ((QueueStart.Named) start).name();
     if (start.equals(QueueStart.RESTORE)) {
@@ -226,7 +219,7 @@ public final class QueueAdmin {
   }
 
   private QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,
-      @Nullable Push push) {
+      @Nullable PushSettings push) {
     Webhook old = current.webhook();
     if ((old == null) != (push == null) || !current.topicId().equals(topic.id())) {
       throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + current.name() + " belongs to a "
@@ -235,10 +228,7 @@ public final class QueueAdmin {
     if (old == null || push == null) {
       return current.with(settings, null);
     }
-    String secret = Objects.requireNonNullElse(push.secret(), old.secret());
-    boolean kept = secret.equals(old.secret());
-    return withWebhook(current, settings, new Webhook(push.url(), push.timeoutMs(), old.state(), secret,
-        kept ? old.oldSecret() : null, kept ? old.oldSecretUntilMs() : 0).decoding(push.decode()));
+    return withWebhook(current, settings, push.replace(old));
   }
 
   private QueueDefinition withWebhook(QueueDefinition current, QueueSettings settings, Webhook next) {
@@ -342,6 +332,19 @@ public final class QueueAdmin {
         queues.status(found, () -> {}).positions().stream().limit(partitions).skip(given.offsets().size())).toList());
   }
 
+  /** Pauses or resumes a queue, and returns warnings. */
+  public List<String> setQueuePaused(String name, boolean paused) {
+    String topic = queues.readable(QueueKind.QUEUE, name).topic();
+    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Pausing or resuming a queue");
+    QueueDefinition stored = change(paused ? AlterQueueRequest.Action.PAUSE : AlterQueueRequest.Action.RESUME,
+        QueueKind.QUEUE, name, queue -> queue.pausing(paused));
+    // The coordinator responds only after it has applied this revision.
+    Described applied = withStatus(new AuthorizedQueues.Found(stored, topic), shared.clock().millis() + STATUS_WAIT_MS);
+    return applied.status() != null ? List.of()
+        : List.of("The change is stored, but the queue's coordinator has not confirmed it yet.");
+  }
+
+  /** Pauses or resumes a subscription. */
   public void setPaused(String name, boolean paused) {
     changeWebhook(paused ? AlterQueueRequest.Action.PAUSE : AlterQueueRequest.Action.RESUME, name,
         webhook -> webhook.in(paused ? Webhook.State.PAUSED : Webhook.State.ACTIVE));

@@ -12,6 +12,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Generates the records that create, change and delete queues and subscriptions. Brokers validate their settings. */
 final class QueueControl {
   static final int MAX_SUBSCRIPTIONS = 1_000;
+  /** The limit for the custom headers of all subscriptions together, which every node holds in memory. */
+  static final int MAX_HEADER_CHARACTERS = 1_000_000;
 
   private QueueControl() {
   }
@@ -57,6 +60,12 @@ final class QueueControl {
     if (next.generations() != null) {
       FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Seeks that keep a part of a queue's state");
     }
+    if (next.settings().ordered() || next.settings().filter() != null || next.pausedNow()) {
+      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Ordered, filtered and paused queues");
+    }
+    if (next.webhook() != null && (next.webhook().rateLimitPerSecond() != null || next.webhook().headers() != null)) {
+      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Rate limits and headers of subscriptions");
+    }
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
     records.add(new MetadataRecord.QueueRecord(next));
@@ -76,11 +85,18 @@ final class QueueControl {
 
   private static boolean hasSameOwnerAndSettings(QueueDefinition current, QueueDefinition next) {
     return Objects.equals(current.owner(), next.owner()) && current.settings().equals(next.settings())
-        && Objects.equals(url(current), url(next));
+        && requests(current).equals(requests(next));
   }
 
-  private static @Nullable String url(QueueDefinition queue) {
-    return queue.webhook() == null ? null : queue.webhook().url();
+  /** Returns the settings that determine where a subscription's requests go, what they carry, and how often. */
+  private static List<?> requests(QueueDefinition queue) {
+    Webhook webhook = queue.webhook();
+    return webhook == null ? List.of()
+        : List.of(webhook.url(), webhook.customHeaders(), Objects.requireNonNullElse(webhook.rateLimitPerSecond(), 0));
+  }
+
+  private static int headerCharacters(QueueDefinition queue) {
+    return queue.webhook() == null ? 0 : queue.webhook().headerCharacters();
   }
 
   private static void requireWithinLimits(MetadataImage image, QueueDefinition next) {
@@ -95,6 +111,12 @@ final class QueueControl {
     if (offsets > MAX_START_OFFSETS) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("All queues together would have start offsets for " + offsets
           + " partitions, and the limit is " + MAX_START_OFFSETS + ". Delete other queues first.");
+    }
+    long headers = others.stream().mapToLong(QueueControl::headerCharacters).sum() + headerCharacters(next);
+    if (headers > MAX_HEADER_CHARACTERS) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The headers of all subscriptions would have " + headers
+          + " characters, and the limit is " + MAX_HEADER_CHARACTERS
+          + ". Remove headers of other subscriptions first.");
     }
     long characters = others.stream().mapToLong(QueueDefinition::ownerCharacters).sum() + next.ownerCharacters();
     if (characters > MAX_OWNER_CHARACTERS) {

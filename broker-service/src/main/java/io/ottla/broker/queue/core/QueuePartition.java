@@ -87,7 +87,7 @@ public final class QueuePartition {
   QueueCounts counts(long endOffset) {
     return new QueueCounts(entries.available().size() + Math.max(0, endOffset - next), entries.leased().size(),
         entries.delayed().size(), dead,
-        entries.dying().size(), stored.lost(), 0, 0, entries.waitingForKey());
+        entries.dying().size(), stored.lost(), stored.filtered(), stored.cancelled(), entries.waitingForKey());
   }
 
   /** Returns how many more records may be leased. A dead record counts until it is copied. */
@@ -205,6 +205,12 @@ public final class QueuePartition {
     if (next < offset) {
       lose(admitted ? offset : Losses.IN_HEADER, removed.applyAsLong(next, offset));
     }
+  }
+
+  /** Counts records that the caller settles because they do not match the filter. */
+  void countFiltered(long count) {
+    stored.addDiscarded(count, 0);
+    queue.changed(this);
   }
 
   private void lose(long position, long count) {

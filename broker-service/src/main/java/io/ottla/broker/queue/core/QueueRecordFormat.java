@@ -15,7 +15,8 @@ import java.util.UUID;
  * <pre>
  *  type         key                     value, version 1
  *  -----------  ----------------------  ---------------------------------------------------------------------
- *  1 partition  queue, partition        generation, next offset, dead records, [lost records]
+ *  1 partition  queue, partition        generation, next offset, dead records, [lost records,
+ *                                       [filtered records, cancelled records]]
  *  2 page       queue, partition, slot  generation, first offset, list of entries, [lost records]
  *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
  *  4 failure    queue                   time, status or -1, error
@@ -72,8 +73,11 @@ public final class QueueRecordFormat {
     return in;
   }
 
-  static byte[] header(int generation, long next, long dead, long lost) {
+  static byte[] header(int generation, long next, long dead, long lost, long filtered, long cancelled) {
     RecordWriter out = value().number(generation).number(next).number(dead);
+    if (filtered > 0 || cancelled > 0) {
+      return out.number(lost).number(filtered).number(cancelled).bytes();
+    }
     return (lost > 0 ? out.number(lost) : out).bytes();
   }
 

@@ -1,6 +1,7 @@
 package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.UUID;
 
@@ -61,6 +62,10 @@ public class QueueRules {
   /** Returns how many of a partition's records make reading ahead unnecessary. Blocked records serve no receiver. */
   int deliverable(QueuePartition partition) {
     return partition.available().size();
+  }
+
+  boolean isPaused(QueueDefinition queue) {
+    return queue.pausedNow();
   }
 
   boolean isDue(long deliverAtMs, Now now) {

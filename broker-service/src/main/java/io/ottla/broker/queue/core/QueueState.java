@@ -310,7 +310,7 @@ public final class QueueState {
   }
 
   boolean delivers() {
-    return !held && !isRestoring();
+    return !held && !isRestoring() && !rules.isPaused(definition);
   }
 
   public RedriveCursor redriveCursor() {

@@ -75,6 +75,9 @@ public final class ReadAhead {
 
   /** Returns whether {@link #take} would reach one of these limits. */
   public boolean canFill(int maxRecords, long maxBytes) {
+    if (!queue.delivers()) {
+      return false;
+    }
     int count = 0;
     long bytes = 0;
     for (QueuePartition partition : queue.active().values()) {
@@ -99,6 +102,9 @@ public final class ReadAhead {
    * @param maxBytes the limit for keys and values, which the first record may exceed
    */
   public List<Message> take(long holder, int maxRecords, int maxBytes, int leaseMs, Now now) {
+    if (!queue.delivers()) {
+      return new ArrayList<>();
+    }
     List<QueuePartition> order = new ArrayList<>(queue.active().tailMap(lastServed, false).values());
     order.addAll(queue.active().headMap(lastServed, true).values());
     List<Message> messages = new ArrayList<>();

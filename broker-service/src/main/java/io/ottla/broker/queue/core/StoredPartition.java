@@ -13,6 +13,8 @@ final class StoredPartition {
   private final int number;
   private final Pages pages;
   private final Losses losses = new Losses();
+  private long filtered;
+  private long cancelled;
   private boolean headerChanged;
 
   record Header(int generation, long next, long dead) {}
@@ -30,6 +32,21 @@ final class StoredPartition {
   /** See {@link Losses#add}. */
   void addLost(long position, long count) {
     losses.add(position, count);
+    headerChanged = true;
+  }
+
+  long filtered() {
+    return filtered;
+  }
+
+  long cancelled() {
+    return cancelled;
+  }
+
+  /** Adds to the running totals. Only the header stores them, so a failover can omit the last operation's share. */
+  void addDiscarded(long moreFiltered, long moreCancelled) {
+    filtered += moreFiltered;
+    cancelled += moreCancelled;
     headerChanged = true;
   }
 
@@ -57,7 +74,7 @@ final class StoredPartition {
     pages.writeChanged(header.generation(), entries, lostUpTo, out);
     if (headerChanged) {
       out.add(new StateRecord(headerKey(), QueueRecordFormat.header(header.generation(), header.next(), header.dead(),
-          lostUpTo.applyAsLong(Losses.IN_HEADER))));
+          lostUpTo.applyAsLong(Losses.IN_HEADER), filtered, cancelled)));
       headerChanged = false;
     }
   }
@@ -74,6 +91,10 @@ final class StoredPartition {
   Header restoreHeader(RecordReader in) {
     Header header = new Header(in.natural(), in.number(), in.number());
     losses.restore(in.hasMore() ? in.number() : 0);
+    if (in.hasMore()) {
+      filtered = in.number();
+      cancelled = in.number();
+    }
     return header;
   }
 

@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The requests of workers, on the real coordinator. */
 class QueueMessagesApiTest {
+  /** The end of the counts of a queue without a filter, cancellations and order. */
+  private static final String NONE = ",filtered:0,cancelled:0,waiting_for_key:0}";
   private static final String QUEUE = "/queues/jobs";
 
   private final FakeCluster cluster = ApiServer.freshCluster();
@@ -80,14 +82,14 @@ class QueueMessagesApiTest {
     assertThat(first.get(0).path("value").toString()).isEqualTo("0");
     assertThat(first.get(0).path("receipt").asText()).matches("[\\w-]{1,200}");
     assertThat(deliveries(receive("max_records=2"))).containsExactly("1#1", "2#1");
-    assertThat(counts()).isEqualTo("{available:1,leased:3,delayed:0,dead:0,lost:0,pending_dead_letters:0}");
+    assertThat(counts()).isEqualTo("{available:1,leased:3,delayed:0,dead:0,lost:0,pending_dead_letters:0" + NONE);
 
     for (String action : List.of("ack", "ack", "reject")) {
       assertThat(json(settle(action, first, "")).at("/results/0/error_code").isNull()).isTrue();
     }
     assertThat(outcome(settle("release", first, ""))).isEqualTo("409/40912");
     assertThat(outcome(settle("extend", first, ""))).isEqualTo("409/40912");
-    assertThat(counts()).isEqualTo("{available:1,leased:2,delayed:0,dead:0,lost:0,pending_dead_letters:0}");
+    assertThat(counts()).isEqualTo("{available:1,leased:2,delayed:0,dead:0,lost:0,pending_dead_letters:0" + NONE);
     assertThat(json(ApiServer.get(QUEUE + "/positions")).toString()).isEqualTo("{\"positions\":[1]}");
   }
 
@@ -135,7 +137,7 @@ class QueueMessagesApiTest {
     json(settle("release", held[1], ",'delay_ms':7200000"));
     json(settle("release", held[2], ",'delay_ms':0"));
     assertThat(deliveries(receive("max_records=9&lease_ms=43200000"))).containsExactly("2#2");
-    assertThat(counts()).isEqualTo("{available:0,leased:1,delayed:2,dead:0,lost:0,pending_dead_letters:0}");
+    assertThat(counts()).isEqualTo("{available:0,leased:1,delayed:2,dead:0,lost:0,pending_dead_letters:0" + NONE);
     cluster.queues.skip(601_000);
     assertThat(receiveAll()).containsExactly("0#2");
   }
@@ -146,7 +148,7 @@ class QueueMessagesApiTest {
     append(cluster, 2);
     json(settle("reject", receive(""), ",'reason':'Größe <0>'"));
     json(settle("release", receive(""), ""));
-    await().until(() -> counts().equals("{available:0,leased:0,delayed:0,dead:2,lost:0,pending_dead_letters:0}")
+    await().until(() -> counts().equals("{available:0,leased:0,delayed:0,dead:2,lost:0,pending_dead_letters:0" + NONE)
         && cluster.deadLetters.size() == 2);
 
     assertThat(headers(cluster.deadLetters.getFirst())).containsAllEntriesOf(Map.of("__dlq.errors.topic", "work",
@@ -221,7 +223,7 @@ class QueueMessagesApiTest {
             "409/40912");
       }
     }
-    assertThat(counts()).isEqualTo("{available:1,leased:2,delayed:0,dead:0,lost:0,pending_dead_letters:0}");
+    assertThat(counts()).isEqualTo("{available:1,leased:2,delayed:0,dead:0,lost:0,pending_dead_letters:0" + NONE);
   }
 
   @Test

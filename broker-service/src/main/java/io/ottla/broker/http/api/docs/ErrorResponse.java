@@ -113,7 +113,7 @@ public enum ErrorResponse {
       ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "The transactional id does not exist or has expired."),
   QUEUE_CONFLICT(
       "The name belongs to a consumer group or to another topic's queue (40902), a redrive has no dead-letter topic "
-          + "(40903), or the cluster's metadata level is below 3 (40901).",
+          + "(40903), or the cluster's metadata level is too low (40901).",
       ErrorCode.QUEUE_NAME_IN_USE, "The name jobs belongs to a consumer group."),
   LEASE_LOST("No receipt was accepted, and the first one no longer holds its record (40912).", ErrorCode.LEASE_LOST,
       "The lease is lost: the record was released, settled or delivered again, or the queue was repositioned."),

@@ -27,14 +27,17 @@ final class QueueBodies {
       long delayed, @Schema(description = "The running total of dead records.") long dead,
       @Schema(description = "The running total of the records that were removed from the topic before they were "
           + "settled.") long lost,
-      @Schema(description = "The dead records that are not yet in the dead-letter topic.") long pendingDeadLetters) {
+      @Schema(description = "The dead records that are not yet in the dead-letter topic.") long pendingDeadLetters,
+      @Schema(description = "The running total of the records that did not match the filter.") long filtered,
+      @Schema(description = "The running total of cancelled records.") long cancelled,
+      @Schema(description = "The records that wait for an earlier record of their key.") long waitingForKey) {
     static @Nullable Counts of(QueueCall.@Nullable Status status) {
       if (status == null) {
         return null;
       }
       QueueCounts counts = status.counts();
       return new Counts(counts.available(), counts.leased(), counts.delayed(), counts.dead(), counts.lost(),
-          counts.dying());
+          counts.dying(), counts.filtered(), counts.cancelled(), counts.waitingForKey());
     }
   }
 

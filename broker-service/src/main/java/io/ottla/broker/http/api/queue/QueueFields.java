@@ -23,6 +23,11 @@ final class QueueFields {
   static final String BLOCKED_REASON = "Present while the owner is not authorized, or after a quorum recovery that "
       + "found no stored progress.";
 
+  static final String ORDERING = "With `key`, the records of a key in a partition are leased one at a time, in offset "
+      + "order.";
+  static final String FILTER = "A query in the language of the record search. Records that do not match are settled "
+      + "without a delivery.";
+
   private QueueFields() {
   }
 
@@ -42,6 +47,22 @@ final class QueueFields {
 
   static long leaseMs(@Nullable Long value, long absent) {
     return number("lease_ms", value, absent, QueueSettings.MIN_LEASE_MS, QueueSettings.MAX_LEASE_MS);
+  }
+
+  static boolean ordered(@Nullable String ordering) {
+    if (ordering != null && !ordering.equals("none") && !ordering.equals("key")) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'ordering' must be none or key.");
+    }
+    return "key".equals(ordering);
+  }
+
+  static String ordering(QueueSettings settings) {
+    return settings.ordered() ? "key" : "none";
+  }
+
+  /** Returns the filter to store, or null if the request has none. */
+  static @Nullable String filter(@Nullable String query) {
+    return query == null || query.isBlank() ? null : query;
   }
 
   static QueueStart start(String field, @Nullable Object value) {

@@ -24,7 +24,7 @@ final class QueueResponses {
         .headers(Warnings.headers(warnings));
   }
 
-  static ResponseEntity<Void> sought(List<String> warnings) {
+  static ResponseEntity<Void> done(List<String> warnings) {
     return ResponseEntity.noContent().headers(Warnings.headers(warnings)).build();
   }
 }

@@ -38,7 +38,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class QueuesController {
   @Required("topic")
   // A client may send a description back without removing the fields that it does not know.
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs"})
   record QueueRequest(String topic,
       @Schema(types = {
           "string", "integer"},
@@ -54,12 +54,18 @@ public final class QueuesController {
           description = "The limit for leased records in each partition.") Long maxInFlight,
       @Schema(description = "Instead of `retry_delay_ms`: up to 20 waits of up to 7 days, for the first, the second "
           + "and each further failed delivery. The last wait repeats.") List<Long> retryMs,
+      @Schema(allowableValues = {"none", "key"}, defaultValue = "none",
+          description = QueueFields.ORDERING) @Nullable String ordering,
+      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(description = "Has no effect: use `pause` and `resume`. A client can send a description's value "
+          + "back.") @Nullable Boolean paused,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     QueueSettings settings(List<Long> waits) {
       return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
           (int) QueueFields.number("max_deliveries", maxDeliveries, Math.max(5, waits.size() + 1), 1, 1000), waits,
           deadLetterTopic,
-          (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000));
+          (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000), QueueFields.ordered(ordering),
+          QueueFields.filter(filter));
     }
   }
 
@@ -75,6 +81,9 @@ public final class QueuesController {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "All waits. Absent if the queue has only one.") List<Long> retryMs,
       @Nullable String deadLetterTopic, int maxInFlight,
+      @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
+      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(description = "True while the queue leases no records.") boolean paused,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
@@ -93,7 +102,7 @@ public final class QueuesController {
       return new QueueResource(queue.name(), described.found().topic(), QueueFields.start(queue), settings.leaseMs(),
           settings.maxDeliveries(), settings.retryDelayMs(1),
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
-          settings.maxInFlight(),
+          settings.maxInFlight(), QueueFields.ordering(settings), settings.filter(), queue.pausedNow(),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), described.deadLetterError(),
           status == null ? List.of() : status.unavailable(),
@@ -124,6 +133,9 @@ public final class QueuesController {
     List<Long> waits =
         RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue), warnings::add);
     QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null);
+    if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
+      warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
+    }
     return QueueResponses.saved(put, body.owner(), warnings).body(QueueResource.of(put.description()));
   }
 
@@ -143,6 +155,23 @@ public final class QueuesController {
     return ResponseEntity.noContent().build();
   }
 
+  @Operation(operationId = "pauseQueue", summary = "Pause a queue",
+      description = "Workers can still settle their records. Their receive requests wait until the queue is resumed.")
+  @ApiResponse(responseCode = "204", description = "The queue leases no further records.")
+  @ApiDoc(errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
+  @PostMapping("/{queue}/pause")
+  ResponseEntity<Void> pause(QueueAdmin queues, @PathVariable String queue) {
+    return QueueResponses.done(queues.setQueuePaused(queue, true));
+  }
+
+  @Operation(operationId = "resumeQueue", summary = "Resume a paused queue")
+  @ApiResponse(responseCode = "204", description = "The queue leases records.")
+  @ApiDoc(errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
+  @PostMapping("/{queue}/resume")
+  ResponseEntity<Void> resume(QueueAdmin queues, @PathVariable String queue) {
+    return QueueResponses.done(queues.setQueuePaused(queue, false));
+  }
+
   @Operation(operationId = "queuePositions", summary = "Get a queue's position in each partition")
   @ApiDoc(errors = ErrorResponse.NO_QUEUE)
   @GetMapping("/{queue}/positions")
@@ -156,7 +185,7 @@ public final class QueuesController {
   @ApiDoc(example = "{'to':'earliest'}", errors = ErrorResponse.NO_QUEUE)
   @PostMapping("/{queue}/seek")
   ResponseEntity<Void> seek(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueBodies.Seek body) {
-    return QueueResponses.sought(queues.seek(QueueKind.QUEUE, queue, body.start()));
+    return QueueResponses.done(queues.seek(QueueKind.QUEUE, queue, body.start()));
   }
 
   @Operation(operationId = "redriveQueue", summary = "Deliver a queue's dead records again",

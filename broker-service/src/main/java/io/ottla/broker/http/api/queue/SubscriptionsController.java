@@ -9,9 +9,11 @@ import io.ottla.broker.http.api.docs.QueryOrBody;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
+import io.ottla.broker.queue.PushSettings;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.core.PushFailure;
+import io.ottla.broker.queue.webhook.CustomHeaders;
 import io.ottla.broker.queue.webhook.WebhookSignature;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -22,8 +24,10 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
@@ -47,12 +51,15 @@ public final class SubscriptionsController {
           86_400_000L);
   private static final String DECODE = "Whether keys and values with a schema id are posted as JSON. If absent, those "
       + "of a typed topic are.";
+  private static final String RATE_LIMIT = "The limit for requests to the URL, including retries. Null for no limit.";
+  private static final String HEADER_NAMES = "The names of the custom request headers.";
   /** A record's lease outlasts its attempt by this time. */
   private static final int LEASE_MARGIN_MS = 5_000;
 
   @Required({"topic", "url"})
   // A client may send a description back without removing the fields that it does not know.
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "throttled_until", "restoring"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "throttled_until", "restoring",
+      "key_backlogs"})
   record PushRequest(String topic,
       @Schema(description = "Must be allowed by the broker setting `webhook.allowed.destinations`.") String url,
       @Schema(types = {
@@ -70,20 +77,32 @@ public final class SubscriptionsController {
       @Schema(minimum = "1", maximum = "100", defaultValue = "10",
           description = "The limit for concurrent attempts in each partition.") Long maxInFlight,
       @Schema(description = DECODE) @Nullable Boolean decode,
+      @Schema(allowableValues = {"none", "key"}, defaultValue = "none",
+          description = QueueFields.ORDERING) @Nullable String ordering,
+      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(minimum = "1", maximum = "100000", description = RATE_LIMIT) @Nullable Long rateLimitPerSecond,
+      @Schema(description = "Up to 20 custom request headers. If absent, an existing subscription keeps its headers, "
+          + "and its URL cannot change while it has any.") @Nullable Map<String, String> headers,
+      @Schema(description = "Has no effect. A client can send a description's value "
+          + "back.") @Nullable List<String> headerNames,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
-    QueueAdmin.Push push() {
+    PushSettings push() {
       if (secret != null && !WebhookSignature.isSecret(secret)) {
         throw ErrorCode.INCOMPLETE_REQUEST
             .exception("'secret' must be whsec_ followed by the base64 of 24 to 64 bytes.");
       }
-      return new QueueAdmin.Push(QueueFields.required("url", url),
-          (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret, decode);
+      return new PushSettings(QueueFields.required("url", url),
+          (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret, decode,
+          rateLimitPerSecond == null ? null
+              : (int) QueueFields.number("rate_limit_per_second", rateLimitPerSecond, 0, 1, 100_000),
+          headers == null ? null : CustomHeaders.parse(headers));
     }
 
     QueueSettings settings() {
       List<Long> waits = RetryFields.waits(Objects.requireNonNullElse(retryMs, DEFAULT_RETRY_MS), 100);
       return new QueueSettings(push().timeoutMs() + LEASE_MARGIN_MS, waits.size() + 1, waits, deadLetterTopic,
-          (int) QueueFields.number("max_in_flight", maxInFlight, 10, 1, 100));
+          (int) QueueFields.number("max_in_flight", maxInFlight, 10, 1, 100), QueueFields.ordered(ordering),
+          QueueFields.filter(filter));
     }
 
     @Override
@@ -105,6 +124,10 @@ public final class SubscriptionsController {
       "string", "integer"}) Object start,
       @Nullable String deadLetterTopic, List<Long> retryMs, int timeoutMs, int maxInFlight,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = DECODE) @Nullable Boolean decode,
+      @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
+      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(description = RATE_LIMIT) @Nullable Integer rateLimitPerSecond,
+      @Schema(description = HEADER_NAMES) List<String> headerNames,
       @Schema(allowableValues = {"active", "paused", "disabled"}) String state,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
@@ -119,21 +142,27 @@ public final class SubscriptionsController {
               + "attempt.") @Nullable Long throttledUntil,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.RESTORING) boolean restoring,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
-          description = "Only in the response that creates the subscription.") @Nullable String secret){
+          description = "Only in the response that creates the subscription.") @Nullable String secret,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
+          description = "Only in the response that creates the subscription.") Map<String, String> headers){
     static PushResource of(QueueAdmin.Described described, boolean withSecret) {
       QueueDefinition queue = described.found().queue();
       Webhook webhook = Objects.requireNonNull(queue.webhook());
       QueueCall.Status status = described.status();
       PushFailure failure = status == null ? null : status.lastFailure();
+      Map<String, String> headers = new LinkedHashMap<>();
+      webhook.customHeaders().forEach(header -> headers.put(header.name(), header.secret()));
       return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
           described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
-          queue.settings().maxInFlight(), webhook.decode(), webhook.state().name().toLowerCase(Locale.ROOT),
+          queue.settings().maxInFlight(), webhook.decode(), QueueFields.ordering(queue.settings()),
+          queue.settings().filter(), webhook.rateLimitPerSecond(), List.copyOf(headers.keySet()),
+          webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), described.deadLetterError(),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
           status == null ? null : status.throttledUntilMs(),
           status != null && status.restoring(),
-          withSecret ? webhook.secret() : null);
+          withSecret ? webhook.secret() : null, withSecret ? headers : Map.of());
     }
 
     @Override
@@ -178,7 +207,12 @@ public final class SubscriptionsController {
       @RequestBody PushRequest body) {
     QueueAdmin.Put put = queues.put(subscription, QueueFields.required("topic", body.topic()),
         QueueFields.start("start", body.start()), body.settings(), body.push());
-    return QueueResponses.saved(put, body.owner(), List.of()).body(PushResource.of(put.description(), put.created()));
+    PushResource saved = PushResource.of(put.description(), put.created());
+    boolean ignoresNames =
+        body.headers() == null && body.headerNames() != null && !body.headerNames().equals(saved.headerNames());
+    return QueueResponses.saved(put, body.owner(),
+        ignoresNames ? List.of("'header_names' is ignored. To change the headers, specify 'headers'.") : List.of())
+        .body(saved);
   }
 
   // Generated clients use this id. The id without the suffix belongs to the subscription of a consumer.
@@ -228,7 +262,7 @@ public final class SubscriptionsController {
   @ApiDoc(example = "{'to':'earliest'}", errors = ErrorResponse.NO_QUEUE)
   @PostMapping("/{subscription}/seek")
   ResponseEntity<Void> seek(QueueAdmin queues, @PathVariable String subscription, @RequestBody QueueBodies.Seek body) {
-    return QueueResponses.sought(queues.seek(QueueKind.SUBSCRIPTION, subscription, body.start()));
+    return QueueResponses.done(queues.seek(QueueKind.SUBSCRIPTION, subscription, body.start()));
   }
 
   @Operation(operationId = "redriveSubscription", summary = "Post a subscription's dead records again",
