@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A queue's topic and its dead-letter topic in memory, with the operations that a queue coordinator uses. */
 public final class SimTopics implements RecordGateway {
@@ -48,8 +49,8 @@ public final class SimTopics implements RecordGateway {
     long start;
     long end;
 
-    long append(long timestamp, List<Header> headers) {
-      records.put(end, new Record(end, timestamp, null, new byte[10], headers));
+    long append(long timestamp, byte @Nullable [] key, List<Header> headers) {
+      records.put(end, new Record(end, timestamp, key, new byte[10], headers));
       return end++;
     }
 
@@ -69,7 +70,11 @@ public final class SimTopics implements RecordGateway {
 
   /** Appends a record to the queue's topic, and returns its offset. */
   public long append(int partition, Header... headers) {
-    long offset = partition(WORK, partition).append(0, List.of(headers));
+    return appendKeyed(partition, null, headers);
+  }
+
+  public long appendKeyed(int partition, byte @Nullable [] key, Header... headers) {
+    long offset = partition(WORK, partition).append(0, key, List.of(headers));
     readers.forEach(reader -> reader.complete(true));
     readers.clear();
     return offset;

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A seeded simulation of one queue: workers, the production coordinator on its runtime, its replicated log and the
  * dead-letter topic. The faults are failovers that lose any uncommitted suffix of the log, appends and commits with an
  * unknown outcome, clock skew, tasks that run late and in any order, lost responses, workers that stall or crash,
- * and an owner whose permissions are revoked. Retention and compaction run on the queue's topic meanwhile.
+ * and an owner whose permissions are revoked. Retention and compaction run on the queue's topic meanwhile. In
+ * half of the runs the queue is ordered by key; {@link OrderSim} adds redrives and seeks.
  */
 final class QueueSim {
   private static final int STEPS = 1_500;
@@ -79,6 +80,8 @@ final class QueueSim {
   private final SimStateLog log;
   private final SimOwner owner;
   private final SimRetention retention;
+  private final SimKeys keys;
+  private final OrderChecker order = new OrderChecker(description -> check(false, description));
   private final QueueCall.Target queue;
   private final Map<Position, History> histories = new LinkedHashMap<>();
   private final List<Message> held = new ArrayList<>();
@@ -126,6 +129,7 @@ final class QueueSim {
         SimTopics.DEAD, 1 + random.nextInt(60)));
     this.owner = new SimOwner(broker, queue.name(), seed);
     this.retention = new SimRetention(broker, seed, bug == Bug.UNKNOWN_POSITION_RELEASES);
+    this.keys = new SimKeys(broker, queue.name(), order, seed);
     this.log = broker.log;
     log.order = batch -> bug == Bug.HEADER_BEFORE_PAGES ? batch.reversed() : batch;
     log.skipsWait = () -> (bug == Bug.RESPONSE_BEFORE_COMMIT && !isCopying())
@@ -151,6 +155,7 @@ final class QueueSim {
     broker.counts(); // as the response to PUT does
     for (int step = 0; step < STEPS; step++) {
       owner.step();
+      keys.step();
       retention.step().forEach(this::removed);
       int choice = random.nextInt(100);
       if (choice < 8) {
@@ -189,6 +194,7 @@ final class QueueSim {
 
   private void removed(SimRetention.Removal removal) {
     Position position = new Position(removal.partition(), removal.offset());
+    order.removed(removal.partition(), removal.offset());
     History history = histories.get(position);
     if (history == null) {
       expiredMarkers += removal.expired() ? 1 : 0;
@@ -217,8 +223,14 @@ final class QueueSim {
   record Summary(long acknowledged, long deadLetters, int revocations, int failovers, int removedEarly, long lost) {}
 
   private void check(boolean holds, Position position, String description) {
+    if (!holds) {
+      check(false, position + " " + description);
+    }
+  }
+
+  private void check(boolean holds, String description) {
     if (!holds && violation == null) {
-      violation = new AssertionError(position + " " + description);
+      violation = new AssertionError(description);
     }
   }
 
@@ -251,7 +263,7 @@ final class QueueSim {
     for (int left = 1 + random.nextInt(random.nextInt(10) == 0 ? 40 : 4); left > 0; left--) {
       History history = new History();
       history.deliverAtMs = random.nextInt(5) == 0 ? broker.timeMs + random.nextInt(3_000) : 0;
-      long offset = broker.topics.append(partition, DeliverAt.header(history.deliverAtMs));
+      long offset = broker.topics.appendKeyed(partition, keys.next(), DeliverAt.header(history.deliverAtMs));
       boolean visible = random.nextInt(15) > 0;
       retention.appended(partition, offset, visible);
       if (visible) {
@@ -281,7 +293,9 @@ final class QueueSim {
   private void receive(boolean arrives) {
     long holder = ++holders;
     long coordinatorSkewMs = skewMs;
-    onResponse(broker.call(new QueueCall.Receive(queue, holder, 1 + random.nextInt(5), Integer.MAX_VALUE, 0,
+    int period = order.period();
+    QueueCall.Target current = QueueCall.Target.of(Objects.requireNonNull(broker.image().queues().get(queue.name())));
+    onResponse(broker.call(new QueueCall.Receive(current, holder, 1 + random.nextInt(5), Integer.MAX_VALUE, 0,
         random.nextLong(2) * 500, broker.brokerId(), List.of())), received -> {
           for (Message message : received.messages()) {
             long leasedMs = message.leaseExpiresAtMs() - coordinatorSkewMs - LEASE_MS;
@@ -289,6 +303,7 @@ final class QueueSim {
                 "is delivered too early");
             if (arrives) {
               deliver(message, leasedMs);
+              order.delivered(message, period, leasedMs, leasedMs + LEASE_MS);
             }
           }
           if (!arrives && random.nextBoolean()) { // the client's broker has noticed that the response is lost
@@ -339,6 +354,9 @@ final class QueueSim {
     if (history.holder == message.lease().holder() && action != Settlement.Action.EXTEND) {
       history.heldUntilMs = 0;
     }
+    if (action != Settlement.Action.EXTEND) {
+      order.givenUp(message);
+    }
     onResponse(response, settled -> {
       boolean accepted = settled.results().getFirst() != QueuePartition.LOST;
       check(accepted || !inLease, position(message.lease()), "has lost its lease early");
@@ -347,6 +365,7 @@ final class QueueSim {
       check(!history.acknowledged || history.deadLetter == null, position(message.lease()), "is acknowledged and dead");
       if (accepted && action == Settlement.Action.EXTEND) {
         history.heldUntilMs = history.holder == message.lease().holder() ? sentMs + LEASE_MS : history.heldUntilMs;
+        order.extended(message, sentMs, sentMs + LEASE_MS);
         held.add(message);
       }
     });
@@ -383,7 +402,7 @@ final class QueueSim {
     return new Position(Integer.parseInt(header(command, "partition")), Long.parseLong(header(command, "offset")));
   }
 
-  private static String header(ProduceCommand command, String name) {
+  static String header(ProduceCommand command, String name) {
     return command.records().getFirst().headers().stream().filter(one -> one.key().equals("__dlq.errors." + name))
         .map(one -> new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)).findFirst().orElseThrow();
   }
@@ -412,6 +431,7 @@ final class QueueSim {
 
   private boolean isEmpty() {
     return broker.counts().stream()
-        .anyMatch(counts -> counts.available() + counts.leased() + counts.delayed() + counts.dying() == 0);
+        .anyMatch(counts -> counts.available() + counts.leased() + counts.delayed() + counts.dying()
+            + counts.waitingForKey() == 0);
   }
 }
