@@ -225,7 +225,8 @@ public final class QueuePartition {
     if (entry.letter == null) {
       lose(entry.offset, 1);
     } else {
-      queue.reopenCopy(entry.letter, entry.key());
+      // An original that was removed before its key was read has none, but its copy has.
+      queue.reopenCopy(entry.letter, entry.key() == KeyOrder.NO_KEY ? KeyOrder.UNKNOWN : entry.key());
     }
   }
 

@@ -77,7 +77,8 @@ final class OrderSim {
     broker.create("q",
         new QueueSettings(LEASE_MS, 3, List.of(random.nextLong(2) * 300), SimTopics.DEAD, 1_000).withOrdering(true));
     checker.setOrdered(true);
-    broker.change(new MetadataRecord.ConfigRecord(ConfigResource.topic("work"), TopicConfigs.CLEANUP_POLICY, "compact"));
+    broker
+        .change(new MetadataRecord.ConfigRecord(ConfigResource.topic("work"), TopicConfigs.CLEANUP_POLICY, "compact"));
     Function<ProduceCommand, RecordResult> store = broker.topics.producer;
     broker.topics.producer = command -> {
       if (lettersFail) {
