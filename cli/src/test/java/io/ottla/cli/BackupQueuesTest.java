@@ -99,6 +99,27 @@ class BackupQueuesTest {
       assertThat(stored("queues").get(0).toString()).contains("\"owner\":\"User:amy\",\"blocked_reason\":\"Why.\"");
     }
 
+    @Test
+    void onlySettingsThatAnOlderVersionWouldOmitChangeTheFormat() throws IOException {
+      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"q\",\"ordering\":\"none\",\"filter\":null," + QUEUE + "}]}");
+      backup(ExitCode.OK);
+      assertThat(stored("format").asInt()).isEqualTo(1);
+      assertThat(stored("queues").toString()).doesNotContain("ordering", "filter");
+    }
+
+    @Test
+    void deliverySettingsAndHeaderNamesAreRecorded() throws IOException {
+      String settings = "\"ordering\":\"key\",\"filter\":\"a\",\"share_group\":true";
+      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"q\",\"paused\":true," + settings + "," + QUEUE + "}]}");
+      SERVER.answer("/subscriptions", "{\"subscriptions\":[{\"name\":\"s\",\"rate_limit_per_second\":5,"
+          + "\"header_names\":[\"A\"]," + SUBSCRIPTION + "}]}");
+      backup(ExitCode.OK);
+      assertThat(stored("format").asInt()).isEqualTo(2);
+      assertThat(stored("queues").toString()).contains(settings, "\"state\":\"paused\"");
+      assertThat(stored("subscriptions").toString()).contains("\"rate_limit_per_second\":5,\"header_names\":[\"A\"]");
+      assertThat(SERVER.getAllServeEvents()).anyMatch(event -> event.getRequest().getUrl().endsWith("ions?topic=t"));
+    }
+
     private void offsetsInState(String state, long end, long highWatermark, String nextState) {
       SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("transaction")
           .whenScenarioStateIs(state).willSetStateTo(nextState)
@@ -293,6 +314,26 @@ class BackupQueuesTest {
           .withRequestBody(equalToJson("{\"start\":\"earliest\"," + QUEUE + "}")));
       verifySeek("/queues/q", "[1,0]");
       verifySeek("/subscriptions/s", "[2,0]");
+    }
+
+    @Test
+    void aPausedQueueDeliversNothingAndMissingHeadersAreReported() throws IOException {
+      edit("\"format\":1", "\"format\":2");
+      edit("\"positions\":[8]", "\"positions\":[8],\"state\":\"paused\",\"ordering\":\"key\",\"filter\":\"a\"");
+      edit("\"positions\":[12]", "\"positions\":[12],\"header_names\":[\"Authorization\"]");
+      assertThat(restore(ExitCode.OK).err()).contains("`ottla queues resume q`", "request headers Authorization");
+      assertThat(changes()).containsSequence("PUT /queues/q", "POST /queues/q/pause", "POST /queues/q/checkpoint");
+      SERVER.verify(putRequestedFor(urlPathEqualTo("/queues/q"))
+          .withRequestBody(equalToJson("{\"start\":\"restore\",\"ordering\":\"key\",\"filter\":\"a\"," + QUEUE + "}")));
+    }
+
+    @Test
+    void theQueuesOfAShareGroupAreRestoredAfterTheQueueWhoseNameTheyShare() throws IOException {
+      edit("\"queues\":[", "\"queues\":[{\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"positions\":[0]},");
+      SERVER.stubFor(put("/queues/q?share_group=true").willReturn(jsonResponse("{}", 201)));
+      restore(ExitCode.OK);
+      assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl()).containsSubsequence(
+          "/queues/q", "/queues/q/seek?topic=t", "/queues/q?share_group=true", "/queues/q/seek?topic=dead");
     }
 
     /** The dead-letter topic has the offsets 4 and 5. The unsettled record 8 was deleted during the backup. */

@@ -124,6 +124,74 @@ class QueueCommandsTest {
   }
 
   @Test
+  void alterAndAdoptKeepTheOrderingTheFilterAndTheRateLimit() {
+    String kept = "\"ordering\":\"key\",\"filter\":\"a\",\"rate_limit_per_second\":5";
+    SERVER.answer("/subscriptions/s", "{\"topic\":\"t\"," + kept + ",\"header_names\":[\"A\"]}");
+    SERVER.stubFor(put("/subscriptions/s").willReturn(okJson("{\"owner\":\"User:amy\"}")));
+    run("subscriptions adopt s");
+    run("subscriptions alter s --max-in-flight 2");
+    run("subscriptions alter s --ordering none --no-filter --no-rate-limit --no-headers");
+    assertThat(changes()).containsExactly("{\"topic\":\"t\"," + kept + "}",
+        "{\"topic\":\"t\"," + kept + ",\"max_in_flight\":2}",
+        "{\"topic\":\"t\",\"ordering\":\"none\",\"filter\":null,\"rate_limit_per_second\":null,\"headers\":{}}");
+  }
+
+  @Test
+  void headerValuesAreReadFromAFileAndNeverPrinted() throws IOException {
+    SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"headers\":{\"A\":\"b:hush\"}}", 201)));
+    Path file = Files.writeString(home.resolve("headers"), "A: b:hush \r\n\r\nC:d\n");
+    String create = "subscriptions create s --topic t --url u --json --headers-file " + file;
+    assertThat(run(create).out()).isEqualTo("{}\n");
+    assertThat(changes().getLast()).contains("\"headers\":{\"A\":\"b:hush\",\"C\":\"d\"}");
+    for (String invalid : List.of("A: b\nBearer hush", "A: hush\na: hush")) {
+      Files.writeString(file, invalid);
+      assertThat(run(create).err()).contains("line 2 of").doesNotContain("hush");
+    }
+    assertThat(changes()).hasSize(1);
+  }
+
+  @Test
+  void recordsAreListedAcrossEmptyPages() {
+    SERVER.stubFor(get("/queues/q/records?max_records=2&state=delayed&topic=t")
+        .willReturn(okJson("{\"records\":[],\"next_cursor\":\"c\"}")));
+    SERVER.stubFor(get("/queues/q/records?max_records=2&state=delayed&cursor=c&topic=t").willReturn(okJson("""
+        {"records":[{"partition":0,"offset":7,"state":"delayed","delivery_count":0,"due_at":1000}],
+         "next_cursor":null}""")));
+    assertThat(run("queues records q --topic t --state delayed -n 2").lines()).map(line -> line.replaceAll(" +", " "))
+        .containsExactly("PARTITION OFFSET STATE DELIVERIES UNTIL COPY", "0 7 delayed 0 1970-01-01T00:00:01Z no");
+  }
+
+  @Test
+  void aRecordOfAShareGroupIsCancelled() {
+    SERVER.stubFor(post("/queues/a%2Fb/records/1/7/cancel?copy=true&topic=t").willReturn(noContent()));
+    assertThat(run("queues cancel a/b 1 7 --copy --topic t").out())
+        .isEqualTo("cancelled the copy at offset 7 of partition 1 in queue a/b of topic t\n");
+  }
+
+  @Test
+  void anOlderBrokerIsNotMistakenForAMissingQueueAndDoesNotIgnoreTheTopic() {
+    assertThat(run("queues delete q --topic other --yes").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+    assertThat(changes()).isEmpty();
+    for (String command : List.of("pause q", "records q", "due q 0 1")) {
+      assertThat(run("queues " + command).err()).contains("does not support this command");
+    }
+    assertThat(run("queues pause missing").err()).contains("queue missing does not exist");
+  }
+
+  @Test
+  void describeChangesItsOutputOnlyForSettingsThatAreInUse() {
+    String released = run("queues describe q").out();
+    SERVER.answer("/queues/q", QUEUE.replace("\"start\"", "\"ordering\":\"none\",\"filter\":null,\"start\""));
+    assertThat(run("queues describe q").out()).isEqualTo(released);
+    SERVER.answer("/queues/q", """
+        {"name":"q","paused":true,"ordering":"key","filter":"a\\u001b","counts":{"filtered":3},
+         "key_backlogs":[{"partition":1,"offset":2,"waiting":9}],
+         "members":[{"member_id":"m","client_id":"c\\u001b","client_host":"h"}]}""");
+    assertThat(run("queues describe q").out().replaceAll(" +", " ")).contains("q: paused, ", "3 filtered",
+        "9 records wait for the key of offset 2", "share consumer m: client c? at h", "ordering key\nfilter a?\n");
+  }
+
+  @Test
   void describeShowsLostRecordsAndWhyDeadLettersArePending() {
     SERVER.answer("/queues/q",
         QUEUE.replace("\"dead\":4}",
@@ -167,7 +235,9 @@ class QueueCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"queues delete q", "queues seek q --to latest", "queues alter q", "queues alter q --lease 30",
       "queues alter q --dead-letter-topic d --no-dead-letter-topic", "queues redrive q -n 0", "subscriptions delete s",
-      "queues alter q --retry-delay 1s --retry-delays 1s,2s", "produce t --delay 8d", "produce t --delay -1s"})
+      "queues alter q --retry-delay 1s --retry-delays 1s,2s", "produce t --delay 8d", "produce t --delay -1s",
+      "queues alter q --filter=", "queues alter q --filter a --no-filter", "queues alter q --ordering fifo",
+      "queues records q --state dead", "queues cancel q 0", "subscriptions alter s", "tail t --filter="})
   void aUsageErrorSendsNoRequest(String line) {
     assertThat(run(line).exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(SERVER.getAllServeEvents()).isEmpty();

@@ -141,6 +141,26 @@ class TailCommandTest {
         .isEqualTo("/topics/t/records?offset=latest&format=binary&control=true&keepalive=5000");
   }
 
+  private static HttpHandler filtered(HttpHandler stream) {
+    return exchange -> {
+      exchange.getResponseHeaders().set("Filter-Applied", "true");
+      stream.handle(exchange);
+    };
+  }
+
+  @Test
+  void aFilteredTailPrintsNothingFromABrokerThatIgnoresTheFilter() {
+    script.addAll(List.of(ending(event(0, 3, "4@T")), ending(event(0, 3, "4@T"))));
+    Outcome rejected = tail("--filter", "key = \"a+b\"");
+    assertThat(rejected.out()).isEmpty();
+    assertThat(rejected.err()).contains("does not support filtered tails");
+    assertThat(tails.getFirst().target()).endsWith("&filter=key%20%3D%20%22a%2Bb%22");
+
+    script.addAll(List.of(filtered(ending(position("3@T"))), ending(event(0, 3, "4@T")),
+        filtered(open(event(0, 4, "5@T")))));
+    assertThat(tail("--filter", "a", "--values", "-n", "1").lines()).containsExactly("0/4");
+  }
+
   @Test
   void theTailResumesAtAnotherBrokerAfterTheLastCompleteLine() {
     script.add(ending(position("3@T")));

@@ -111,6 +111,16 @@ class WorkCommandTest {
         .contains("[\"r0\"]");
   }
 
+  @Test
+  void theTopicSelectsAQueueOfAShareGroupAndAPauseIsReported() {
+    assertThat(script("--topic t -n 1", "true").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+    SERVER.answer("/queues/q", "{\"topic\":\"t\",\"paused\":true,\"lease_ms\":600000}");
+    respond("/receive", oneRecord());
+    assertThat(script("--topic t -n 1", "true").err()).containsOnlyOnce("`ottla queues resume q --topic t`");
+    assertThat(List.of(requests("/receive").getFirst(), requests("/ack").getFirst()))
+        .allMatch(request -> request.queryParameter("topic").firstValue().equals("t"));
+  }
+
   /** Each record is in its third delivery. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """

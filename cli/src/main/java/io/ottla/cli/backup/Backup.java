@@ -63,7 +63,7 @@ public final class Backup {
   /** Writes the backup to a directory, which must be empty or not exist, and returns the command's exit code. */
   public int write(Path path, boolean withSchemas) throws IOException, InterruptedException {
     BackupDirectory directory = BackupDirectory.create(path);
-    ObjectNode cluster = Json.object().put("format", BackupDirectory.format())
+    ObjectNode cluster = Json.object().put("format", BackupDirectory.FORMAT)
         .put("cluster_id", client.clusterId())
         .put("begun_at", Instant.now().toString());
     JsonNode defaults = maintenance.brokerConfigs(Optional.empty());
@@ -101,6 +101,9 @@ public final class Backup {
     StoredRegistry.Saved registry =
         withSchemas ? StoredRegistry.save(console, client, directory, cluster) : StoredRegistry.Saved.NOTHING;
     List<StoredQueue> storedQueues = queues.addTo(cluster);
+    if (storedQueues.stream().anyMatch(StoredQueue::needsCurrentFormat)) {
+      cluster.put("format", BackupDirectory.FORMAT_WITH_DELIVERY_SETTINGS);
+    }
     directory.complete(cluster);
     console.print("backed up " + described.size() + " topics and " + cluster.path("groups").size() + " groups");
     if (cluster.has(StoredCredentials.FIELD)) {

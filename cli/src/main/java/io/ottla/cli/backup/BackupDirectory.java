@@ -27,7 +27,9 @@ import java.util.zip.GZIPOutputStream;
  * backup.
  */
 record BackupDirectory(Path path) {
-  private static final int FORMAT = 1;
+  static final int FORMAT = 1;
+  /** The format of a backup with queue settings that version 0.2 would omit silently. That version rejects it. */
+  static final int FORMAT_WITH_DELIVERY_SETTINGS = 2;
   private static final int BUFFER_BYTES = 1 << 16;
   private static final FileAttribute<?> FOR_OWNER_ONLY = PosixFilePermissions
       .asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -99,15 +101,11 @@ record BackupDirectory(Path path) {
     }
     JsonNode cluster = Json.mapper().readTree(clusterFile().toFile());
     int format = cluster.path("format").asInt();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITH_DELIVERY_SETTINGS) {
       throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version "
-          + "supports only format "
-          + FORMAT, "restore it with the version that wrote it, or a newer one");
+          + "supports only the formats " + FORMAT + " and " + FORMAT_WITH_DELIVERY_SETTINGS,
+          "restore it with the version that wrote it, or a newer one");
     }
     return cluster;
-  }
-
-  static int format() {
-    return FORMAT;
   }
 }

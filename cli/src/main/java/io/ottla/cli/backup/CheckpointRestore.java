@@ -184,6 +184,6 @@ final class CheckpointRestore {
   }
 
   private Reply post(JsonNode body) {
-    return client.write("POST", queue.path() + "/checkpoint", body);
+    return client.write("POST", queue.address().path("/checkpoint"), body);
   }
 }

@@ -3,6 +3,7 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -31,13 +32,13 @@ final class QueueBackup {
   /** Reads the queues and subscriptions that the user may describe. Failures are reported, and are not thrown. */
   static QueueBackup read(Console console, ClusterClient client) {
     QueueBackup backup = new QueueBackup(console, client);
-    for (QueueKind kind : QueueKind.values()) {
-      backup.list(kind).forEach(description -> backup.add(kind, description));
+    for (Kind kind : StoredQueue.KINDS) {
+      StoredQueue.of(kind, backup.list(kind)).forEach(backup::add);
     }
     return backup;
   }
 
-  private JsonNode list(QueueKind kind) {
+  private JsonNode list(Kind kind) {
     try {
       return client.get("/" + kind.plural()).path(kind.plural());
     } catch (CommandFailure failure) {
@@ -49,20 +50,18 @@ final class QueueBackup {
     }
   }
 
-  private void add(QueueKind kind, JsonNode description) {
-    String name = description.path("name").asText();
+  private void add(StoredQueue queue) {
     try {
-      found.add(withCheckpoint(
-          StoredQueue.of(kind, description, client.get(kind.path(name) + "/positions").path("positions"))));
+      found.add(withCheckpoint(queue.withPositions(client.get(queue.address().path("/positions")).path("positions"))));
     } catch (CommandFailure failure) {
       switch (failure.exitCode()) {
-        case ExitCode.NOT_FOUND -> console.printErr(kind.title(name) + " was deleted during the backup");
+        case ExitCode.NOT_FOUND -> console.printErr(queue.title() + " was deleted during the backup");
         case ExitCode.DENIED ->
-            console.printErr("the backup does not include " + kind.title(name) + ": " + failure.text());
+            console.printErr("the backup does not include " + queue.title() + ": " + failure.text());
         default -> {
-          console.printErr("the backup does not include the positions of " + kind.title(name)
+          console.printErr("the backup does not include the positions of " + queue.title()
               + ", so a restore starts it at the first record: " + failure.text());
-          found.add(StoredQueue.of(kind, description, Json.array()));
+          found.add(queue);
           complete = false;
         }
       }
@@ -72,7 +71,7 @@ final class QueueBackup {
   private StoredQueue withCheckpoint(StoredQueue queue) {
     String cause = "the cluster's metadata level is below 4";
     try {
-      Optional<StoredCheckpoint> checkpoint = StoredCheckpoint.read(client, queue.path());
+      Optional<StoredCheckpoint> checkpoint = StoredCheckpoint.read(client, queue.address());
       checkpoint.map(one -> one.json().path("omitted_copies").asLong()).filter(count -> count > 0)
           .ifPresent(count -> console.printErr("warning: the backup does not include " + count + " redriven copies of "
               + queue.title() + " from its former dead-letter topic"));

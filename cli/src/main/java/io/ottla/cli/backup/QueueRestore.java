@@ -3,6 +3,8 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueAddress;
+import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
@@ -24,6 +26,7 @@ import java.util.stream.IntStream;
  */
 final class QueueRestore {
   private static final int CREATED = 201;
+  private static final int NAME_IN_USE_CODE = 40_902;
 
   private final Console console;
   private final ClusterClient client;
@@ -65,15 +68,15 @@ final class QueueRestore {
 
   /** Deleting a queue that has got its checkpoint would repeat the jobs that its workers have processed since. */
   private String advice(StoredQueue queue) {
-    if (!queue.checkpoint().isPresent() || !client.read(queue.path() + "/checkpoint", ClusterClient.JSON).ok()) {
+    if (!queue.checkpoint().isPresent() || !client.read(queue.address().path("/checkpoint"), ClusterClient.JSON).ok()) {
       return "; if an interrupted restore created it without reporting it, delete it and run the restore again";
     }
-    return queue.kind() == QueueKind.QUEUE ? ""
+    return queue.kind() == Kind.QUEUE ? ""
         : "; if you lack its secret, run `ottla subscriptions rotate-secret " + queue.name() + "`";
   }
 
   private boolean exists(StoredQueue queue) {
-    Reply reply = client.read(queue.path(), ClusterClient.JSON);
+    Reply reply = client.read(queue.address().path(""), ClusterClient.JSON);
     if (reply.errorCode() == StoredCheckpoint.QUEUE_NOT_FOUND_CODE) {
       return false;
     }
@@ -87,7 +90,7 @@ final class QueueRestore {
       throw new CommandFailure(ExitCode.CONFLICT, "the name is in use for topic " + topic);
     }
     if (description.path("restoring").asBoolean()) { // an interrupted restore has left it, and it has delivered nothing
-      ClusterClient.checked(client.write("DELETE", queue.path(), ""));
+      ClusterClient.checked(client.write("DELETE", queue.address().path(""), ""));
       return false;
     }
     return true;
@@ -100,16 +103,16 @@ final class QueueRestore {
     List<String> warnings = new ArrayList<>();
     TopicContents letters = topics.letters(queue.deadLetterTopic(), warnings);
     boolean hasLetters = letters != null && !letters.isEmpty();
-    boolean push = queue.kind() == QueueKind.SUBSCRIPTION;
-    Reply reply = queue.checkpoint().isPresent() || hasLetters ? put(queue, "restore") : null;
+    boolean push = queue.kind() == Kind.SUBSCRIPTION;
+    Reply reply = queue.checkpoint().isPresent() || hasLetters || queue.isPausedQueue() ? put(queue, "restore") : null;
     // An older broker rejects the start position with 422. Any other cause of that status fails the second request too.
     boolean restoring =
         reply != null && reply.status() != 422 && reply.errorCode() != StoredCheckpoint.UNSUPPORTED_LEVEL_CODE;
     JsonNode created =
         created(queue, restoring ? Objects.requireNonNull(reply) : put(queue, push ? "latest" : "earliest"));
     try {
-      if (push) {
-        ClusterClient.checked(client.write("POST", queue.path() + "/pause", ""));
+      if (push || queue.isPausedQueue()) {
+        ClusterClient.checked(client.write("POST", queue.address().path("/pause"), ""));
       }
       if (restoring) {
         new CheckpointRestore(client, queue, topic, letters, warnings::add).run();
@@ -129,6 +132,11 @@ final class QueueRestore {
       warnings.add("cannot redrive its restored dead letters; to process them, create a queue on topic "
           + queue.deadLetterTopic());
     }
+    if (!queue.headerNames().isEmpty()) {
+      warnings.add("lacks its request headers " + String.join(", ", queue.headerNames()) + ", because a backup does "
+          + "not contain their values; before you resume it, run `" + queue.address().command("alter")
+          + " --headers-file FILE`");
+    }
     addOwnerWarnings(queue, created, warnings);
     report(queue, created);
     warnings.forEach(warning -> console.printErr("warning: " + queue.title() + " " + warning));
@@ -140,8 +148,7 @@ final class QueueRestore {
     if (former.isTextual() && !former.equals(created.path("owner"))) {
       warnings.add("was owned by " + former + ", and now has "
           + (created.hasNonNull("owner") ? "the owner " + created.path("owner") : "no owner")
-          + "; the former owner can take it back with `ottla " + queue.kind().plural() + " adopt " + queue.name()
-          + "`");
+          + "; the former owner can take it back with `" + queue.address().command("adopt") + "`");
     }
     if (queue.wasBlocked()) {
       warnings.add("was blocked at the time of the backup, because its owner was not authorized, and no longer is; "
@@ -154,7 +161,7 @@ final class QueueRestore {
     for (int partition = 0; partition < topic.partitionCount(); partition++) {
       seek.withArrayProperty("positions").add(topic.translate(partition, queue.position(partition)));
     }
-    ClusterClient.checked(client.write("POST", queue.path() + "/seek", seek));
+    ClusterClient.checked(client.write("POST", queue.address().path("/seek"), seek));
   }
 
   /** Describes what a queue delivers if only its positions are restored. */
@@ -194,8 +201,14 @@ final class QueueRestore {
 
   private Reply put(StoredQueue queue, String start) {
     try {
-      return client.write("PUT", queue.path(),
-          queue.settings().deepCopy().put("topic", queue.topic()).put("start", start));
+      ObjectNode body = queue.settings().deepCopy().put("topic", queue.topic()).put("start", start);
+      Reply reply = client.write("PUT", queue.address().putPath(body), body);
+      if (reply.errorCode() == NAME_IN_USE_CODE && queue.sharesName() && !queue.isOfShareGroup()) {
+        // An earlier run has restored the share group's queue for another topic.
+        body.put(QueueAddress.SHARE_GROUP, true);
+        return client.write("PUT", queue.address().putPath(body), body);
+      }
+      return reply;
     } catch (CommandFailure failure) {
       throw rollBackIfUnknown(queue, failure);
     }
@@ -220,20 +233,23 @@ final class QueueRestore {
   /** Deletes a queue that lacks its positions, because a repeated restore would leave it as it is. */
   private CommandFailure rollBack(StoredQueue queue, CommandFailure cause) {
     try {
-      Reply reply = client.write("DELETE", queue.path(), "");
+      Reply reply = client.write("DELETE", queue.address().path(""), "");
       if (reply.errorCode() != StoredCheckpoint.QUEUE_NOT_FOUND_CODE) {
         ClusterClient.checked(reply);
       }
       return cause;
     } catch (CommandFailure failure) {
-      return new CommandFailure(cause.exitCode(), cause.text() + "; it may exist without its positions, so run `ottla "
-          + queue.kind().plural() + " delete " + queue.name() + "`");
+      return new CommandFailure(cause.exitCode(), cause.text() + "; it may exist without its positions, so run `"
+          + queue.address().command("delete") + "`");
     }
   }
 
   private void report(StoredQueue queue, JsonNode created) {
-    if (queue.kind() == QueueKind.QUEUE) {
-      console.printErr("restored " + queue.title());
+    if (queue.kind() == Kind.QUEUE) {
+      console.printErr("restored " + queue.title() + (queue.isPausedQueue()
+          ? ", which is paused as it was at the time of the backup; to resume it, run `"
+              + queue.address().command("resume") + "`"
+          : ""));
     } else {
       console.print(queue.title() + " has the new secret " + created.path("secret").asText());
       console.printErr(queue.title() + " is paused"

@@ -3,6 +3,7 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.Json;
 import java.util.List;
@@ -31,13 +32,13 @@ record StoredCheckpoint(JsonNode json) {
   private static final int MAX_RESTARTS = 3;
 
   /** Reads all pages, and returns nothing if the cluster does not support checkpoints. */
-  static Optional<StoredCheckpoint> read(ClusterClient client, String queuePath) {
+  static Optional<StoredCheckpoint> read(ClusterClient client, QueueAddress queue) {
     ObjectNode all = Json.object();
     String page = "";
     int restarts = 0;
     while (true) {
       Reply reply =
-          client.read(queuePath + "/checkpoint" + (page.isEmpty() ? "" : "?page=" + ClusterClient.segment(page)),
+          client.read(queue.path("/checkpoint" + (page.isEmpty() ? "" : "?page=" + ClusterClient.segment(page))),
               ClusterClient.JSON);
       if (reply.errorCode() == UNSUPPORTED_LEVEL_CODE
           || (reply.status() == 404 && reply.errorCode() != QUEUE_NOT_FOUND_CODE)) {

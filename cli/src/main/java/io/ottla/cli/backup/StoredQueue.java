@@ -2,42 +2,84 @@ package io.ottla.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.QueueAddress;
+import io.ottla.cli.client.QueueClient;
+import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.Json;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A queue or a subscription in a backup's {@code cluster.json}.
  *
- * @param state a subscription's state; empty for a queue
+ * @param sharesName whether a share group's queues for other topics have the same name
+ * @param state a subscription's state; for a queue, {@code paused} or empty
+ * @param headerNames the names of a subscription's request headers, whose values the brokers never return
  * @param positions by partition, the lowest offset that was not settled; empty if the backup could not read them
  * @param ownership the description's {@code owner} and {@code blocked_reason}
  */
-record StoredQueue(QueueKind kind, String name, String topic, ObjectNode settings, String state, List<Long> positions,
-    StoredCheckpoint checkpoint, ObjectNode ownership) {
+record StoredQueue(Kind kind, String name, String topic, boolean sharesName, ObjectNode settings, String state,
+    List<String> headerNames, List<Long> positions, StoredCheckpoint checkpoint, ObjectNode ownership) {
+  /** The order in which queues and subscriptions are stored and restored. */
+  static final List<Kind> KINDS = List.of(Kind.SUBSCRIPTION, Kind.QUEUE);
   private static final String CHECKPOINT = "checkpoint";
+  private static final String HEADER_NAMES = "header_names";
+  private static final String PAUSED = "paused";
 
-  /** Returns the subscriptions and queues of a backup. Older backups have none. */
+  /**
+   * Returns the subscriptions and queues of a backup. Older backups have none. The queues of share groups come last,
+   * because another queue can be created only under an unused name.
+   */
   static List<StoredQueue> all(JsonNode cluster) {
-    return Stream.of(QueueKind.values())
-        .flatMap(kind -> cluster.path(kind.plural()).valueStream().map(one -> of(kind, one, one.path("positions"))))
-        .toList();
+    return KINDS.stream().flatMap(kind -> of(kind, cluster.path(kind.plural())).stream())
+        .sorted(Comparator.comparing(StoredQueue::isOfShareGroup)).toList();
   }
 
-  /** @param description a description from the REST API, or an entry of {@code cluster.json} */
-  static StoredQueue of(QueueKind kind, JsonNode description, JsonNode positions) {
-    ObjectNode settings = Json.object();
-    kind.settings().stream().filter(description::has).forEach(name -> settings.set(name, description.get(name)));
-    ObjectNode ownership = Json.object();
-    Stream.of("owner", "blocked_reason").filter(description::hasNonNull)
-        .forEach(name -> ownership.set(name, description.get(name)));
-    return new StoredQueue(kind, description.path("name").asText(), description.path("topic").asText(), settings,
-        description.path("state").asText(), positions.valueStream().map(JsonNode::asLong).toList(),
-        new StoredCheckpoint(description.path(CHECKPOINT)), ownership);
+  /** @param descriptions a list from the REST API, or from {@code cluster.json} */
+  static List<StoredQueue> of(Kind kind, JsonNode descriptions) {
+    Map<String, Long> uses = descriptions.valueStream()
+        .collect(Collectors.groupingBy(one -> one.path("name").asText(), Collectors.counting()));
+    return descriptions.valueStream().map(description -> {
+      String name = description.path("name").asText();
+      ObjectNode ownership = Json.object();
+      Stream.of("owner", "blocked_reason").filter(description::hasNonNull)
+          .forEach(field -> ownership.set(field, description.get(field)));
+      return new StoredQueue(kind, name, description.path("topic").asText(),
+          uses.getOrDefault(name, 0L) > 1, kind.settings(description),
+          description.path(PAUSED).asBoolean() ? PAUSED : description.path("state").asText(),
+          description.path(HEADER_NAMES).valueStream().map(JsonNode::asText).toList(),
+          offsets(description.path("positions")), new StoredCheckpoint(description.path(CHECKPOINT)), ownership);
+    }).toList();
+  }
+
+  private static List<Long> offsets(JsonNode positions) {
+    return positions.valueStream().map(JsonNode::asLong).toList();
+  }
+
+  StoredQueue withPositions(JsonNode read) {
+    return new StoredQueue(kind, name, topic, sharesName, settings, state, headerNames, offsets(read), checkpoint,
+        ownership);
   }
 
   StoredQueue with(StoredCheckpoint read) {
-    return new StoredQueue(kind, name, topic, settings, state, positions, read, ownership);
+    return new StoredQueue(kind, name, topic, sharesName, settings, state, headerNames, positions, read, ownership);
+  }
+
+  boolean isOfShareGroup() {
+    return settings.path(QueueAddress.SHARE_GROUP).asBoolean();
+  }
+
+  boolean isPausedQueue() {
+    return kind == Kind.QUEUE && state.equals(PAUSED);
+  }
+
+  /** Returns whether version 0.2 would restore the queue without a setting, and so deliver records differently. */
+  boolean needsCurrentFormat() {
+    return isPausedQueue() || !headerNames.isEmpty()
+        || QueueClient.DELIVERY_SETTINGS.stream().anyMatch(settings::has);
   }
 
   /** Returns the name of the dead-letter topic, or an empty string. */
@@ -62,6 +104,7 @@ record StoredQueue(QueueKind kind, String name, String topic, ObjectNode setting
     if (!state.isEmpty()) {
       entry.put("state", state);
     }
+    headerNames.forEach(header -> entry.withArrayProperty(HEADER_NAMES).add(header));
     positions.forEach(entry.putArray("positions")::add);
     if (checkpoint.isPresent()) {
       entry.set(CHECKPOINT, checkpoint.json());
@@ -74,16 +117,16 @@ record StoredQueue(QueueKind kind, String name, String topic, ObjectNode setting
   }
 
   String title() {
-    return kind.title(name);
+    return address().title();
   }
 
-  String path() {
-    return kind.path(name);
+  QueueAddress address() {
+    return new QueueAddress(kind, name, sharesName || isOfShareGroup() ? topic : null);
   }
 
   /** Returns the numbers of queues and subscriptions, for a command's summary. */
   static String count(List<StoredQueue> all) {
-    long queues = all.stream().filter(one -> one.kind == QueueKind.QUEUE).count();
+    long queues = all.stream().filter(one -> one.kind == Kind.QUEUE).count();
     return queues + " queues and " + (all.size() - queues) + " subscriptions";
   }
 }

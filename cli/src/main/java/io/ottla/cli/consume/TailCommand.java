@@ -5,6 +5,7 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Offsets;
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.FilterText;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.util.StringJoiner;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Parameters;
     description = "Print the records of a topic as soon as they are committed, in the format of consume. The command "
         + "runs until Ctrl-C or --max.",
     footer = {"", "Examples:", "  ottla tail demo", "  ottla tail demo --last 10",
-        "  ottla tail demo --partition 0 --from-beginning --values", "  ottla tail demo --max 1", "",
+        "  ottla tail demo --partition 0 --from-beginning --values", "  ottla tail demo --max 1",
+        "  ottla tail demo --filter 'value.amount>10'", "",
         "The command uses one connection for all partitions. If its broker fails or misses three keepalives, the "
             + "command continues at another broker, and neither skips nor repeats a record. If records are deleted "
             + "before they are read, it reports their offsets on standard error."})
@@ -38,6 +40,9 @@ public final class TailCommand extends ClientCommand {
   private boolean values;
   @Option(names = "--raw", description = "On a typed topic, print the stored bytes instead of decoding them to JSON.")
   private boolean raw;
+  @Option(names = "--filter", paramLabel = "FILTER", converter = FilterText.class,
+      description = "Print only the records that match this filter, " + FilterText.SYNTAX + ".")
+  private @Nullable String filter;
   @Mixin
   private IsolationOption isolation = new IsolationOption();
   @Mixin
@@ -68,7 +73,7 @@ public final class TailCommand extends ClientCommand {
     TailEvents events = new TailEvents(back > 0 ? beforeEnd(client, partitions, back) : "",
         event -> output.print(FetchedRecord.of(event)), console()::printErr);
     ReadFormat format = !raw && described.typed().any() ? ReadFormat.AUTO : ReadFormat.BINARY;
-    return new TailRun(console(), client, path, format, events, output, greeting).run();
+    return new TailRun(console(), client, path, filter, format, events, output, greeting).run();
   }
 
   private String topicPath() {

@@ -33,6 +33,7 @@ final class TailRun {
   private final Console console;
   private final ClusterClient client;
   private final Call call;
+  private final boolean filtered;
   private final ReadFormat format;
   private final Duration silenceLimit;
   private final TailEvents events;
@@ -49,13 +50,15 @@ final class TailRun {
    * @param path the path of the records, with the start position as its query
    * @param greeting a message to print as soon as the start position is fixed, or an empty string
    */
-  TailRun(Console console, ClusterClient client, String path, ReadFormat format, TailEvents events, RecordOutput output,
-      String greeting) {
+  TailRun(Console console, ClusterClient client, String path, @Nullable String filter, ReadFormat format,
+      TailEvents events, RecordOutput output, String greeting) {
     long keepaliveMs = Math.clamp(client.timeout().toMillis() / MISSED_KEEPALIVES, SHORTEST_KEEPALIVE_MS,
         LONGEST_KEEPALIVE_MS);
     this.console = console;
     this.client = client;
-    this.call = Call.get(path + "&format=" + format.label() + "&control=true&keepalive=" + keepaliveMs, NDJSON);
+    this.call = Call.get(path + "&format=" + format.label() + "&control=true&keepalive=" + keepaliveMs
+        + (filter == null ? "" : "&filter=" + ClusterClient.segment(filter)), NDJSON);
+    this.filtered = filter != null;
     this.format = format;
     this.silenceLimit = Duration.ofMillis(MISSED_KEEPALIVES * keepaliveMs);
     this.events = events;
@@ -98,13 +101,16 @@ final class TailRun {
       Call request = events.lastId().isEmpty() ? call : call.with("Last-Event-ID", events.lastId());
       long openedNs = System.nanoTime();
       try (LineStream stream = client.open(server, request, silenceLimit)) {
-        if (isTail(stream)) {
+        if (isTail(stream) && (!filtered || appliesFilter(stream))) {
           print(stream);
         } else if (stream.status() != 200 && stream.status() != NOT_ACCEPTABLE) {
           throw retriable(stream.toReply());
         } else if (started || ++withoutTails < client.servers().size()) {
-          // During a rolling upgrade, only some brokers serve tails.
-          throw new IOException("this broker does not support live tails");
+          // During a rolling upgrade, only some brokers serve tails or filter them.
+          throw new IOException("this broker does not support " + (filtered ? "filtered tails" : "live tails"));
+        } else if (filtered) {
+          throw new CommandFailure(ExitCode.FAILED, "the broker at " + server + " does not support filtered tails",
+              "upgrade the brokers, or omit --filter");
         } else {
           throw unsupported(server);
         }
@@ -129,6 +135,11 @@ final class TailRun {
 
   private static boolean isTail(LineStream stream) {
     return stream.status() == 200 && stream.headers().firstValue("Content-Type").orElse("").startsWith(NDJSON);
+  }
+
+  /** A broker of an earlier version ignores the parameter, and sends all records. */
+  private static boolean appliesFilter(LineStream stream) {
+    return stream.headers().firstValue("Filter-Applied").isPresent();
   }
 
   static CommandFailure unsupported(URI server) {

@@ -1,6 +1,7 @@
 package io.ottla.cli.queues;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.Console;
@@ -27,7 +28,7 @@ final class QueueReport {
     Table table = new Table(Stream.of(List.of(kind.label()), fields, COLUMNS).flatMap(List::stream)
         .map(heading -> heading.toUpperCase(Locale.ROOT)).toArray(String[]::new));
     for (JsonNode one : descriptions) {
-      List<String> row = new ArrayList<>(List.of(one.path("name").asText()));
+      List<String> row = new ArrayList<>(List.of(printable(one.path("name"))));
       fields.forEach(field -> row.add(one.path(field).asText()));
       COLUMNS.forEach(name -> row.add(count(one, name)));
       table.row(row.toArray());
@@ -35,12 +36,38 @@ final class QueueReport {
     return table;
   }
 
+  static Table records(JsonNode records) {
+    Table table = new Table("PARTITION", "OFFSET", "STATE", "DELIVERIES", "UNTIL", "COPY");
+    for (JsonNode record : records) {
+      JsonNode until = record.path(record.hasNonNull("due_at") ? "due_at" : "lease_expires_at");
+      table.row(record.path("partition").asText(), record.path("offset").asText(), record.path("state").asText(),
+          record.path("delivery_count").asText(), until.isNumber() ? Instant.ofEpochMilli(until.asLong()) : UNKNOWN,
+          record.path("copy").asBoolean() ? "yes" : "no");
+    }
+    return table;
+  }
+
+  /** Reports the entries of a list that are paused or have stopped reading ahead, on standard error. */
+  static void warnAboutDelivery(Console console, QueueClient.Kind kind, JsonNode descriptions) {
+    for (JsonNode one : descriptions) {
+      String subject = kind.label() + " " + printable(one.path("name")) + " of topic " + one.path("topic").asText();
+      if (one.path("paused").asBoolean())
+        console.printErr(subject + " is paused");
+      one.path("key_backlogs").forEach(backlog -> console.printErr("warning: " + subject + ": " + backlog(backlog)));
+    }
+  }
+
+  private static String backlog(JsonNode backlog) {
+    return "partition " + backlog.path("partition").asText() + " is not read further, because "
+        + backlog.path("waiting").asText() + " records wait for the key of offset " + backlog.path("offset").asText();
+  }
+
   /** Reports the entries of a list that are blocked or have no owner, on standard error. */
   static void warnAboutOwners(Console console, QueueClient.Kind kind, JsonNode descriptions) {
     descriptions.valueStream().filter(one -> one.hasNonNull("blocked_reason")).forEach(one -> console.printErr(
-        "warning: " + kind.label() + " " + one.path("name").asText() + ": " + printable(one.path("blocked_reason"))));
+        "warning: " + kind.label() + " " + printable(one.path("name")) + ": " + printable(one.path("blocked_reason"))));
     String ownerless = descriptions.valueStream().filter(one -> one.path("needs_owner").asBoolean())
-        .map(one -> one.path("name").asText()).collect(Collectors.joining(", "));
+        .map(one -> printable(one.path("name"))).collect(Collectors.joining(", "));
     if (!ownerless.isEmpty()) {
       console.printErr("warning: these " + kind.plural() + " have no owner, so no revocation stops their work: "
           + ownerless + "; see `ottla " + kind.plural() + " adopt`");
@@ -49,7 +76,7 @@ final class QueueReport {
 
   /** Returns a text without control characters, which a principal from a token or a certificate may contain. */
   static String printable(JsonNode text) {
-    return text.asText().replaceAll("\\p{Cc}", "?");
+    return QueueAddress.printable(text.asText());
   }
 
   private static String count(JsonNode description, String name) {
@@ -62,10 +89,15 @@ final class QueueReport {
 
   /** Prints the state and the counts, and then each setting under the name of its option. */
   static void describe(Console console, JsonNode description) {
-    console.print(description.path("name").asText() + ": "
+    console.print(printable(description.path("name")) + ": "
+        + (description.path("paused").asBoolean() ? "paused, " : "")
         + (description.has("state") ? description.path("state").asText() + ", " : "")
         + COUNTS.stream().map(name -> count(description, name) + " " + name).collect(Collectors.joining(", ")));
     printLosses(console, description);
+    printIfAny(console, description, "waiting_for_key", "waiting for an earlier record with the same key");
+    printIfAny(console, description, "filtered", "filtered: settled because they did not match the filter");
+    printIfAny(console, description, "cancelled", "cancelled");
+    description.path("key_backlogs").forEach(backlog -> console.print(backlog(backlog)));
     JsonNode unavailable = description.path("unavailable_partitions");
     if (!unavailable.isEmpty()) {
       console.print("partitions without a leader: "
@@ -88,15 +120,21 @@ final class QueueReport {
     if (description.hasNonNull("blocked_reason")) {
       console.print("blocked: " + printable(description.path("blocked_reason")));
     }
+    description.path("members").forEach(member -> console.print("share consumer " + printable(member.path("member_id"))
+        + ": client " + printable(member.path("client_id")) + " at " + printable(member.path("client_host"))));
     console.print("");
     settings(description).printTo(console);
   }
 
-  private static void printLosses(Console console, JsonNode description) {
-    long lost = description.path("counts").path("lost").asLong();
-    if (lost > 0) {
-      console.print(lost + " lost: removed from the topic before they were settled");
+  private static void printIfAny(Console console, JsonNode description, String name, String meaning) {
+    long count = description.path("counts").path(name).asLong();
+    if (count > 0) {
+      console.print(count + " " + meaning);
     }
+  }
+
+  private static void printLosses(Console console, JsonNode description) {
+    printIfAny(console, description, "lost", "lost: removed from the topic before they were settled");
     long pending = description.path("counts").path("pending_dead_letters").asLong();
     if (pending > 0) {
       JsonNode error = description.path("dead_letter_error");
@@ -124,6 +162,16 @@ final class QueueReport {
         }
       }
     }
+    // These rows appear only if the setting is in use, so that the table of any other queue stays the same.
+    if (description.path("ordering").asText().equals("key"))
+      table.row("ordering", "key");
+    if (description.hasNonNull("filter"))
+      table.row("filter", printable(description.path("filter")));
+    if (description.hasNonNull("rate_limit_per_second"))
+      table.row("rate-limit", description.path("rate_limit_per_second").asText());
+    if (!description.path("header_names").isEmpty())
+      table.row("headers",
+          description.path("header_names").valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
     return table;
   }
 

@@ -1,11 +1,11 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ottla.cli.client.QueueClient;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Durations;
+import io.ottla.cli.command.QueueTopicOption;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 @Command(name = "queues", description = "Manage queues, which deliver the records of a topic to any number of workers.",
     subcommands = {QueuesCommand.Create.class, QueuesCommand.ListQueues.class, QueuesCommand.Describe.class,
         QueuesCommand.Alter.class, QueuesCommand.Adopt.class, QueuesCommand.Delete.class, QueuesCommand.Redrive.class,
-        QueuesCommand.Seek.class},
+        QueuesCommand.Seek.class, QueuesCommand.Pause.class, QueuesCommand.Resume.class, QueuesCommand.Records.class,
+        QueuesCommand.Cancel.class, QueuesCommand.Due.class},
     footer = {"", "Examples:", "  ottla queues create jobs --topic orders", "  ottla queues describe jobs", "",
         "To process the records of a queue, use `ottla work`."})
 public final class QueuesCommand extends CommandGroup {
@@ -45,6 +46,8 @@ public final class QueuesCommand extends CommandGroup {
     @Option(names = "--max-in-flight", paramLabel = "N",
         description = "Maximum number of leased records in each partition (a new queue: 2000).")
     private @Nullable Integer maxInFlight;
+    @Mixin
+    private DeliveryOptions delivery = new DeliveryOptions();
 
     /** Returns the fields of the options that are given. */
     ObjectNode json() {
@@ -62,6 +65,7 @@ public final class QueuesCommand extends CommandGroup {
         json.put("dead_letter_topic", deadLetterTopic);
       if (maxInFlight != null)
         json.put("max_in_flight", maxInFlight);
+      delivery.addTo(json);
       return json;
     }
   }
@@ -72,14 +76,24 @@ public final class QueuesCommand extends CommandGroup {
   static final class Create extends SharedCommands.Create {
     @Mixin
     private Settings settings = new Settings();
+    @Option(names = "--share-group",
+        description = "NAME is the id of a share group, which may already have queues for other topics.")
+    private boolean shareGroup;
 
     Create() {
       super(Kind.QUEUE);
     }
 
     @Override
+    QueueAddress address() {
+      return new QueueAddress(kind, name, shareGroup ? topic : null);
+    }
+
+    @Override
     void addSettings(ObjectNode body) {
       body.setAll(settings.json());
+      if (shareGroup)
+        body.put(QueueAddress.SHARE_GROUP, true);
     }
   }
 
@@ -92,10 +106,13 @@ public final class QueuesCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "describe", description = "Show a queue's record counts and settings.",
+  @Command(name = "describe", description = "Show a queue's record counts, share consumers and settings.",
       footer = {"", "Examples:", "  ottla queues describe jobs",
           "  ottla queues describe jobs --json | jq .counts.available"})
   static final class Describe extends SharedCommands.Describe {
+    @Mixin
+    QueueTopicOption topic = selection;
+
     Describe() {
       super(Kind.QUEUE);
     }
@@ -104,48 +121,86 @@ public final class QueuesCommand extends CommandGroup {
   @Command(name = "alter", description = "Change the specified settings of a queue, and keep the others.",
       footer = {"", "Examples:", "  ottla queues alter jobs --max-deliveries 10",
           "  ottla queues alter jobs --lease 5m --no-dead-letter-topic"})
-  static final class Alter extends SharedCommands.Named {
+  static final class Alter extends SharedCommands.Alter {
+    @Mixin
+    QueueTopicOption topic = selection;
     @Mixin
     private Settings settings = new Settings();
-    @Option(names = "--no-dead-letter-topic", description = "Only count dead records, and do not copy them.")
-    private boolean noDeadLetterTopic;
-    @Option(names = "--json", description = "Print the description as JSON.")
-    private boolean json;
 
     Alter() {
       super(Kind.QUEUE);
     }
 
     @Override
-    public Integer call() {
-      ObjectNode changes = changes();
-      QueueClient queues = queues();
-      // The request resets every setting that it does not contain.
-      JsonNode current = queues.describe(name);
-      ObjectNode body = current.<ObjectNode>deepCopy().retain("topic", "start", "lease_ms", "max_deliveries",
-          "retry_delay_ms", "retry_ms", "dead_letter_topic", "max_in_flight");
-      // The broker prefers retry_ms, and warns if a request omits a stored schedule.
-      if (changes.has("retry_delay_ms") && body.has("retry_ms"))
-        body.putArray("retry_ms").add(changes.get("retry_delay_ms"));
-      if (changes.has("retry_ms"))
-        body.remove("retry_delay_ms");
-      QueueClient.Stored stored = queues.put(name, body.setAll(changes));
-      requireReplaced(stored);
-      console().print(json ? Json.compact(stored.description()) : "altered " + subject());
-      return ExitCode.OK;
+    ObjectNode changes() {
+      return settings.json();
     }
 
-    private ObjectNode changes() {
-      ObjectNode changes = settings.json();
-      if (noDeadLetterTopic && changes.has("dead_letter_topic"))
-        throw new CommandFailure(ExitCode.USAGE, "--dead-letter-topic and --no-dead-letter-topic cannot be combined");
-      if (noDeadLetterTopic)
-        changes.putNull("dead_letter_topic");
-      if (changes.isEmpty()) {
-        throw new CommandFailure(ExitCode.USAGE, "no setting is specified",
-            "`ottla queues alter --help` shows the settings");
-      }
-      return changes;
+    @Override
+    void reconcile(ObjectNode current, ObjectNode changes) {
+      // The broker prefers retry_ms, and warns if a request omits a stored schedule.
+      if (changes.has("retry_delay_ms") && current.has("retry_ms"))
+        current.putArray("retry_ms").add(changes.get("retry_delay_ms"));
+      if (changes.has("retry_ms"))
+        current.remove("retry_delay_ms");
+    }
+  }
+
+  @Command(name = "pause", description = "Stop leasing records until the queue is resumed. Workers keep their leases.",
+      footer = {"", "Examples:", "  ottla queues pause jobs", "  ottla queues pause billing --topic orders"})
+  static final class Pause extends ControlCommands.SetPaused {
+    @Mixin
+    QueueTopicOption topic = selection;
+
+    Pause() {
+      super(Kind.QUEUE, true);
+    }
+  }
+
+  @Command(name = "resume", description = "Resume a paused queue.",
+      footer = {"", "Examples:", "  ottla queues resume jobs", "  ottla queues resume billing --topic orders"})
+  static final class Resume extends ControlCommands.SetPaused {
+    @Mixin
+    QueueTopicOption topic = selection;
+
+    Resume() {
+      super(Kind.QUEUE, false);
+    }
+  }
+
+  @Command(name = "records", description = "List the leased, delayed and retrying records, without leasing them.",
+      footer = {"", "Examples:", "  ottla queues records jobs", "  ottla queues records jobs --state retrying --json",
+          "",
+          "UNTIL is the end of the lease, or the time at which the record is due."})
+  static final class Records extends ControlCommands.Records {
+    @Mixin
+    QueueTopicOption topic = selection;
+
+    Records() {
+      super(Kind.QUEUE);
+    }
+  }
+
+  @Command(name = "cancel", description = "Settle one record without delivering it. It stays in the topic.",
+      footer = {"", "Examples:", "  ottla queues cancel jobs 0 42",
+          "  ottla queues cancel jobs 0 42 --server broker-1:8081"})
+  static final class Cancel extends ControlCommands.Cancel {
+    @Mixin
+    QueueTopicOption topic = selection;
+
+    Cancel() {
+      super(Kind.QUEUE);
+    }
+  }
+
+  @Command(name = "due", description = "Make one delayed or retrying record due now.",
+      footer = {"", "Examples:", "  ottla queues due jobs 0 42", "  ottla queues due jobs 0 42 --server broker-1:8081"})
+  static final class Due extends ControlCommands.Due {
+    @Mixin
+    QueueTopicOption topic = selection;
+
+    Due() {
+      super(Kind.QUEUE);
     }
   }
 
@@ -153,6 +208,9 @@ public final class QueuesCommand extends CommandGroup {
       footer = {"", "Examples:", "  ottla queues adopt jobs",
           "  ottla queues list --json | jq -r '.[] | select(.needs_owner).name' | xargs -n1 ottla queues adopt"})
   static final class Adopt extends SharedCommands.Adopt {
+    @Mixin
+    QueueTopicOption topic = selection;
+
     Adopt() {
       super(Kind.QUEUE);
     }
@@ -161,6 +219,9 @@ public final class QueuesCommand extends CommandGroup {
   @Command(name = "delete", description = "Delete a queue, but not its topic. Asks for the name unless --yes is given.",
       footer = {"", "Examples:", "  ottla queues delete jobs", "  ottla queues delete jobs --yes"})
   static final class Delete extends SharedCommands.Delete {
+    @Mixin
+    QueueTopicOption topic = selection;
+
     Delete() {
       super(Kind.QUEUE);
     }
@@ -169,6 +230,9 @@ public final class QueuesCommand extends CommandGroup {
   @Command(name = "redrive", description = "Deliver a queue's dead records again. Requires a dead-letter topic.",
       footer = {"", "Examples:", "  ottla queues redrive jobs", "  ottla queues redrive jobs --max 10"})
   static final class Redrive extends SharedCommands.Redrive {
+    @Mixin
+    QueueTopicOption topic = selection;
+
     Redrive() {
       super(Kind.QUEUE);
     }
@@ -178,6 +242,9 @@ public final class QueuesCommand extends CommandGroup {
       footer = {"", "Examples:", "  ottla queues seek jobs --to 2026-12-31T08:00:00Z",
           "  ottla queues seek jobs --to latest --yes", "", "Workers lose the leases that they hold."})
   static final class Seek extends SharedCommands.Seek {
+    @Mixin
+    QueueTopicOption topic = selection;
+
     Seek() {
       super(Kind.QUEUE);
     }

@@ -2,9 +2,11 @@ package io.ottla.cli.queues;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.QueueTopicOption;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Confirmation;
 import io.ottla.cli.terminal.ExitCode;
@@ -25,7 +27,9 @@ final class SharedCommands {
   /** A command for one queue or subscription. */
   abstract static class Named extends ClientCommand {
     final Kind kind;
-    @Parameters(paramLabel = "NAME")
+    /** The commands for queues declare this object as a mixin. */
+    final QueueTopicOption selection = new QueueTopicOption();
+    @Parameters(index = "0", paramLabel = "NAME")
     String name = "";
 
     Named(Kind kind) {
@@ -36,8 +40,12 @@ final class SharedCommands {
       return new QueueClient(client(), kind);
     }
 
+    QueueAddress address() {
+      return new QueueAddress(kind, name, selection.topic());
+    }
+
     final String subject() {
-      return kind.label() + " " + name;
+      return address().title();
     }
 
     /** Fails if a request that should have replaced the settings has created the queue. */
@@ -45,14 +53,14 @@ final class SharedCommands {
       if (stored.created()) {
         throw new CommandFailure(ExitCode.CONFLICT,
             "another client deleted " + subject() + " at the same time, and this command has created it again",
-            "`ottla " + kind.plural() + " delete " + name + "` deletes the " + kind.label());
+            "`" + address().command("delete") + "` deletes the " + kind.label());
       }
     }
   }
 
   abstract static class Create extends Named {
     @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to deliver.")
-    private String topic = "";
+    String topic = "";
     @Option(names = "--start", paramLabel = "POSITION", defaultValue = "earliest",
         description = "The first records to deliver: " + POSITION + " (default: ${DEFAULT-VALUE}).")
     private String start = "earliest";
@@ -78,14 +86,14 @@ final class SharedCommands {
       addSettings(body);
       QueueClient queues = queues();
       // The request that creates a queue would also replace the settings of an existing one.
-      Optional<JsonNode> existing = queues.find(name);
+      Optional<JsonNode> existing = queues.find(address());
       if (existing.isPresent())
         return keep(existing.get());
-      QueueClient.Stored stored = queues.put(name, body);
+      QueueClient.Stored stored = queues.put(address(), body);
       if (!stored.created()) {
         throw new CommandFailure(ExitCode.CONFLICT,
             "another client created " + subject() + " at the same time, and this command has replaced its settings",
-            "`ottla " + kind.plural() + " describe " + name + "` shows the settings");
+            "`" + address().command("describe") + "` shows the settings");
       }
       printCreated(stored.description());
       return ExitCode.OK;
@@ -97,8 +105,8 @@ final class SharedCommands {
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " already exists for topic " + itsTopic);
       if (!ifNotExists) {
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " already exists; nothing was changed",
-            "add --if-not-exists to treat this as a success"
-                + (kind == Kind.QUEUE ? ", or change its settings with `ottla queues alter`" : ""));
+            "add --if-not-exists to treat this as a success, or change its settings with `ottla " + kind.plural()
+                + " alter`");
       }
       console().print(json ? Json.compact(existing) : subject() + " already exists");
       return ExitCode.OK;
@@ -124,6 +132,7 @@ final class SharedCommands {
         console().print(Json.compact(all));
       } else {
         QueueReport.list(kind, all, fields).printTo(console());
+        QueueReport.warnAboutDelivery(console(), kind, all);
         QueueReport.warnAboutOwners(console(), kind, all);
       }
       return ExitCode.OK;
@@ -140,12 +149,61 @@ final class SharedCommands {
 
     @Override
     public final Integer call() {
-      JsonNode description = queues().describe(name);
+      JsonNode description = queues().describe(address());
       if (json) {
         console().print(Json.pretty(description));
       } else {
         QueueReport.describe(console(), description);
       }
+      return ExitCode.OK;
+    }
+  }
+
+  abstract static class Alter extends Named {
+    @Option(names = "--no-dead-letter-topic", description = "Only count dead records, and do not copy them.")
+    private boolean noDeadLetterTopic;
+    @Option(names = "--no-filter", description = "Deliver all records.")
+    private boolean noFilter;
+    @Option(names = "--json", description = "Print the description as JSON.")
+    private boolean json;
+
+    Alter(Kind kind) {
+      super(kind);
+    }
+
+    /** Returns the fields of the options that are given. */
+    abstract ObjectNode changes();
+
+    /** Removes or adjusts the current settings that would conflict with the changes. */
+    void reconcile(ObjectNode current, ObjectNode changes) {
+    }
+
+    /** Applies an option such as {@code --no-filter}, which excludes the option that sets the field. */
+    static void clear(ObjectNode changes, String field, String option) {
+      if (changes.has(field))
+        throw new CommandFailure(ExitCode.USAGE, "--" + option + " and --no-" + option + " cannot be combined");
+      changes.putNull(field);
+    }
+
+    @Override
+    public final Integer call() {
+      ObjectNode changes = changes();
+      if (noDeadLetterTopic)
+        clear(changes, "dead_letter_topic", "dead-letter-topic");
+      if (noFilter)
+        clear(changes, "filter", "filter");
+      if (changes.isEmpty()) {
+        throw new CommandFailure(ExitCode.USAGE, "no setting is specified",
+            "`ottla " + kind.plural() + " alter --help` shows the settings");
+      }
+      QueueClient queues = queues();
+      // The request resets every setting that it does not contain, except for a subscription's secret and headers.
+      JsonNode current = queues.describe(address());
+      ObjectNode body = current.<ObjectNode>deepCopy().retain("topic", "start").setAll(kind.settings(current));
+      reconcile(body, changes);
+      QueueClient.Stored stored = queues.put(address(), body.setAll(changes));
+      requireReplaced(stored);
+      console().print(json ? Json.compact(stored.description()) : "altered " + subject());
       return ExitCode.OK;
     }
   }
@@ -159,9 +217,9 @@ final class SharedCommands {
     public final Integer call() {
       QueueClient queues = queues();
       // The caller of a request that replaces the settings becomes the owner.
-      QueueClient.Stored stored = queues.put(name, queues.describe(name).<ObjectNode>deepCopy().retain("topic", "url",
-          "lease_ms", "timeout_ms", "max_deliveries", "retry_delay_ms", "retry_ms", "dead_letter_topic",
-          "max_in_flight", "decode"));
+      JsonNode current = queues.describe(address());
+      QueueClient.Stored stored =
+          queues.put(address(), current.<ObjectNode>deepCopy().retain("topic").setAll(kind.settings(current)));
       requireReplaced(stored);
       if (!stored.description().hasNonNull("owner")) {
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " still has no owner",
@@ -186,7 +244,7 @@ final class SharedCommands {
         Confirmation.require(console(), name, "not deleting " + subject(),
             "This permanently deletes " + subject() + " and its progress. The topic keeps its records.");
       }
-      queues().delete(name);
+      queues().delete(address());
       console().print("deleted " + subject());
       return ExitCode.OK;
     }
@@ -209,7 +267,7 @@ final class SharedCommands {
         Confirmation.require(console(), name, "not repositioning " + subject(), "This discards the progress of "
             + subject() + ": it skips all records before the position, and delivers all later records again.");
       }
-      queues().post(name, "seek", Json.object().put("to", to));
+      queues().post(address(), "seek", Json.object().put("to", to));
       console().print("repositioned " + subject() + " to " + to);
       return ExitCode.OK;
     }
@@ -232,7 +290,8 @@ final class SharedCommands {
         throw new CommandFailure(ExitCode.USAGE, "--max must be at least 1");
       QueueClient queues = queues();
       // Without a limit, the loop would not end while redriven records become dead letters again.
-      long limit = max != null ? max : Math.max(RECORDS_PER_REQUEST, queues.describe(name).at("/counts/dead").asLong());
+      long limit =
+          max != null ? max : Math.max(RECORDS_PER_REQUEST, queues.describe(address()).at("/counts/dead").asLong());
       long redriven = 0;
       long missing = 0;
       long removed = 0;
@@ -261,7 +320,7 @@ final class SharedCommands {
 
     private JsonNode next(QueueClient queues, long count, long redriven) {
       try {
-        return queues.post(name, "redrive", Json.object().put("max_records", count));
+        return queues.post(address(), "redrive", Json.object().put("max_records", count));
       } catch (CommandFailure failure) {
         if (redriven == 0)
           throw failure;

@@ -7,6 +7,8 @@ import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Durations;
 import io.ottla.cli.security.SecretFile;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.nio.file.Path;
@@ -15,18 +17,71 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "subscriptions",
     description = "Manage push subscriptions, which post the records of a topic to a URL as webhooks.",
     subcommands = {SubscriptionsCommand.Create.class, SubscriptionsCommand.ListSubscriptions.class,
-        SubscriptionsCommand.Describe.class, SubscriptionsCommand.Pause.class, SubscriptionsCommand.Resume.class,
+        SubscriptionsCommand.Describe.class, SubscriptionsCommand.Alter.class,
+        SubscriptionsCommand.Pause.class, SubscriptionsCommand.Resume.class,
+        SubscriptionsCommand.Records.class, SubscriptionsCommand.Cancel.class, SubscriptionsCommand.Due.class,
         SubscriptionsCommand.Seek.class, SubscriptionsCommand.Redrive.class, SubscriptionsCommand.RotateSecret.class,
         SubscriptionsCommand.Adopt.class, SubscriptionsCommand.Delete.class},
     footer = {"", "Examples:", "  ottla subscriptions create hook --topic orders --url https://example.com/hook",
         "  ottla subscriptions describe hook"})
 public final class SubscriptionsCommand extends CommandGroup {
   private static final String SHOWN_ONCE = "; store the signing secret now, because it cannot be shown again";
+
+  /** The options that {@code create} and {@code alter} share. */
+  static final class Settings {
+    @Option(names = "--dead-letter-topic", paramLabel = "TOPIC",
+        description = "An existing topic that receives a copy of each record whose last attempt has failed.")
+    private @Nullable String deadLetterTopic;
+    @Option(names = "--retry-delays", paramLabel = "DURATION", split = ",", converter = Durations.class,
+        description = "The delays between attempts (initially: 5s,5m,30m,2h,5h,10h,14h,20h,1d).")
+    private List<Duration> retryDelays = new ArrayList<>();
+    @Option(names = "--attempt-timeout", paramLabel = "DURATION", converter = Durations.class,
+        description = "The time limit of an attempt, from 1s to 30s (initially: 15s).")
+    private @Nullable Duration attemptTimeout;
+    @Option(names = "--max-in-flight", paramLabel = "N",
+        description = "Maximum number of concurrent attempts for each partition (initially: 10).")
+    private @Nullable Integer maxInFlight;
+    @Option(names = "--decode", paramLabel = "true|false", arity = "1",
+        description = "Whether to post records that have a schema id as JSON (initially: if the topic is typed).")
+    private @Nullable Boolean decode;
+    @Option(names = "--rate-limit", paramLabel = "N", description = "Maximum number of attempts per second.")
+    private @Nullable Integer rateLimit;
+    @Option(names = "--headers-file", paramLabel = "FILE",
+        description = "A file with all custom request headers, one 'Name: value' on each line, or - for standard "
+            + "input. The values are never shown again.")
+    private @Nullable Path headersFile;
+    @Mixin
+    private DeliveryOptions delivery = new DeliveryOptions();
+
+    /** Returns the fields of the options that are given. */
+    ObjectNode json(Console console) {
+      ObjectNode body = Json.object();
+      if (deadLetterTopic != null)
+        body.put("dead_letter_topic", deadLetterTopic);
+      if (!retryDelays.isEmpty()) {
+        ArrayNode delays = body.putArray("retry_ms");
+        retryDelays.forEach(delay -> delays.add(delay.toMillis()));
+      }
+      if (attemptTimeout != null)
+        body.put("timeout_ms", attemptTimeout.toMillis());
+      if (maxInFlight != null)
+        body.put("max_in_flight", maxInFlight);
+      if (decode != null)
+        body.put("decode", decode);
+      if (rateLimit != null)
+        body.put("rate_limit_per_second", rateLimit);
+      if (headersFile != null)
+        body.set("headers", HeadersFile.read(console, headersFile));
+      delivery.addTo(body);
+      return body;
+    }
+  }
 
   @Command(name = "create",
       description = "Create a subscription, and print its new signing secret. Fails if the subscription exists.",
@@ -40,21 +95,8 @@ public final class SubscriptionsCommand extends CommandGroup {
         description = "A file with the signing secret: whsec_ and the base64 of 24 to 64 bytes. Default: a random "
             + "secret.")
     private @Nullable Path secretFile;
-    @Option(names = "--dead-letter-topic", paramLabel = "TOPIC",
-        description = "An existing topic that receives a copy of each record whose last attempt has failed.")
-    private @Nullable String deadLetterTopic;
-    @Option(names = "--retry-delays", paramLabel = "DURATION", split = ",", converter = Durations.class,
-        description = "The delays between attempts (default: 5s,5m,30m,2h,5h,10h,14h,20h,1d).")
-    private List<Duration> retryDelays = new ArrayList<>();
-    @Option(names = "--attempt-timeout", paramLabel = "DURATION", converter = Durations.class,
-        description = "The time limit of an attempt, from 1s to 30s (default: 15s).")
-    private @Nullable Duration attemptTimeout;
-    @Option(names = "--max-in-flight", paramLabel = "N",
-        description = "Maximum number of concurrent attempts for each partition (default: 10).")
-    private @Nullable Integer maxInFlight;
-    @Option(names = "--decode", paramLabel = "true|false", arity = "1",
-        description = "Whether to post records that have a schema id as JSON (default: if the topic is typed).")
-    private @Nullable Boolean decode;
+    @Mixin
+    private Settings settings = new Settings();
 
     Create() {
       super(Kind.SUBSCRIPTION);
@@ -65,24 +107,15 @@ public final class SubscriptionsCommand extends CommandGroup {
       body.put("url", url);
       if (secretFile != null)
         body.put("secret", SecretFile.read(secretFile));
-      if (deadLetterTopic != null)
-        body.put("dead_letter_topic", deadLetterTopic);
-      if (!retryDelays.isEmpty()) {
-        ArrayNode delays = body.putArray("retry_ms");
-        retryDelays.forEach(delay -> delays.add(delay.toMillis()));
-      }
-      if (attemptTimeout != null)
-        body.put("timeout_ms", attemptTimeout.toMillis());
-      if (maxInFlight != null)
-        body.put("max_in_flight", maxInFlight);
-      if (decode != null)
-        body.put("decode", decode);
+      body.setAll(settings.json(console()));
     }
 
     @Override
-    void printCreated(JsonNode description) {
+    void printCreated(JsonNode created) {
+      // Secrets that the user has supplied are not printed.
+      ObjectNode description = created.<ObjectNode>deepCopy().without("headers");
       if (secretFile != null) {
-        super.printCreated(description.<ObjectNode>deepCopy().without("secret"));
+        super.printCreated(description.without("secret"));
       } else if (json) {
         super.printCreated(description);
       } else {
@@ -111,35 +144,82 @@ public final class SubscriptionsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "pause", description = "Stop posting records until the subscription is resumed.",
-      footer = {"", "Examples:", "  ottla subscriptions pause hook",
-          "  ottla subscriptions pause hook --server broker-1:8081"})
-  static final class Pause extends SharedCommands.Named {
-    Pause() {
+  @Command(name = "alter", description = "Change the specified settings of a subscription, and keep the others.",
+      footer = {"", "Examples:", "  ottla subscriptions alter hook --rate-limit 50 --filter 'value.amount>10'",
+          "  ottla subscriptions alter hook --headers-file headers.txt"})
+  static final class Alter extends SharedCommands.Alter {
+    @Option(names = "--url", paramLabel = "URL", description = "The URL that receives the records.")
+    private @Nullable String url;
+    @Mixin
+    private Settings settings = new Settings();
+    @Option(names = "--no-rate-limit", description = "Remove the rate limit.")
+    private boolean noRateLimit;
+    @Option(names = "--no-headers", description = "Remove all custom request headers.")
+    private boolean noHeaders;
+
+    Alter() {
       super(Kind.SUBSCRIPTION);
     }
 
     @Override
-    public Integer call() {
-      queues().post(name, "pause", Json.object());
-      console().print("paused " + subject());
-      return ExitCode.OK;
+    ObjectNode changes() {
+      ObjectNode changes = settings.json(console());
+      if (url != null)
+        changes.put("url", url);
+      if (noRateLimit)
+        clear(changes, "rate_limit_per_second", "rate-limit");
+      if (noHeaders) {
+        if (changes.has("headers"))
+          throw new CommandFailure(ExitCode.USAGE, "--headers-file and --no-headers cannot be combined");
+        changes.putObject("headers");
+      }
+      return changes;
+    }
+  }
+
+  @Command(name = "pause", description = "Stop posting records until the subscription is resumed.",
+      footer = {"", "Examples:", "  ottla subscriptions pause hook",
+          "  ottla subscriptions pause hook --server broker-1:8081"})
+  static final class Pause extends ControlCommands.SetPaused {
+    Pause() {
+      super(Kind.SUBSCRIPTION, true);
     }
   }
 
   @Command(name = "resume", description = "Resume a subscription that is paused, or that a 410 response has disabled.",
       footer = {"", "Examples:", "  ottla subscriptions resume hook",
           "  ottla subscriptions resume hook --server broker-1:8081"})
-  static final class Resume extends SharedCommands.Named {
+  static final class Resume extends ControlCommands.SetPaused {
     Resume() {
+      super(Kind.SUBSCRIPTION, false);
+    }
+  }
+
+  @Command(name = "records", description = "List the leased, delayed and retrying records, without leasing them.",
+      footer = {"", "Examples:", "  ottla subscriptions records hook",
+          "  ottla subscriptions records hook --state retrying --json", "",
+          "UNTIL is the end of the lease, or the time at which the record is due."})
+  static final class Records extends ControlCommands.Records {
+    Records() {
       super(Kind.SUBSCRIPTION);
     }
+  }
 
-    @Override
-    public Integer call() {
-      queues().post(name, "resume", Json.object());
-      console().print("resumed " + subject());
-      return ExitCode.OK;
+  @Command(name = "cancel", description = "Settle one record without delivering it. It stays in the topic.",
+      footer = {"", "Examples:", "  ottla subscriptions cancel hook 0 42",
+          "  ottla subscriptions cancel hook 0 42 --server broker-1:8081"})
+  static final class Cancel extends ControlCommands.Cancel {
+    Cancel() {
+      super(Kind.SUBSCRIPTION);
+    }
+  }
+
+  @Command(name = "due", description = "Make one delayed or retrying record due now.",
+      footer = {"", "Examples:", "  ottla subscriptions due hook 0 42",
+          "  ottla subscriptions due hook 0 42 --server broker-1:8081"})
+  static final class Due extends ControlCommands.Due {
+    Due() {
+      super(Kind.SUBSCRIPTION);
     }
   }
 
@@ -176,7 +256,7 @@ public final class SubscriptionsCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      JsonNode result = queues().post(name, "rotate-secret", Json.object().put("keep_old_ms", keepOld.toMillis()));
+      JsonNode result = queues().post(address(), "rotate-secret", Json.object().put("keep_old_ms", keepOld.toMillis()));
       if (!json)
         console().printErr("rotated the secret of " + subject() + SHOWN_ONCE);
       console().print(json ? Json.compact(result) : result.path("secret").asText());

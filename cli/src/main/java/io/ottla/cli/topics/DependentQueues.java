@@ -2,6 +2,7 @@ package io.ottla.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
@@ -26,7 +27,7 @@ final class DependentQueues {
           return ""; // the broker's version has no queues
         }
         for (JsonNode queue : ClusterClient.checked(reply).json().path(kind.plural())) {
-          String name = kind.label() + " " + queue.path("name").asText();
+          String name = kind.label() + " " + QueueAddress.printable(queue.path("name").asText());
           if (topic.equals(queue.path("topic").textValue())) {
             deleted.add(name);
           } else if (topic.equals(queue.path("dead_letter_topic").textValue())) {

@@ -6,6 +6,7 @@ import io.ottla.cli.client.AutoFormat;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.client.Reply;
@@ -34,10 +35,11 @@ final class LeaseClient {
   private static final Duration POLICY_MAX_AGE = Duration.ofSeconds(1);
   private static final int UNSUPPORTED_LEVEL_CODE = 40_901;
   private final ClusterClient client;
-  private final String queue;
+  private final QueueAddress queue;
   private final Duration retryFor;
   private final Consumer<String> warnings;
   private final AtomicBoolean retrying = new AtomicBoolean();
+  private final AtomicBoolean paused = new AtomicBoolean();
   private volatile @Nullable Policy policy;
   private volatile boolean decodes;
   /** Guarded by this object's monitor. */
@@ -69,7 +71,7 @@ final class LeaseClient {
     }
   }
 
-  LeaseClient(ClusterClient client, String queue, Duration retryFor, Consumer<String> warnings) {
+  LeaseClient(ClusterClient client, QueueAddress queue, Duration retryFor, Consumer<String> warnings) {
     this.client = client;
     this.queue = queue;
     this.retryFor = retryFor;
@@ -78,9 +80,9 @@ final class LeaseClient {
 
   /** Reads the queue's settings. Fails immediately if no broker can be reached, as other commands do. */
   synchronized Policy readPolicy() throws InterruptedException {
-    Reply reply = client.read(Kind.QUEUE.path(queue), ClusterClient.JSON);
+    Reply reply = client.read(queue.path(""), ClusterClient.JSON);
     client.refreshBrokers();
-    policy = Policy.of(isRetriable(reply) ? describe() : checked(reply));
+    policy = Policy.of(isRetriable(reply) ? describe() : described(reply));
     policyReadNs = System.nanoTime();
     return policy();
   }
@@ -96,7 +98,7 @@ final class LeaseClient {
   /** Returns the queue's settings, and reads them again at most once a second. A failure keeps the earlier ones. */
   synchronized Policy refreshPolicy() throws InterruptedException {
     if (System.nanoTime() - policyReadNs >= POLICY_MAX_AGE.toNanos()) {
-      Result result = client.attempt(Call.get(Kind.QUEUE.path(queue), ClusterClient.JSON), 0, SHORTEST_ATTEMPT);
+      Result result = client.attempt(Call.get(queue.path(""), ClusterClient.JSON), 0, SHORTEST_ATTEMPT);
       if (result instanceof Result.Responded(Reply reply) && reply.status() == 200)
         policy = Policy.of(reply.json());
       policyReadNs = System.nanoTime();
@@ -116,11 +118,12 @@ final class LeaseClient {
   boolean isEmpty() throws InterruptedException {
     JsonNode description = describe();
     return description.path("unavailable_partitions").isEmpty() && Stream.of("available", "leased", "delayed")
-        .allMatch(count -> description.path("counts").path(count).asLong(-1) == 0);
+        .allMatch(count -> description.path("counts").path(count).asLong(-1) == 0)
+        && description.path("counts").path("waiting_for_key").asLong() == 0;
   }
 
   private JsonNode describe() throws InterruptedException {
-    return checked(send(Call.get(Kind.QUEUE.path(queue), ClusterClient.JSON), client.timeout(), retryFor).reply());
+    return described(send(Call.get(queue.path(""), ClusterClient.JSON), client.timeout(), retryFor).reply());
   }
 
   /** @param retryLimit how long to retry after the first failure */
@@ -199,8 +202,17 @@ final class LeaseClient {
   }
 
   private Call post(String action, String body) {
-    return new Call("POST", Kind.QUEUE.path(queue) + "/" + action, ClusterClient.JSON, ClusterClient.JSON,
+    return new Call("POST", queue.path("/" + action), ClusterClient.JSON, ClusterClient.JSON,
         body.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns a description, and reports it if the queue has been paused since the previous one. */
+  private JsonNode described(Reply reply) {
+    JsonNode description = new QueueClient(client, Kind.QUEUE).described(queue, reply);
+    boolean isPaused = description.path("paused").asBoolean();
+    if (!paused.getAndSet(isPaused) && isPaused)
+      warnings.accept(queue.title() + " is paused, and delivers no record until `" + queue.command("resume") + "`");
+    return description;
   }
 
   private JsonNode checked(Reply reply) {

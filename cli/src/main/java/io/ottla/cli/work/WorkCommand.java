@@ -1,7 +1,10 @@
 package io.ottla.cli.work;
 
+import io.ottla.cli.client.QueueAddress;
+import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.Durations;
+import io.ottla.cli.command.QueueTopicOption;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
@@ -9,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,13 +53,15 @@ public final class WorkCommand extends ClientCommand {
   private @Nullable Duration backoff;
   @Option(names = "--raw", description = "On a typed topic, pass the stored bytes instead of decoding them to JSON.")
   private boolean raw;
+  @Mixin
+  private QueueTopicOption selection = new QueueTopicOption();
 
   @Override
   public Integer call() throws InterruptedException {
     check();
     return new WorkRun(console(), client(),
-        new WorkRun.Request(queue, command, concurrency, max, untilEmpty, Duration.ofSeconds(retrySeconds), backoff,
-            raw))
+        new WorkRun.Request(new QueueAddress(Kind.QUEUE, queue, selection.topic()), command, concurrency, max,
+            untilEmpty, Duration.ofSeconds(retrySeconds), backoff, raw))
         .run();
   }
 

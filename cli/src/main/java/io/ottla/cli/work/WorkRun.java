@@ -1,6 +1,7 @@
 package io.ottla.cli.work;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.work.Job.Outcome;
@@ -51,7 +52,7 @@ final class WorkRun {
    * @param backoff the first wait after a failed delivery, or null for the default
    * @param raw whether commands get the stored bytes even if the topic is typed
    */
-  record Request(String queue, List<String> command, int concurrency, @Nullable Long max, boolean untilEmpty,
+  record Request(QueueAddress queue, List<String> command, int concurrency, @Nullable Long max, boolean untilEmpty,
       Duration retryFor, @Nullable Duration backoff, boolean raw) {}
 
   private interface Task {
@@ -61,7 +62,7 @@ final class WorkRun {
   WorkRun(Console console, ClusterClient client, Request request) {
     this.console = console;
     this.request = request;
-    this.program = new Program(request.queue(), request.command());
+    this.program = new Program(request.queue().name(), request.command());
     this.leases = new LeaseClient(client, request.queue(), request.retryFor(), this::report);
   }
 
@@ -198,7 +199,7 @@ final class WorkRun {
     return dead + " dead; "
         + (!leases.policy().hasDeadLetterTopic()
             ? "the queue has no dead-letter topic, so dead records cannot be redriven"
-            : "`ottla queues redrive " + request.queue() + "` delivers dead records again");
+            : "`" + request.queue().command("redrive") + "` delivers dead records again");
   }
 
   private String summary() {

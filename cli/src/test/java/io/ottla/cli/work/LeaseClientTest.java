@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cli.StubbedServer;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueAddress;
+import io.ottla.cli.client.QueueClient.Kind;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +20,7 @@ class LeaseClientTest {
   void aLongQuotaDelayPostponesTheEndOfRetries() throws InterruptedException {
     ClusterClient client = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
     SERVER.throttleOnce("/queues/q/receive", 70, "[]");
-    LeaseClient leases = new LeaseClient(client, "q", Duration.ZERO, _ -> {});
+    LeaseClient leases = new LeaseClient(client, new QueueAddress(Kind.QUEUE, "q", null), Duration.ZERO, _ -> {});
     assertThat(leases.receive(1, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO)).isEmpty();
   }
 }
