@@ -310,6 +310,55 @@ test('a rejected record is listed with its reason and is redriven, and the pages
   assert.ok(!paths.some((path) => path.endsWith('/receive')));
 });
 
+test("a share group's queue is ordered, filtered and paused, and its records are cancelled and made due", async (t) => {
+  const [topic, other] = await Promise.all([createTopic(t, 'jobs'), createTopic(t, 'other-jobs')]);
+  const name = `<b>a/b</b> ${uniqueName('workers')}`;
+  const path = `/queues/${encodeURIComponent(name)}`;
+  for (const one of [topic, other]) {
+    await api('PUT', `${path}?share_group=true`, { topic: one });
+  }
+  const page = await openConsole(t, `queue?id=${encodeURIComponent(name)}`);
+  await page.getByRole('link', { name: topic, exact: true }).click();
+  await button(page, 'Edit settings').click();
+  await page.getByLabel('Ordering').selectOption('key');
+  await page.locator('[name=filter]').fill('value.n > <b>');
+  await button(page, 'Save settings').click();
+  assert.equal(await page.locator('dialog mark').innerText(), '<b>');
+  await checkAppearance(page, 'queue-filter-error');
+  await page.locator('[name=filter]').fill('not value.n = 0');
+  await submit(page, 'Save settings');
+
+  const records = [0, 1, 2].map((n) => ({ key: n, value: { n }, delay_ms: n * 600_000 }));
+  await api('POST', `/topics/${topic}`, { records });
+  await api('POST', `${path}/receive?topic=${topic}&timeout=500`);
+  await expectFigure(page, 'Filtered', '1');
+  const held = (offset) => [`Partition 0, offset ${offset}`, 'Delayed'];
+  await expectCells(page, 'Held records', [0, 2], [held(1), held(2)]);
+  await button(page, 'Pause').click();
+  await submit(page, 'Pause');
+  await page.getByText('Paused', { exact: true }).waitFor();
+  await checkAppearance(page, 'queue-share-group');
+  await button(page, 'Cancel offset 1 of partition 0').click();
+  await submit(page, 'Cancel record');
+  await expectFigure(page, 'Cancelled', '1');
+  await button(page, 'Make due: offset 2 of partition 0').click();
+  await submit(page, 'Make due');
+  await expectFigure(page, 'Available', '1');
+  assert.equal(await page.locator('main b').count(), 0);
+  assert.equal((await api('GET', `${path}?topic=${other}`)).paused, false);
+
+  await page.goto(new URL(`topics/${topic}/messages?follow=1&q=value.n > 8 or`, page.url()).href);
+  await page.locator('#filter-error mark').waitFor();
+  await page.locator('[name=q]').fill('value.n > 8 or value =* "A"');
+  await button(page, 'Apply').click();
+  await page.getByText('Tailing').waitFor();
+  await api('POST', `/topics/${topic}`, { records: [{ value: { n: 8 } }, { value: { n: 9 } }] });
+  await page.getByText('{"n":9}').waitFor();
+  assert.equal(await page.locator('.records tbody tr').count(), 1);
+  await page.getByText('Filter syntax').click();
+  await checkAppearance(page, 'messages-filtered-tail');
+});
+
 test('a subscription shows its secret once and its failures, and is paused, redriven and rotated', async (t) => {
   const [topic, dead] = await Promise.all([createTopic(t, 'invoices'), createTopic(t, 'invoices-dead')]);
   const deliveries = [];
@@ -337,9 +386,11 @@ test('a subscription shows its secret once and its failures, and is paused, redr
   await button(page, 'Create subscription').click();
   await page.getByLabel('Name', { exact: true }).fill(name);
   await page.locator('[name=topic]').fill(topic);
-  await page.getByLabel('URL').fill(`http://127.0.0.1:${receiver.address().port}/hook`);
+  await page.locator('[name=url]').fill(`http://127.0.0.1:${receiver.address().port}/hook`);
   await page.getByLabel('Retry delays').fill('100 ms');
   await page.getByLabel('Dead-letter topic').fill(dead);
+  await page.getByLabel('Request headers').fill('Authorization: Bearer hush');
+  assert.match(await page.locator('dialog .command').innerText(), /"Authorization":"…"/);
   await checkAppearance(page, 'subscription-create');
   await submit(page, 'Create subscription');
   const secret = await page.locator('.secret').innerText();
@@ -356,6 +407,11 @@ test('a subscription shows its secret once and its failures, and is paused, redr
   assert.ok(!(await page.content()).includes(secret));
   await checkAppearance(page, 'subscription');
 
+  await button(page, 'Edit settings').click();
+  await page.getByLabel('Rate limit').fill('50');
+  await checkAppearance(page, 'subscription-settings');
+  await submit(page, 'Save settings');
+
   await button(page, 'Pause').click();
   await checkAppearance(page, 'subscription-pause');
   await submit(page, 'Pause');
@@ -367,6 +423,7 @@ test('a subscription shows its secret once and its failures, and is paused, redr
   await button(page, 'Resume').click();
   await submit(page, 'Resume');
   await expectAccepted(1, secret);
+  assert.equal(deliveries.at(-1).headers.authorization, 'Bearer hush');
 
   await button(page, 'Rotate secret').click();
   await page.getByLabel('Keep the old secret for').fill('0');

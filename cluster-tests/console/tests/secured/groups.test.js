@@ -74,6 +74,6 @@ test('the controls for groups, queues and subscriptions follow the permissions',
     queues: ['Create queue'],
     subscriptions: [],
     subscription: ['Pause', 'Seek'],
-    queue: ['Edit settings', 'Seek', 'Redrive'],
+    queue: ['Pause', 'Edit settings', 'Seek', 'Redrive'],
   });
 });

@@ -23,6 +23,7 @@ export const routes = {
   group: () => import('./pages/groups/group.js'),
   queues: () => import('./pages/queues/queues.js'),
   'queues/:name': () => import('./pages/queues/queue.js'),
+  queue: () => import('./pages/queues/queue.js'),
   subscriptions: () => import('./pages/queues/subscriptions.js'),
   'subscriptions/:name': () => import('./pages/queues/subscription.js'),
   schemas: () => import('./pages/schemas/list.js'),

@@ -18,6 +18,7 @@ import { callout, command, failure, field } from './parts.js';
  * @property {boolean} [wide]
  * @property {(result: any, values: Values) => unknown} done returns the notice for the response; may throw an Error
  * @property {(error: Error) => string | undefined} [fieldOf] returns the name of the control that caused an error
+ * @property {(error: Error, values: Values) => unknown} [explain] renders details below the message of an error
  */
 
 class ActionDialog extends PlainElement {
@@ -25,6 +26,8 @@ class ActionDialog extends PlainElement {
   #values = {};
   /** @type {Error | undefined} */
   #error;
+  /** The values of the last request. @type {Values} */
+  #sent = {};
   #sending = false;
   /** @type {{result: any, values: Values} | null} */
   #outcome = null;
@@ -66,6 +69,7 @@ class ActionDialog extends PlainElement {
       return;
     }
     this.#sending = true;
+    this.#sent = this.#values;
     this.#error = undefined;
     this.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
     this.requestUpdate();
@@ -115,7 +119,7 @@ class ActionDialog extends PlainElement {
                 html`<input name="confirmation" autocomplete="off" spellcheck="false" />`,
               )
         }
-        ${this.#error ? html`<div id="action-error">${failure(this.#error)}</div>` : nothing}
+        ${this.#error ? html`<div class="stack" id="action-error">${failure(this.#error)}${this.#action.explain?.(this.#error, this.#sent)}</div>` : nothing}
         ${unknown ? callout('warn', 'The request may have taken effect. Check before you send it again.') : nothing}
         <div>
           <h3>The same with curl</h3>

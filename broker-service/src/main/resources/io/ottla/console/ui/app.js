@@ -48,6 +48,7 @@ const SECTIONS = [
 /** The sections of the pages that have an object's name in their query. */
 const PARENT_SECTIONS = new Map([
   ['group', 'groups'],
+  ['queue', 'queues'],
   ['subject', 'schemas'],
 ]);
 

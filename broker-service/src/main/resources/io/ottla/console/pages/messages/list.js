@@ -10,13 +10,14 @@ import { TopicPage } from '../topics/topic-page.js';
 import { ifPermitted } from './access.js';
 import { recordDetail } from './detail.js';
 import { downloadRows } from './download.js';
+import { filterHelp } from './filter.js';
 import { formatPositions, parsePositions, parseStart } from './positions.js';
 import { parseRecordId } from './record.js';
 import { recordTable, removeStaleMarkers } from './rows.js';
 import { Search } from './search.js';
 import { locate, readPage, readRecord, recordsPath } from './source.js';
 import { Tail } from './tail.js';
-import { filterHelp, filterOf, FIRST_PAGE, LIMITS, noFilter, toolbar } from './toolbar.js';
+import { filterOf, FIRST_PAGE, LIMITS, toolbar } from './toolbar.js';
 
 /**
  * @typedef {import('./record.js').Row} Row
@@ -38,7 +39,7 @@ function isEmptyLog(page) {
  * The messages of a topic: a page of them, the matches of a search, or a live tail.
  *
  * The query parameters are `from`, `p` (partition), `limit`, `before` or `after` (the positions of a later page), `q`
- * and `cursor` (a search), `follow` (`1` or `paused`), and `m`, `view` and `all` (the detail pane).
+ * (a filter), `cursor` (a search), `follow` (`1` or `paused`), and `m`, `view` and `all` (the detail pane).
  */
 export default class MessagesPage extends TopicPage {
   /** @type {Search | Tail | undefined} */
@@ -62,7 +63,7 @@ export default class MessagesPage extends TopicPage {
   );
 
   get filter() {
-    return this.param('follow') ? '' : filterOf(new URLSearchParams(location.search));
+    return filterOf(new URLSearchParams(location.search));
   }
 
   get mode() {
@@ -147,8 +148,8 @@ export default class MessagesPage extends TopicPage {
       this.#runKey = this.#key;
       this.#downloadError = undefined;
       this.#run?.stop();
-      this.#run = this.mode === 'tail' ? new Tail(this.#source, limit, changed) : undefined;
-      if (filter && start) {
+      this.#run = this.mode === 'tail' ? new Tail(this.#source, filter, limit, changed) : undefined;
+      if (this.mode === 'search' && start) {
         this.#run = new Search({ source: this.#source, filter, start, cursor: this.param('cursor'), limit }, changed);
       }
     }
@@ -202,7 +203,7 @@ export default class MessagesPage extends TopicPage {
     const toggle = () =>
       follow
         ? this.setParams({ follow: running ? 'paused' : 1 }, true)
-        : this.setParams({ ...FIRST_PAGE, ...noFilter(), from: null, follow: 1 });
+        : this.setParams({ ...FIRST_PAGE, from: null, follow: 1 });
     return html`<button type="button" @click=${() => (follow ? this.setParams({ follow: null }) : this.reload())}>
         ${follow ? 'Stop' : 'Refresh'}
       </button>
@@ -294,7 +295,12 @@ export default class MessagesPage extends TopicPage {
       const note = run instanceof Tail ? `The tail keeps the newest ${plural(this.limit, 'record')}.` : '';
       return this.#list(run.rows, note);
     } else if (run instanceof Tail) {
-      return run.isReady ? this.#waiting() : nothing;
+      if (!run.isReady || run.errorPosition !== undefined) {
+        return nothing;
+      }
+      return this.filter
+        ? empty('Waiting for a matching record', 'To search the existing records, stop the tail.')
+        : this.#waiting();
     }
     return run.isComplete
       ? empty('No record matches the filter', 'Change the filter, the start or the partition.')
@@ -331,7 +337,7 @@ export default class MessagesPage extends TopicPage {
     if (this.#run instanceof Search) {
       return ['Run this search:', this.#run.firstPath];
     } else if (this.#run) {
-      return ['Print new records as they arrive:', recordsPath(source)];
+      return ['Print new records as they arrive:', recordsPath(source) + queryString({ filter: this.filter })];
     }
     const { kind, value } = this.start ?? { kind: 'earliest', value: 0 };
     const isOffset = kind === 'offset' && source.partition !== null;
@@ -342,7 +348,7 @@ export default class MessagesPage extends TopicPage {
 
   #content() {
     const [explanation, target] = this.#equivalent();
-    const invalid = this.#run instanceof Search && this.#run.errorPosition !== undefined;
+    const invalid = this.#run?.errorPosition !== undefined;
     return html`${toolbar(this, invalid)} ${this.#run?.status()}
       <div class="message-panes">
         <div class="stack message-list">${this.#results()}</div>

@@ -1,10 +1,11 @@
 import { html, nothing } from 'lit';
 import { ApiError, path, queryString } from '../../core/api.js';
-import { count, plural, visible } from '../../core/format.js';
+import { count, plural } from '../../core/format.js';
 import { withQuery } from '../../core/router.js';
 import { serverEvents } from '../../core/sse.js';
 import { announce } from '../../ui/notices.js';
 import { badge, callout, failure } from '../../ui/parts.js';
+import { errorPosition, markedFilter } from './filter.js';
 import { recordId, toRow } from './record.js';
 
 /**
@@ -54,7 +55,7 @@ export class Search {
 
   /** The position of a syntax error in the filter. @returns {number | undefined} */
   get errorPosition() {
-    return this.#error instanceof ApiError ? this.#error.body.position : undefined;
+    return errorPosition(this.#error);
   }
 
   stop() {
@@ -156,12 +157,10 @@ export class Search {
 
   /** Renders the progress, or the reason why the search has stopped. */
   status() {
-    const position = this.errorPosition;
-    if (this.#error && position !== undefined) {
-      const { filter } = this.#request;
+    if (this.#error && this.errorPosition !== undefined) {
       return html`<div class="stack" id="filter-error">
         ${failure(this.#error)}
-        <pre class="filter-error">${visible(filter.slice(0, position))}<mark>${visible(filter.slice(position)) || ' '}</mark></pre>
+        ${markedFilter(this.#request.filter, this.#error)}
       </div>`;
     }
     const label = {

@@ -1,9 +1,10 @@
 import { html, nothing } from 'lit';
-import { ApiError } from '../../core/api.js';
+import { ApiError, queryString } from '../../core/api.js';
 import { count, plural } from '../../core/format.js';
 import { pause, serverEvents } from '../../core/sse.js';
 import { announce } from '../../ui/notices.js';
 import { badge, callout, failure } from '../../ui/parts.js';
+import { errorPosition, markedFilter } from './filter.js';
 import { cursorOf, locate, readPage, recordsPath } from './source.js';
 import { TailWindow } from './tail-window.js';
 
@@ -19,9 +20,17 @@ function isPermanent(error) {
   return error instanceof ApiError && !TEMPORARY_STATUSES.includes(error.status);
 }
 
+/** @param {Response} response of a broker, which ignores the filter if it runs an earlier version */
+function requireFiltered(response) {
+  if (!response.headers.has('Filter-Applied')) {
+    throw new Error('The broker does not support filtered tails.');
+  }
+}
+
 /**
- * A live tail that starts with the latest records. A pause closes the connection, so that nothing accumulates. After a
- * pause or a lost connection, the tail resumes at its last event id, and neither misses nor repeats a record.
+ * A live tail that starts with the latest records or, with a filter, at the end. A pause closes the connection, so that
+ * nothing accumulates. After a pause or a lost connection, the tail resumes at its last event id, and neither misses
+ * nor repeats a record.
  */
 export class Tail {
   /** @type {'connecting' | 'behind' | 'live' | 'reconnecting' | 'paused' | 'failed'} */
@@ -35,6 +44,7 @@ export class Tail {
   #paused = false;
   #window;
   #source;
+  #filter;
   #limit;
   #changed;
   /** Whether the latest records have been loaded. */
@@ -42,10 +52,12 @@ export class Tail {
 
   /**
    * @param {import('./source.js').Source} source
+   * @param {string} filter empty for all records
    * @param {number} limit the number of records to keep
    * @param {() => void} changed
    */
-  constructor(source, limit, changed) {
+  constructor(source, filter, limit, changed) {
+    this.#filter = filter;
     this.#source = source;
     this.#limit = limit;
     this.#changed = changed;
@@ -54,6 +66,10 @@ export class Tail {
 
   get rows() {
     return this.#window.rows;
+  }
+
+  get errorPosition() {
+    return errorPosition(this.#error);
   }
 
   /**
@@ -130,7 +146,9 @@ export class Tail {
     const cursor = cursorOf(located);
     // Without a cursor, the tail starts at a later end, and earlier rows would hide the records in between.
     if (cursor) {
-      const { rows } = await readPage(this.#source.topic, located, true, this.#limit, signal);
+      const { rows } = this.#filter
+        ? { rows: [] }
+        : await readPage(this.#source.topic, located, true, this.#limit, signal);
       signal.throwIfAborted();
       this.#window.rows = rows;
       // The event id of one partition has no partition number.
@@ -148,8 +166,13 @@ export class Tail {
     const timer = setInterval(publish, Math.max(MIN_REFRESH_MS, REFRESH_MS_PER_ROW * this.#limit));
     try {
       publish();
-      const target = `${recordsPath(this.#source)}?format=binary&decode=true`;
-      for await (const events of serverEvents(target, signal, this.#window.lastId)) {
+      const target = recordsPath(this.#source) + queryString({ format: 'binary', decode: true, filter: this.#filter });
+      for await (const events of serverEvents(
+        target,
+        signal,
+        this.#window.lastId,
+        this.#filter ? requireFiltered : undefined,
+      )) {
         signal.throwIfAborted();
         events.forEach((event) => this.#handle(event));
       }
@@ -178,6 +201,9 @@ export class Tail {
 
   /** Renders the state and the rates. */
   status() {
+    if (this.#error && this.errorPosition !== undefined) {
+      return html`<div class="stack" id="filter-error">${failure(this.#error)} ${markedFilter(this.#filter, this.#error)}</div>`;
+    }
     const { received, skipped, rates } = this.#window;
     const [shown, all] = [count(Math.ceil(rates.shown)), count(Math.ceil(rates.received))];
     const rate = rates.shown < rates.received ? `Showing ${shown}/s of ${all} records/s` : `${all} records/s`;

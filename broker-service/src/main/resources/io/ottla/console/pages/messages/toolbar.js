@@ -87,7 +87,7 @@ export function toolbar(page, invalid) {
     if (q.trim() === page.filter) {
       page.reload();
     } else {
-      page.setParams({ ...FIRST_PAGE, ...noFilter(), follow: null, q: q.trim() });
+      page.setParams({ ...FIRST_PAGE, ...noFilter(), q: q.trim() });
     }
   };
   const submit = (/** @type {SubmitEvent} */ event) => {
@@ -105,27 +105,10 @@ export function toolbar(page, invalid) {
           aria-describedby=${invalid ? 'filter-error' : nothing}
           @input=${(/** @type {Event} */ event) => valueOf(event) === '' && page.filter && search('')} />`,
       )}
-      <button>Search</button>
+      <button>${page.mode === 'tail' ? 'Apply' : 'Search'}</button>
     </form>
     ${startControls(page)}
     ${choice('Partition', [['', 'All'], ...partitions.map(pair)], page.param('p'), (p) => page.setParams({ ...FIRST_PAGE, p }))}
     ${choice('Rows', [...new Set([...LIMITS, page.limit])].map(pair), String(page.limit), (limit) => page.setParams({ limit }))}
   </div>`;
-}
-
-export function filterHelp() {
-  const examples = [
-    ['timeout', 'The value contains this word.'],
-    ['key = "user-7"', 'The key is this text.'],
-    ['value.order.amount > 10', 'A field of a JSON value is greater than this number.'],
-    ['header.trace ~ "a1" and value.paid = true', 'The header contains this text, and the field is true.'],
-  ];
-  return html`<details>
-    <summary>Filter syntax</summary>
-    <p>
-      The broker evaluates the filter. Join terms with <code>and</code>. The operators are <code>=</code>,
-      <code>!=</code>, <code>&lt;</code>, <code>&lt;=</code>, <code>&gt;</code>, <code>&gt;=</code> and <code>~</code> (contains).
-    </p>
-    <dl class="facts">${examples.map(([term, meaning]) => html`<dt><code>${term}</code></dt><dd>${meaning}</dd>`)}</dl>
-  </details>`;
 }

@@ -58,7 +58,7 @@ export function seek(kind, queue, positions) {
       </p>`,
     call: (values) => ({
       method: 'POST',
-      path: `/${pathOf(kind, queue.name)}/seek`,
+      path: pathOf(kind, queue, '/seek'),
       json:
         values.to === 'positions'
           ? { positions: parsePositions(values.positions) }
@@ -86,7 +86,7 @@ export function redrive(kind, queue) {
       )}`,
     call: (values) => ({
       method: 'POST',
-      path: `/${pathOf(kind, queue.name)}/redrive`,
+      path: pathOf(kind, queue, '/redrive'),
       json: { max_records: Number(values.max_records) },
     }),
     done: ({ redriven, missing, more, removed }) =>
@@ -112,33 +112,93 @@ export function remove(kind, queue) {
       Deliveries stop, and the ${kind.noun} loses its settings and the state of each record. The records stay in the topic
       ${queue.topic}.
     </p>`,
-    call: () => ({ method: 'DELETE', path: `/${pathOf(kind, queue.name)}` }),
+    call: () => ({ method: 'DELETE', path: pathOf(kind, queue) }),
     done: () => `Deleted the ${kind.noun} ${queue.name}.`,
   });
 }
 
-/** @param {Queue} subscription */
-export function pause({ name }) {
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ */
+export function pause(kind, queue) {
+  const effect =
+    kind === SUBSCRIPTION
+      ? 'The broker starts no further attempts, and completes those in progress.'
+      : 'Workers receive no further records, and can still settle those that they have leased.';
   return act({
-    title: `Pause ${name}`,
+    title: `Pause ${queue.name}`,
     submit: 'Pause',
-    form: () => html`<p>
-      The broker starts no further attempts, and completes those in progress. New records wait in the topic, whose
-      retention continues to apply.
-    </p>`,
-    call: () => ({ method: 'POST', path: `/${pathOf(SUBSCRIPTION, name)}/pause` }),
-    done: () => `Paused the subscription ${name}.`,
+    form: () => html`<p>${effect} New records wait in the topic, whose retention continues to apply.</p>`,
+    call: () => ({ method: 'POST', path: pathOf(kind, queue, '/pause') }),
+    done: () => `Paused the ${kind.noun} ${queue.name}.`,
   });
 }
 
-/** @param {Queue} subscription */
-export function resume({ name }) {
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ */
+export function resume(kind, queue) {
   return act({
-    title: `Resume ${name}`,
+    title: `Resume ${queue.name}`,
     submit: 'Resume',
-    form: () => html`<p>The broker posts the records that have waited, and then each new record.</p>`,
-    call: () => ({ method: 'POST', path: `/${pathOf(SUBSCRIPTION, name)}/resume` }),
-    done: () => `Resumed the subscription ${name}.`,
+    form: () => html`<p>The ${kind.noun} delivers the records that have waited, and then each new record.</p>`,
+    call: () => ({ method: 'POST', path: pathOf(kind, queue, '/resume') }),
+    done: () => `Resumed the ${kind.noun} ${queue.name}.`,
+  });
+}
+
+/** @typedef {{partition: number, offset: number, copy?: boolean}} Position a copy's is in the dead-letter topic */
+
+/** @param {Position} record */
+export function recordName({ partition, offset, copy }) {
+  return `${copy ? 'the copy at ' : ''}offset ${offset} of partition ${partition}`;
+}
+
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ * @param {Position} record
+ * @param {string} action
+ */
+function recordCall(kind, queue, { partition, offset, copy }, action) {
+  return {
+    method: 'POST',
+    path: pathOf(kind, queue, `/records/${partition}/${offset}/${action}`, { copy: copy || null }),
+  };
+}
+
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ * @param {Position} record
+ */
+export function cancelRecord(kind, queue, record) {
+  return act({
+    title: `Cancel ${recordName(record)}`,
+    submit: 'Cancel record',
+    form: () => html`<p>
+      The ${kind.noun} settles the record without a delivery, and writes no dead letter. The record stays in the topic.
+    </p>`,
+    call: () => recordCall(kind, queue, record, 'cancel'),
+    done: () => `Cancelled ${recordName(record)}.`,
+  });
+}
+
+/**
+ * @param {Kind} kind
+ * @param {Queue} queue
+ * @param {Position} record
+ */
+export function makeDue(kind, queue, record) {
+  const order = queue.ordering === 'key' ? ' It still waits for the earlier records of its key.' : '';
+  return act({
+    title: `Make ${recordName(record)} due`,
+    submit: 'Make due',
+    form: () => html`<p>The record's delay ends now.${order}</p>`,
+    call: () => recordCall(kind, queue, record, 'due'),
+    done: () => `Made ${recordName(record)} due.`,
   });
 }
 
@@ -155,7 +215,7 @@ export function rotateSecret({ name }) {
       )}`,
     call: (values) => ({
       method: 'POST',
-      path: `/${pathOf(SUBSCRIPTION, name)}/rotate-secret`,
+      path: pathOf(SUBSCRIPTION, { name }, '/rotate-secret'),
       json: { keep_old_ms: parseDuration(values.keep_old_ms ?? '') },
     }),
     fieldOf: () => 'keep_old_ms',

@@ -33,8 +33,15 @@ const PERIODS = {
 
 /** @param {Queue} queue returns the search filter for its records in a dead-letter topic, which queues may share */
 function filterOf(queue) {
-  return `header.__dlq.errors.group = ${JSON.stringify(queue.name)}`;
+  return `header.__dlq.errors.group = ${JSON.stringify(queue.name)} and header.__dlq.errors.topic = ${JSON.stringify(queue.topic)}`;
 }
+
+const CAUSES = new Map([
+  ['rejected', 'Rejected'],
+  ['max_deliveries', 'Too many failures'],
+  ['invalid_delivery_time', 'Invalid delivery time'],
+  ['filter_error', 'Filter error'],
+]);
 
 /** @param {import('../messages/record.js').BinaryRecord} record */
 function toLetter(record) {
@@ -70,7 +77,7 @@ const COLUMNS = [
   {
     title: 'Cause',
     cell: ({ cause, deliveries }) =>
-      html`${badge('neutral', cause === 'rejected' ? 'Rejected' : cause === 'max_deliveries' ? 'Too many failures' : 'Unknown')}
+      html`${badge('neutral', CAUSES.get(cause) ?? 'Unknown')}
         <small class="muted clipped">${deliveries && `${deliveries} ${deliveries === '1' ? 'delivery' : 'deliveries'}`}</small>`,
   },
   { title: 'Reason', cell: ({ reason }) => html`<div class="reason" title=${reason}>${reason || '–'}</div>` },
@@ -98,7 +105,13 @@ export class DeadLetters {
     this.#page = page;
     this.#queue = queue;
     this.#found = new Query(page, (signal) => this.#load(signal), {
-      key: () => [queue()?.dead_letter_topic, page.param('period'), page.param('cursor')],
+      key: () => [
+        queue()?.name,
+        queue()?.topic,
+        queue()?.dead_letter_topic,
+        page.param('period'),
+        page.param('cursor'),
+      ],
       pollMs: POLL_MS,
     });
   }

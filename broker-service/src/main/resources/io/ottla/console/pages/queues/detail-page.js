@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { ApiError, get } from '../../core/api.js';
+import { ApiError, get, path } from '../../core/api.js';
 import { count, visible } from '../../core/format.js';
 import { Query } from '../../core/query.js';
 import { navigate } from '../../core/router.js';
@@ -8,52 +8,91 @@ import { Page } from '../../ui/page.js';
 import { callout, card, empty, loaded, stats } from '../../ui/parts.js';
 import { table } from '../../ui/table.js';
 import { messagesHref, topicLink } from '../groups/parts.js';
-import { redrive, remove, seek } from './actions.js';
+import { pause, redrive, remove, resume, seek } from './actions.js';
 import { DeadLetters } from './dead-letters.js';
+import { HeldRecords } from './held-records.js';
 import { pathOf } from './kinds.js';
 import { editSettings, settingFacts } from './settings.js';
 
 const POLL_MS = 2000;
+const MAX_BACKLOGS = 10;
 
 /** @typedef {import('./kinds.js').Queue} Queue */
+
+/** @param {Queue} queue */
+function backlogNotice({ topic, key_backlogs: backlogs }) {
+  const item = (/** @type {NonNullable<Queue['key_backlogs']>[0]} */ { partition, offset, waiting }) => html`<li>
+    Partition ${partition}: ${count(waiting)} records wait for the key of
+    <a href=${path`topics/${topic}/messages/${partition}/${offset}`}>offset ${offset}</a>.
+  </li>`;
+  return backlogs?.length
+    ? callout(
+        'warn',
+        html`The backlog of one key stops a partition from being read further, which also delays its other keys.
+          <ul>${backlogs.slice(0, MAX_BACKLOGS).map(item)}</ul>
+          ${backlogs.length > MAX_BACKLOGS ? `Further partitions: ${count(backlogs.length - MAX_BACKLOGS)}.` : nothing}`,
+      )
+    : nothing;
+}
 
 /** The base of the pages about one queue or subscription. It never receives records, which would lease them. */
 export class DetailPage extends Page {
   #kind;
 
   /** @type {Query<Queue>} */
-  #queue = new Query(this, (signal) => get(this.#path, signal), { pollMs: POLL_MS });
-
-  /** @type {Query<number[]>} */
-  #positions = new Query(this, async (signal) => (await get(`${this.#path}/positions`, signal)).positions, {
+  #queue = new Query(this, (signal) => get(pathOf(this.#kind, this.address), signal), {
+    key: () => this.address,
     pollMs: POLL_MS,
   });
 
-  #may = new Query(
+  /** @type {Query<number[]>} */
+  #positions = new Query(
     this,
-    (signal) => permissions({ group: this.params.name, topic: this.#queue.value?.topic }, signal),
+    async (signal) => (await get(pathOf(this.#kind, this.address, '/positions'), signal)).positions,
     {
-      key: () => this.#queue.value?.topic,
+      key: () => this.address,
+      pollMs: POLL_MS,
     },
   );
 
-  #deadLetters = new DeadLetters(this, () => (this.#isMissing ? undefined : this.#queue.value));
+  #may = new Query(
+    this,
+    (signal) => permissions({ group: this.address.name, topic: this.#queue.value?.topic }, signal),
+    {
+      key: () => [this.address.name, this.#queue.value?.topic],
+    },
+  );
+
+  #deadLetters = new DeadLetters(this, () => this.queue);
+  #held;
 
   /** @param {import('./kinds.js').Kind} kind */
   constructor(kind) {
     super();
     this.#kind = kind;
+    this.#held = new HeldRecords(this, kind, () => this.queue);
   }
 
-  get #path() {
-    return `/${pathOf(this.#kind, this.params.name)}`;
+  /** @returns {import('./kinds.js').Address} */
+  get address() {
+    const topic = this.param('topic');
+    return { name: this.params.name ?? this.param('id'), topic, share_group: topic !== '' };
+  }
+
+  get queue() {
+    return this.#isMissing ? undefined : this.#queue.value;
+  }
+
+  /** Whether the name belongs to the queues of several topics, and the URL selects none. */
+  get isAmbiguous() {
+    return this.#queue.error instanceof ApiError && this.#queue.error.status === 422;
   }
 
   get #isMissing() {
     return this.#queue.error instanceof ApiError && this.#queue.error.status === 404;
   }
 
-  /** Whether the user may seek, redrive, pause and resume. */
+  /** Whether the user may seek, redrive, pause, resume and change single records. */
   get mayControl() {
     return this.#may.value?.read_group === true && this.#may.value.read === true;
   }
@@ -68,23 +107,35 @@ export class DetailPage extends Page {
    *
    * @param {string} label
    * @param {() => Promise<unknown>} open
+   * @param {string} [name] for screen readers, if several buttons have the label
    */
-  button(label, open) {
+  button(label, open, name) {
     const click = async () => {
       if (await open()) {
         this.#queue.refresh();
         this.#positions.refresh();
+        this.#held.refresh();
       }
     };
-    return html`<button @click=${click}>${label}</button>`;
+    return html`<button aria-label=${name ?? nothing} @click=${click}>${label}</button>`;
   }
 
   /**
-   * Returns the parts that only this kind has: a badge and buttons in the heading, and content above the counts.
+   * Returns the parts that only this kind has: a badge and buttons in the heading, and content above the counts and
+   * below the settings.
    *
-   * @type {(queue: Queue) => {badge?: unknown, actions?: unknown, status?: unknown}}
+   * @type {(queue: Queue) => {badge?: unknown, actions?: unknown, status?: unknown, cards?: unknown}}
    */
   ownParts = () => ({});
+
+  /** Returns the links to the other queues with this name. @type {() => unknown} */
+  siblings = () => nothing;
+
+  /** @param {Queue} queue */
+  #pauseButton(queue) {
+    const isActive = queue.state ? queue.state === 'active' : !queue.paused;
+    return this.button(isActive ? 'Pause' : 'Resume', () => (isActive ? pause : resume)(this.#kind, queue));
+  }
 
   /** @param {Queue} queue */
   async #delete(queue) {
@@ -122,10 +173,14 @@ export class DetailPage extends Page {
       ${queue.needs_owner ? callout('warn', noOwner) : nothing}
       ${unavailable ? callout('warn', `The counts omit new records in partitions without a leader: ${unavailable.join(', ')}.`) : nothing}
       ${queue.dead_letter_error ? callout('warn', `Dead letters are pending (${count(counts?.pending_dead_letters)}). ${queue.dead_letter_error}`) : nothing}
+      ${backlogNotice(queue)}
       ${stats([
         { label: 'Available', value: (unavailable ? '≥ ' : '') + count(counts?.available), note: 'Ready for delivery' },
         { label: kind.leased, value: count(counts?.leased), note: 'Not yet acknowledged' },
         { label: 'Delayed', value: count(counts?.delayed), note: 'Not yet due' },
+        ...(queue.ordering === 'key'
+          ? [{ label: 'Waiting for key', value: count(counts?.waiting_for_key), note: 'After an earlier record' }]
+          : []),
         { label: 'Dead', value: count(counts?.dead), note: 'Running total', tone: counts?.dead ? 'warn' : undefined },
         {
           label: 'Lost',
@@ -133,6 +188,10 @@ export class DetailPage extends Page {
           note: 'Removed unsettled',
           tone: counts?.lost ? 'warn' : undefined,
         },
+        ...(queue.filter || counts?.filtered
+          ? [{ label: 'Filtered', value: count(counts?.filtered), note: 'Running total' }]
+          : []),
+        ...(counts?.cancelled ? [{ label: 'Cancelled', value: count(counts.cancelled), note: 'Running total' }] : []),
       ])}
       <div class="columns">
         ${card(
@@ -146,6 +205,8 @@ export class DetailPage extends Page {
           this.mayControl ? this.button('Seek', () => seek(kind, queue, this.#positions.value ?? [])) : nothing,
         )}
       </div>
+      ${this.ownParts(queue).cards}
+      ${card(`${kind.leased}, delayed and retrying records`, this.#held.render(queue), this.#held.stateChoice())}
       ${card(
         'Dead letters',
         this.#deadLetters.render(queue),
@@ -154,26 +215,27 @@ export class DetailPage extends Page {
   }
 
   render() {
-    const { noun, title, path } = this.#kind;
-    const name = visible(this.params.name);
+    const { noun, title, path: list } = this.#kind;
+    const name = visible(this.address.name);
     const queue = this.#queue.value;
     if (this.#isMissing) {
-      return html`${this.heading(name, { parent: [title, path] })}
+      return html`${this.heading(name, { parent: [title, list] })}
       ${empty(
         `This ${noun} does not exist`,
         'It may have been deleted, possibly together with its topic.',
-        html`<a href=${path}>Show all ${noun}s</a>`,
+        html`<a href=${list}>Show all ${noun}s</a>`,
       )}`;
     }
     const own = queue && this.ownParts(queue);
     return html`${this.heading(name, {
-      parent: [title, path],
+      parent: [title, list],
       note: queue
         ? html`${own?.badge}<span class="wrap">Delivers the records of ${topicLink(queue.topic)}</span>`
         : html`&nbsp;`,
-      actions: html`${own?.actions}
+      actions: html`${queue && this.mayControl ? this.#pauseButton(queue) : nothing} ${own?.actions}
       ${queue && this.#may.value?.delete_group ? html`<button @click=${() => this.#delete(queue)}>Delete ${noun}</button>` : nothing}`,
     })}
-    ${loaded(this.#queue, (value) => this.#content(value))}`;
+    ${this.siblings()}
+    ${this.isAmbiguous ? empty('Select a topic', 'This share group has one queue for each topic that it reads.') : loaded(this.#queue, (value) => this.#content(value))}`;
   }
 }

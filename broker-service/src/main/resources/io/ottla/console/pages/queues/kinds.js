@@ -1,5 +1,5 @@
 // What distinguishes a queue from a push subscription. The pages and dialogs of both are built from these values.
-import { path } from '../../core/api.js';
+import { path, queryString } from '../../core/api.js';
 import { badge } from '../../ui/parts.js';
 
 /**
@@ -12,6 +12,9 @@ import { badge } from '../../ui/parts.js';
  * @property {number} dead
  * @property {number} lost
  * @property {number} pending_dead_letters
+ * @property {number} [waiting_for_key]
+ * @property {number} [filtered]
+ * @property {number} [cancelled]
  *
  * @typedef {object} Fields
  * @property {string} name
@@ -24,6 +27,11 @@ import { badge } from '../../ui/parts.js';
  * @property {string} [owner]
  * @property {boolean} [needs_owner]
  * @property {string} [blocked_reason]
+ * @property {boolean} [paused]
+ * @property {boolean} [share_group]
+ * @property {{member_id: string, client_id: string, client_host: string}[]} [members]
+ * @property {{partition: number, offset: number, waiting: number}[]} [key_backlogs]
+ * @property {string[]} [header_names]
  * @property {string} [state]
  * @property {number} [throttled_until]
  * @property {{at: number, status: number | null, error: string} | null} [last_failure]
@@ -33,7 +41,7 @@ import { badge } from '../../ui/parts.js';
  * @typedef {object} Setting
  * @property {string} name the field in the REST API
  * @property {string} label
- * @property {'number' | 'duration' | 'durations' | 'url' | 'flag'} type
+ * @property {'number' | 'duration' | 'durations' | 'url' | 'flag' | 'ordering' | 'filter' | 'headers'} type
  * @property {string} placeholder the default, or an example
  * @property {string} hint
  *
@@ -47,6 +55,24 @@ import { badge } from '../../ui/parts.js';
  * @property {Setting[]} settings in addition to the topic, the start and the dead-letter topic
  * @property {Record<string, string>} example the body of a request that creates one
  */
+
+/** @type {Setting[]} */
+const DELIVERY = [
+  {
+    name: 'ordering',
+    label: 'Ordering',
+    type: 'ordering',
+    placeholder: 'None',
+    hint: 'By key: the records of a key are delivered one at a time, in offset order.',
+  },
+  {
+    name: 'filter',
+    label: 'Filter',
+    type: 'filter',
+    placeholder: 'None',
+    hint: 'For example, value.amount > 10. Records that do not match are settled without a delivery.',
+  },
+];
 
 /** @type {Kind} */
 export const QUEUE = {
@@ -79,6 +105,7 @@ export const QUEUE = {
       placeholder: '2000',
       hint: 'Leased records in each partition',
     },
+    ...DELIVERY,
   ],
   example: { topic: 'TOPIC' },
 };
@@ -121,18 +148,56 @@ export const SUBSCRIPTION = {
       placeholder: 'If the topic is typed',
       hint: 'Whether records with a schema id are posted as JSON',
     },
+    {
+      name: 'rate_limit_per_second',
+      label: 'Rate limit',
+      type: 'number',
+      placeholder: 'None',
+      hint: 'Attempts per second',
+    },
+    ...DELIVERY,
+    {
+      name: 'headers',
+      label: 'Request headers',
+      type: 'headers',
+      placeholder: 'Authorization: Bearer …',
+      hint: 'One on each line. The values are not shown again.',
+    },
   ],
   example: { topic: 'TOPIC', url: 'https://example.com/hook' },
 };
 
 /**
- * Returns the link to a queue's page. With a slash before it, it is the queue's path in the REST API.
+ * Identifies a queue. A share group has a queue for each topic that it reads, and all have the same name.
+ *
+ * @typedef {{name: string, topic?: string, share_group?: boolean}} Address
+ */
+
+/**
+ * Returns the link to a queue's page. A share group's id can contain characters that the path of a page cannot.
  *
  * @param {Kind} kind
- * @param {string} name
+ * @param {Address} queue
  */
-export function pathOf(kind, name) {
-  return kind.path + path`/${name}`;
+export function hrefOf(kind, { name, topic, share_group: isShared }) {
+  return isShared ? `queue${queryString({ id: name, topic })}` : kind.path + path`/${name}`;
+}
+
+/**
+ * Returns a path of a queue in the REST API.
+ *
+ * @param {Kind} kind
+ * @param {Address} queue
+ * @param {string} rest starts with a slash unless it is empty
+ * @param {Parameters<typeof queryString>[0]} query
+ */
+export function pathOf(kind, { name, topic, share_group: isShared }, rest = '', query = {}) {
+  return `/${kind.path}${path`/${name}`}${rest}${queryString({ ...query, topic: isShared ? topic : null })}`;
+}
+
+/** @param {Queue} queue */
+export function queueBadges(queue) {
+  return [queue.paused ? badge('neutral', 'Paused') : '', ' ', queue.share_group ? badge('info', 'Share group') : ''];
 }
 
 /** The `dead_letter_topic` in a description for a user who may not describe that topic. */

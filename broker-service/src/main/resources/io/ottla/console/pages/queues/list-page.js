@@ -1,15 +1,15 @@
 import { html, nothing } from 'lit';
 import { get } from '../../core/api.js';
 import { curl } from '../../core/curl.js';
-import { count, plural } from '../../core/format.js';
+import { count, plural, visible } from '../../core/format.js';
 import { Query } from '../../core/query.js';
 import { session } from '../../core/session.js';
 import { icon } from '../../ui/icons.js';
 import { Page } from '../../ui/page.js';
-import { command, empty, loaded, searchBox } from '../../ui/parts.js';
+import { badge, command, empty, loaded, searchBox } from '../../ui/parts.js';
 import { pageNumber, pager, table } from '../../ui/table.js';
 import { topicLink } from '../groups/parts.js';
-import { ownerBadge, pathOf } from './kinds.js';
+import { hrefOf, ownerBadge, queueBadges } from './kinds.js';
 import { create } from './settings.js';
 
 const PAGE_SIZE = 50;
@@ -49,7 +49,8 @@ export class ListPage extends Page {
       {
         title: 'Name',
         sort: 'name',
-        cell: (queue) => html`<a href=${pathOf(kind, queue.name)}>${queue.name}</a> ${ownerBadge(queue)}`,
+        cell: (queue) => html`<a href=${hrefOf(kind, queue)}>${visible(queue.name)}</a> ${queueBadges(queue)}
+          ${queue.key_backlogs ? badge('warn', 'Key backlog') : nothing} ${ownerBadge(queue)}`,
       },
       { title: 'Topic', cell: ({ topic }) => html`<span class="names">${topicLink(topic)}</span>` },
       ...columns,
@@ -90,7 +91,10 @@ export class ListPage extends Page {
       /** @type {Record<string, number> | null} */ (queue.counts)?.[sort.replace(/^-/, '')] ?? -1;
     const found = queues
       .filter(({ name, topic }) => name.toLowerCase().includes(text) || topic.toLowerCase().includes(text))
-      .sort((one, other) => countOf(one) - countOf(other) || one.name.localeCompare(other.name));
+      .sort(
+        (one, other) =>
+          countOf(one) - countOf(other) || one.name.localeCompare(other.name) || one.topic.localeCompare(other.topic),
+      );
     if (sort.startsWith('-')) {
       found.reverse();
     }

@@ -1,6 +1,6 @@
 // Shows the settings of a queue or a subscription, and has the dialogs that create one and change them.
 import { html, nothing } from 'lit';
-import { get } from '../../core/api.js';
+import { get, queryString } from '../../core/api.js';
 import { count, visible } from '../../core/format.js';
 import { Query } from '../../core/query.js';
 import { DURATION, withoutUnit, withUnit } from '../../core/units.js';
@@ -8,7 +8,8 @@ import { act } from '../../ui/action.js';
 import { PlainElement } from '../../ui/element.js';
 import { copyButton, facts, field, time } from '../../ui/parts.js';
 import { parseTime, timeField, topicLink } from '../groups/parts.js';
-import { HIDDEN_TOPIC, pathOf } from './kinds.js';
+import { errorPosition, markedFilter } from '../messages/filter.js';
+import { HIDDEN_TOPIC, hrefOf, pathOf } from './kinds.js';
 
 /** @typedef {import('./kinds.js').Kind} Kind */
 /** @typedef {import('./kinds.js').Queue} Queue */
@@ -50,11 +51,32 @@ function format({ name, type, placeholder }, queue) {
   if (type === 'flag') {
     return queue[name] === undefined ? placeholder : queue[name] ? 'Yes' : 'No';
   }
+  if (type === 'ordering') {
+    return queue[name] === 'key' ? 'By key' : 'None';
+  }
+  if (type === 'headers') {
+    return queue.header_names?.join(', ') || 'None';
+  }
   if (type === 'durations') {
     // A queue with a single wait has only retry_delay_ms.
     return (queue[name] ?? [queue.retry_delay_ms]).map(durationText).join(', ') || 'None';
   }
-  return type === 'duration' ? durationText(queue[name]) : String(queue[name]);
+  return type === 'duration' ? durationText(queue[name]) : String(queue[name] ?? '');
+}
+
+/** @param {string} text has a header on each line; an error never quotes it, because the values are secrets */
+function parseHeaders(text) {
+  const headers = text.split(/\r?\n/).flatMap((line, i) => {
+    const [, name, value] = /^([^\s:]+):(.*)$/.exec(line.trim()) ?? [];
+    if (!name && line.trim()) {
+      throw new Error(`Line ${i + 1} of the request headers does not have the form Name: value.`);
+    }
+    return name ? [[name, value.trim()]] : [];
+  });
+  if (new Set(headers.map(([name]) => name.toLowerCase())).size < headers.length) {
+    throw new Error('Two request headers have the same name.');
+  }
+  return Object.fromEntries(headers);
 }
 
 /**
@@ -71,6 +93,8 @@ function parse({ type }, text) {
       return text.toLowerCase() === 'none' ? [] : text.split(',').map(parseDuration);
     case 'duration':
       return parseDuration(text);
+    case 'headers':
+      return parseHeaders(text);
     case 'flag':
       return text === 'true';
     case 'number':
@@ -81,36 +105,80 @@ function parse({ type }, text) {
 }
 
 /**
+ * Returns the request that creates a queue or replaces its settings. Without `headers`, the stored headers are kept.
+ *
  * @param {Kind} kind
+ * @param {import('./kinds.js').Address} queue
  * @param {Values} values
+ * @param {unknown} [start]
  */
-function settingsOf(kind, values) {
-  return {
+function putCall(kind, { name, topic, share_group }, values, start) {
+  /** @type {Record<string, any>} */
+  const json = {
+    topic,
+    start,
     ...Object.fromEntries(kind.settings.map((one) => [one.name, parse(one, (values[one.name] ?? '').trim())])),
     dead_letter_topic: values.dead_letter_topic?.trim() || undefined,
+    ...(values.remove_headers ? { headers: {} } : {}),
   };
+  // The body selects one of a share group's queues.
+  const path = pathOf(kind, { name }) + queryString({ share_group });
+  return { method: 'PUT', path, json, secrets: Object.values(json.headers ?? {}) };
+}
+
+/**
+ * @param {Setting} setting
+ * @param {Values} values
+ * @param {Queue} [queue]
+ */
+function headersControl({ name, label, placeholder, hint }, values, queue) {
+  const stored = queue?.header_names?.join(', ');
+  const control = html`<textarea name=${name} rows="2" placeholder=${stored ? `Keep ${stored}` : placeholder}
+    ?disabled=${Boolean(values.remove_headers)} autocomplete="off" spellcheck="false"></textarea>`;
+  return stored
+    ? html`${field(label, control, `${hint} They replace all stored headers, and are required for a new URL.`)}
+        <label class="check"><input type="checkbox" name="remove_headers" />Remove the stored headers</label>`
+    : field(label, control, hint);
+}
+
+/**
+ * @param {Setting} setting
+ * @param {Queue} [queue]
+ */
+function input(setting, queue) {
+  const { name, type, placeholder } = setting;
+  switch (type) {
+    case 'flag':
+      return html`<select name=${name}>
+        <option value="">${placeholder}</option>
+        <option value="true" ?selected=${queue?.[name] === true}>Yes</option>
+        <option value="false" ?selected=${queue?.[name] === false}>No</option>
+      </select>`;
+    case 'ordering':
+      return html`<select name=${name}>
+        <option value="">${placeholder}</option>
+        <option value="key" ?selected=${queue?.[name] === 'key'}>By key</option>
+      </select>`;
+    case 'filter': // An input element would remove the line breaks of a stored filter.
+      return html`<textarea name=${name} rows="1" placeholder=${placeholder} .value=${queue?.[name] ?? ''}
+        autocomplete="off" spellcheck="false"></textarea>`;
+    default:
+      return html`<input name=${name} type=${type.startsWith('duration') ? 'text' : type}
+        value=${queue ? format(setting, queue) : ''} placeholder=${placeholder} ?required=${type === 'url'}
+        autocomplete="off" spellcheck="false" />`;
+  }
 }
 
 /**
  * @param {Kind} kind
+ * @param {Values} values
  * @param {Queue} [queue] has the initial values
  */
-function controls(kind, queue) {
-  const flag = (/** @type {Setting} */ { name, placeholder }) => html`<select name=${name}>
-    <option value="">${placeholder}</option>
-    <option value="true" ?selected=${queue?.[name] === true}>Yes</option>
-    <option value="false" ?selected=${queue?.[name] === false}>No</option>
-  </select>`;
+function controls(kind, values, queue) {
   const control = (/** @type {Setting} */ setting) =>
-    field(
-      setting.label,
-      setting.type === 'flag'
-        ? flag(setting)
-        : html`<input name=${setting.name} type=${setting.type.startsWith('duration') ? 'text' : setting.type}
-        value=${queue ? format(setting, queue) : ''} placeholder=${setting.placeholder} ?required=${setting.type === 'url'}
-        autocomplete="off" spellcheck="false" />`,
-      setting.hint,
-    );
+    setting.type === 'headers'
+      ? headersControl(setting, values, queue)
+      : field(setting.label, input(setting, queue), setting.hint);
   const isShort = (/** @type {Setting} */ setting) => setting.type === 'number' || setting.type === 'duration';
   return html`${kind.settings.filter((one) => !isShort(one)).map(control)}
     <div class="fields">${kind.settings.filter(isShort).map(control)}</div>
@@ -124,9 +192,37 @@ function controls(kind, queue) {
 }
 
 /** @param {Error} error returns the control that the broker's message is about */
-function fieldOf({ message }) {
-  const causes = { name: /^The name/, url: /URL|destination/i, topic: /topic/i };
+function fieldOf(error) {
+  if (errorPosition(error) !== undefined) {
+    return 'filter';
+  }
+  const { message } = error;
+  const causes = { name: /^The name/, headers: /header/i, url: /URL|destination/i, topic: /topic/i };
   return /^'(\w+)'/.exec(message)?.[1] ?? Object.entries(causes).find(([, pattern]) => pattern.test(message))?.[0];
+}
+
+/**
+ * @param {Error} error
+ * @param {Values} values
+ */
+function explain(error, values) {
+  return markedFilter(values.filter.trim(), error);
+}
+
+/**
+ * @param {Setting} setting
+ * @param {Queue} queue
+ */
+function fact(setting, queue) {
+  const text = visible(format(setting, queue));
+  if (text === '') {
+    return 'None';
+  }
+  return setting.type === 'filter'
+    ? html`<code class="wrap">${text}</code>`
+    : setting.type === 'number'
+      ? count(queue[setting.name])
+      : text;
 }
 
 /** @param {string} secret which the broker returns only once */
@@ -145,13 +241,7 @@ export function settingFacts(kind, queue) {
   return facts([
     ['Topic', topicLink(queue.topic)],
     ['Started at', start],
-    ...kind.settings.map(
-      (one) =>
-        /** @type {[string, unknown]} */ ([
-          one.label,
-          one.type === 'number' ? count(queue[one.name]) : visible(format(one, queue)),
-        ]),
-    ),
+    ...kind.settings.map((one) => /** @type {[string, unknown]} */ ([one.label, fact(one, queue)])),
     ['Dead-letter topic', letters === HIDDEN_TOPIC ? 'Hidden' : letters ? topicLink(letters) : 'None'],
     ...(queue.owner ? [/** @type {[string, unknown]} */ (['Owner', visible(queue.owner)])] : []),
   ]);
@@ -179,7 +269,7 @@ export function create(kind, existing) {
         )}
         ${values.start === 'time' ? timeField() : nothing}
       </div>
-      ${controls(kind)}`,
+      ${controls(kind, values)}`,
     call: (values) => {
       const name = values.name?.trim();
       if (!name || name === '.' || name === '..') {
@@ -189,11 +279,11 @@ export function create(kind, existing) {
         throw new Error(`The name ${name} belongs to an existing ${kind.noun}.`);
       }
       const start = values.start === 'time' ? parseTime(values.time) : values.start;
-      const json = { topic: values.topic.trim(), start, ...settingsOf(kind, values) };
-      return { method: 'PUT', path: `/${pathOf(kind, name)}`, json };
+      return putCall(kind, { name, topic: values.topic.trim() }, values, start);
     },
     fieldOf,
-    done: (queue) => html`Created the ${kind.noun} <a href=${pathOf(kind, queue.name)}>${queue.name}</a>.
+    explain,
+    done: (queue) => html`Created the ${kind.noun} <a href=${hrefOf(kind, queue)}>${queue.name}</a>.
       ${queue.dead_letter_topic ? nothing : 'It has no dead-letter topic, so its dead records cannot be redriven.'}
       ${queue.secret ? secretNotice(queue.secret) : nothing}`,
   });
@@ -209,13 +299,11 @@ export function editSettings(kind, queue) {
     title: `Edit the settings of ${queue.name}`,
     submit: 'Save settings',
     wide: true,
-    form: () => html`<p class="muted">An empty field selects the default.${ownership}</p>${controls(kind, queue)}`,
-    call: (values) => ({
-      method: 'PUT',
-      path: `/${pathOf(kind, queue.name)}`,
-      json: { topic: queue.topic, ...settingsOf(kind, values) },
-    }),
+    form: (values) =>
+      html`<p class="muted">An empty field selects the default.${ownership}</p>${controls(kind, values, queue)}`,
+    call: (values) => putCall(kind, queue, values),
     fieldOf,
+    explain,
     done: () => `Saved the settings of ${queue.name}.`,
   });
 }

@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { visible } from '../../core/format.js';
 import { callout, time } from '../../ui/parts.js';
-import { pause, resume, rotateSecret } from './actions.js';
+import { rotateSecret } from './actions.js';
 import { DetailPage } from './detail-page.js';
 import { stateBadge, SUBSCRIPTION } from './kinds.js';
 
@@ -28,14 +28,9 @@ export default class SubscriptionPage extends DetailPage {
     super(SUBSCRIPTION);
   }
 
-  ownParts = (/** @type {Queue} */ subscription) => {
-    const isActive = subscription.state === 'active';
-    const toggle = this.button(isActive ? 'Pause' : 'Resume', () => (isActive ? pause : resume)(subscription));
-    return {
-      badge: stateBadge(subscription),
-      status: status(subscription),
-      actions: html`${this.mayControl ? toggle : nothing}
-      ${this.mayConfigure ? this.button('Rotate secret', () => rotateSecret(subscription)) : nothing}`,
-    };
-  };
+  ownParts = (/** @type {Queue} */ subscription) => ({
+    badge: stateBadge(subscription),
+    status: status(subscription),
+    actions: this.mayConfigure ? this.button('Rotate secret', () => rotateSecret(subscription)) : nothing,
+  });
 }

@@ -1,6 +1,7 @@
 // Finds the consumer groups, queues and subscriptions that read a topic.
 import { ApiError, get, path, queryString } from '../../core/api.js';
 import { v3 } from '../../core/session.js';
+import { hrefOf, QUEUE, SUBSCRIPTION } from '../queues/kinds.js';
 
 const GROUPS_PER_LOAD = 50;
 const CONCURRENT_REQUESTS = 3;
@@ -20,15 +21,15 @@ const CONCURRENT_REQUESTS = 3;
  * @returns {Promise<Reader[]>}
  */
 async function queues(topic, collection, signal) {
-  /** @type {{name: string, topic: string, counts: Record<string, number> | null}[]} */
+  /** @type {import('../queues/kinds.js').Queue[]} */
   const all = (await get(`/${collection}`, signal))[collection];
   return all
     .filter((one) => one.topic === topic)
-    .map(({ name, counts }) => ({
+    .map(({ name, counts, share_group }) => ({
       name,
       kind: collection === 'queues' ? 'Queue' : 'Subscription',
-      href: path`${collection}/${name}`,
-      backlog: counts && counts.available + counts.leased + counts.delayed,
+      href: hrefOf(collection === 'queues' ? QUEUE : SUBSCRIPTION, { name, topic, share_group }),
+      backlog: counts && counts.available + counts.leased + counts.delayed + (counts.waiting_for_key ?? 0),
     }));
 }
 
