@@ -3,13 +3,19 @@ package io.ottla.broker.admin;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -83,11 +89,28 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     return entries(configs, _ -> true);
   }
 
-  /** Returns only the settings that are stored for the group, because a default can depend on the broker. */
-  static List<ConfigEntry> ofGroup(MetadataImage image, ConfigResource group) {
+  /**
+   * Returns only the settings that the group sets, because a default can depend on the broker. If the group has queues,
+   * the values of one of them replace the stored ones, because a request can also change a queue directly.
+   *
+   * @param visible returns whether the caller may learn the name of a queue's dead-letter topic
+   */
+  static List<ConfigEntry> ofGroup(MetadataImage image, ConfigResource group, Predicate<String> visible) {
+    Map<String, String> stored = image.configs(group);
+    Map<String, String> values = new TreeMap<>(stored);
+    image.queues().named(group.name()).stream()
+        .filter(queue -> queue.kind() == QueueKind.QUEUE && image.level() >= MetadataLevel.RELEASE_0_3)
+        .min(Comparator.comparing(QueueDefinition::ofShareGroup).thenComparingLong(QueueDefinition::createdMs))
+        .map(ShareGroupConfigs::valuesOf).ifPresent(actual -> ShareGroupConfigs.OF_QUEUES.forEach(key -> {
+          String value = Objects.requireNonNull(actual.get(key.name()));
+          if (!value.equals(ShareGroupConfigs.of(stored).value(key))) {
+            boolean hidden =
+                key.equals(ShareGroupConfigs.DEAD_LETTER_TOPIC) && !value.isEmpty() && !visible.test(value);
+            values.put(key.name(), hidden ? "(hidden)" : value);
+          }
+        }));
     SortedMap<String, List<Synonym>> configs = new TreeMap<>();
-    image.configs(group)
-        .forEach((name, value) -> configs.put(name, List.of(new Synonym(name, value, Source.DYNAMIC_GROUP_CONFIG))));
+    values.forEach((name, value) -> configs.put(name, List.of(new Synonym(name, value, Source.DYNAMIC_GROUP_CONFIG))));
     return entries(configs, _ -> false);
   }
 

@@ -5,6 +5,9 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -43,7 +46,7 @@ public final class ResourceConfigs {
       case CLUSTER -> new ConfigAdmin(cluster).ofCluster().stream().filter(entry -> !entry.isDefault()).toList();
       case GROUP -> {
         cluster.requireOnGroup(AclOperation.DESCRIBE_CONFIGS, resource.name());
-        yield ConfigEntry.ofGroup(cluster.image(), resource);
+        yield ConfigEntry.ofGroup(cluster.image(), resource, topic -> cluster.allows(AclOperation.DESCRIBE, topic));
       }
     };
   }
@@ -56,10 +59,15 @@ public final class ResourceConfigs {
         .toList();
   }
 
-  /** Returns the ids of the groups that have settings, and on which the caller has DESCRIBE or DESCRIBE_CONFIGS. */
+  /** Returns the ids of the groups with settings or queues on which the caller has DESCRIBE or DESCRIBE_CONFIGS. */
   public List<String> groups() {
-    return cluster.image().groupsWithConfigs().stream().filter(id -> cluster.allowsOnGroup(AclOperation.DESCRIBE, id)
-        || cluster.allowsOnGroup(AclOperation.DESCRIBE_CONFIGS, id)).toList();
+    MetadataImage image = cluster.image();
+    Stream<String> withQueues = image.level() < MetadataLevel.RELEASE_0_3 ? Stream.empty()
+        : image.queues().values().stream().filter(queue -> queue.kind() == QueueKind.QUEUE).map(QueueDefinition::name);
+    return Stream.concat(image.groupsWithConfigs().stream(), withQueues).distinct().sorted()
+        .filter(id -> cluster.allowsOnGroup(AclOperation.DESCRIBE, id)
+            || cluster.allowsOnGroup(AclOperation.DESCRIBE_CONFIGS, id))
+        .toList();
   }
 
   private List<ConfigEntry> ofTopic(String name) {
@@ -114,7 +122,11 @@ public final class ResourceConfigs {
   private void alterGroupOrBroker(ConfigResource resource, List<Change> changes, boolean validateOnly) {
     if (!changes.isEmpty()) {
       cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A setting for one group or broker");
-      cluster.administer(new AlterResourceConfigsRequest(resource.type(), resource.name(), changes, validateOnly));
+      AlterResourceConfigsRequest request =
+          new AlterResourceConfigsRequest(resource.type(), resource.name(), changes, validateOnly);
+      cluster.administer(request.newDeadLetterTopic() == null || !cluster.enforcesAcls() ? request
+          : new AlterResourceConfigsRequest(resource.type(), resource.name(), changes, validateOnly,
+              QueueOwner.of(cluster.caller(), cluster.image().security())));
     }
   }
 

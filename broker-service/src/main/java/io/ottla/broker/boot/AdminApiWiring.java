@@ -41,6 +41,7 @@ import io.ottla.broker.http.api.group.v3.GroupConsumersController;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
+import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.broker.records.RecordFacade;
@@ -96,7 +97,7 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final BodyReader bodies;
 
   AdminApiWiring(AdminFacade adminFacade, RecordFacade recordFacade, GroupFacade groupFacade, QueueFacade queueFacade,
-      QueueAdmin.Shared queueAdministration, BrokerView view, NodeConfig config, NodeQueries nodes,
+      QueueAdmins queueAdmins, BrokerView view, NodeConfig config, NodeQueries nodes,
       RegistryFacade registry) {
     bodies = new BodyReader(config.http().maxBodyBytes());
     Function<HttpServletRequest, RequestContext> context = AuthenticationFilter::context;
@@ -121,8 +122,7 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
         request -> new GroupAdmin(admin.apply(request), groups.apply(request), records.apply(request),
             ApiFilter.memory(request)));
     arguments.put(AuthorizedQueues.class, queues);
-    arguments.put(QueueAdmin.class, request -> new QueueAdmin(queues.apply(request), admin.apply(request),
-        records.apply(request), queueAdministration));
+    arguments.put(QueueAdmin.class, context.andThen(queueAdmins::forClient));
     arguments.put(TopicChangeWarnings.class, request -> new TopicChangeWarnings(queues.apply(request),
         admin.apply(request), records.apply(request), view::recordTimeMs));
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),

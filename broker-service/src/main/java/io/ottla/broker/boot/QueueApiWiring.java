@@ -1,5 +1,6 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.GroupGatewayFactory;
@@ -8,10 +9,12 @@ import io.ottla.broker.http.api.queue.MessagesController;
 import io.ottla.broker.http.api.queue.QueuesController;
 import io.ottla.broker.http.api.queue.SubscriptionsController;
 import io.ottla.broker.queue.QueueAdmin;
+import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.queue.QueueOwners;
 import io.ottla.broker.queue.webhook.DestinationRules;
 import io.ottla.broker.queue.webhook.Destinations;
+import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.HostAndPort;
 import io.ottla.common.config.NodeConfig;
@@ -58,6 +61,11 @@ class QueueApiWiring {
       QueueOwners owners) {
     return new QueueAdmin.Shared(destinations, name -> isGroup(groups.forBroker(), name),
         view::recordTimeMs, MonotonicClock.system(), new SecureRandomSource(), owners);
+  }
+
+  @Bean
+  QueueAdmins queueAdmins(QueueFacade queues, AdminFacade admin, RecordFacade records, QueueAdmin.Shared shared) {
+    return new QueueAdmins(queues, admin, records, shared);
   }
 
   private static boolean isGroup(GroupGateway groups, String name) {

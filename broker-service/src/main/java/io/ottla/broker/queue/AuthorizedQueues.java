@@ -36,12 +36,20 @@ public final class AuthorizedQueues {
   private final AuthorizedAdmin cluster;
   private final Access access;
   private final RequestContext context;
+  private final @Nullable String selectedTopic;
 
-  AuthorizedQueues(ClusterQueueGateway queues, AuthorizedAdmin cluster, Access access, RequestContext context) {
+  AuthorizedQueues(ClusterQueueGateway queues, AuthorizedAdmin cluster, Access access, RequestContext context,
+      @Nullable String selectedTopic) {
+    this.selectedTopic = selectedTopic;
     this.queues = queues;
     this.cluster = cluster;
     this.access = access;
     this.context = context;
+  }
+
+  /** Returns a view in which a name selects its queue for this topic. With null, the name alone selects a queue. */
+  public AuthorizedQueues onTopic(@Nullable String topic) {
+    return new AuthorizedQueues(queues, cluster, access, context, topic);
   }
 
   /** A queue and the name of its topic. */
@@ -53,19 +61,32 @@ public final class AuthorizedQueues {
    */
   public Found find(QueueKind kind, String name, AclOperation operation) {
     require(operation, name);
-    if (!cluster.image().queues().containsKey(name)) {
+    if (selectedTopic != null) {
+      cluster.requireOnTopic(AclOperation.DESCRIBE, selectedTopic); // the result reveals whether the group reads it
+    }
+    if (select(cluster.image(), name) == null) {
       cluster.catchUp(); // another broker may just have created the queue
     }
     MetadataImage image = cluster.image();
-    QueueDefinition queue = image.queues().get(name);
+    QueueDefinition queue = select(image, name);
+    if (queue == null && selectedTopic == null && kind == QueueKind.QUEUE && image.queues().containsKey(name)) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The share group " + name
+          + " has a queue for each of several topics. Select one with the query parameter 'topic'.");
+    }
     if (queue == null || queue.kind() != kind) {
-      throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + kind.label() + " " + name + " does not exist.");
+      throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + kind.label() + " " + name + " does not exist"
+          + (selectedTopic == null ? "." : " for topic " + selectedTopic + "."));
     }
     Found found = found(queue, image);
     if (operation == AclOperation.DESCRIBE) {
       requireOnTopic(operation, found);
     }
     return found;
+  }
+
+  private @Nullable QueueDefinition select(MetadataImage image, String name) {
+    return selectedTopic == null ? image.queues().get(name)
+        : image.topic(selectedTopic).map(topic -> image.queues().get(name, topic.id())).orElse(null);
   }
 
   private void requireOnTopic(AclOperation operation, Found found) {
@@ -100,7 +121,7 @@ public final class AuthorizedQueues {
         .toList();
   }
 
-  private static Found found(QueueDefinition queue, MetadataImage image) {
+  static Found found(QueueDefinition queue, MetadataImage image) {
     return new Found(queue, image.topic(queue.topicId()).orElseThrow().name());
   }
 

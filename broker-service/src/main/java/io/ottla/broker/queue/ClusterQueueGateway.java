@@ -154,8 +154,8 @@ final class ClusterQueueGateway {
 
   /** Returns the queue's current revision, or throws QUEUE_NOT_FOUND if the queue was deleted. */
   private static QueueCall.Target target(QueueDefinition queue, MetadataImage image) {
-    QueueDefinition current = image.queues().get(queue.name());
-    if (current == null || !current.queueId().equals(queue.queueId())) {
+    QueueDefinition current = image.queues().current(queue);
+    if (current == null) {
       throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + queue.kind().label() + " " + queue.name() + " was deleted.");
     }
     return QueueCall.Target.of(current);

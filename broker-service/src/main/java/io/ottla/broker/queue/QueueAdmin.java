@@ -13,7 +13,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.metadata.TopicName;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -93,6 +92,15 @@ public final class QueueAdmin {
     this.shared = shared;
   }
 
+  /** See {@link AuthorizedQueues#onTopic}. */
+  public QueueAdmin onTopic(@Nullable String topic) {
+    return new QueueAdmin(queues.onTopic(topic), cluster, records, shared);
+  }
+
+  public ShareQueues shareQueues() {
+    return new ShareQueues(this, cluster, shared);
+  }
+
   public Described describe(QueueKind kind, String name) {
     AuthorizedQueues.Found found = queues.find(kind, name, AclOperation.DESCRIBE);
     return described(found, queues.status(found, () -> {}));
@@ -130,10 +138,11 @@ public final class QueueAdmin {
   public record Put(boolean created, Described description, List<String> warnings) {}
 
   /** Returns the waits of a queue whose settings the caller is about to replace, or none if it does not exist. */
-  public List<Long> retryDelaysMs(String name) {
+  public List<Long> retryDelaysMs(String name, String topic) {
     queues.require(AclOperation.READ, name);
     cluster.requireLatest();
-    QueueDefinition queue = cluster.image().queues().get(name);
+    MetadataImage image = cluster.image();
+    QueueDefinition queue = image.topic(topic).map(one -> image.queues().get(name, one.id())).orElse(null);
     return queue == null ? List.of() : queue.settings().retryDelaysMs();
   }
 
@@ -143,13 +152,23 @@ public final class QueueAdmin {
    * @param push null for a queue
    */
   public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push) {
+    return put(name, topicName, start, settings, push, false);
+  }
+
+  /** @param shareGroup whether a new queue is {@linkplain QueueDefinition#ofShareGroup that of a share group} */
+  public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push,
+      boolean shareGroup) {
+    QueueNames.requireValid(cluster, name, shareGroup);
     TopicImage topic = validate(name, topicName, settings, push);
     boolean[] created = {false};
     QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
-      QueueDefinition current = cluster.image().queues().get(name);
+      QueueDefinition current = QueueNames.replaced(cluster.image(), name, topic, shareGroup);
       created[0] = current == null;
       QueueDefinition next =
-          current == null ? create(name, topic, start, settings, push) : replace(current, topic, settings, push);
+          current == null ? create(name, topic, start, settings, push) : replace(current, settings, push);
+      if (current == null && shareGroup) {
+        next = next.forShareGroup();
+      }
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
     });
@@ -160,9 +179,6 @@ public final class QueueAdmin {
   }
 
   private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable PushSettings push) {
-    TopicName.problem(name).ifPresent(problem -> {
-      throw ErrorCode.INCOMPLETE_REQUEST.exception(problem.replace("Topic name", "The name"));
-    });
     String deadLetters = settings.deadLetterTopic();
     queues.require(AclOperation.READ, name);
     cluster.requireOnTopic(AclOperation.READ, topicName);
@@ -176,9 +192,7 @@ public final class QueueAdmin {
     cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, push == null ? "A queue" : "A subscription");
     MetadataImage image = cluster.image();
     TopicImage topic = cluster.topic(topicName);
-    if (image.isInternal(topic)) {
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("Topic " + topicName + " is internal and cannot have queues.");
-    }
+    QueueNames.requireUserTopic(image, topic);
     if (deadLetters != null
         && (deadLetters.equals(topicName) || image.topic(deadLetters).map(image::isInternal).orElse(true))) {
       throw ErrorCode.INCOMPLETE_REQUEST
@@ -200,9 +214,9 @@ public final class QueueAdmin {
     return topic;
   }
 
-  private QueueDefinition create(String name, TopicImage topic, QueueStart start, QueueSettings settings,
+  QueueDefinition create(String name, TopicImage topic, QueueStart start, QueueSettings settings,
       @Nullable PushSettings push) {
-    if (shared.isGroup().test(name)) {
+    if (!cluster.image().queues().containsKey(name) && shared.isGroup().test(name)) {
       throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + name + " belongs to a consumer group.");
     }
     Webhook webhook = push == null ? null : push.create(shared.random());
@@ -218,12 +232,12 @@ public final class QueueAdmin {
         : queue.signingWith(new Ed25519().newKeys(shared.random(), false));
   }
 
-  private QueueDefinition replace(QueueDefinition current, TopicImage topic, QueueSettings settings,
+  private QueueDefinition replace(QueueDefinition current, QueueSettings settings,
       @Nullable PushSettings push) {
     Webhook old = current.webhook();
-    if ((old == null) != (push == null) || !current.topicId().equals(topic.id())) {
-      throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + current.name() + " belongs to a "
-          + current.kind().label() + (current.topicId().equals(topic.id()) ? "." : " of another topic."));
+    if ((old == null) != (push == null)) {
+      throw ErrorCode.QUEUE_NAME_IN_USE
+          .exception("The name " + current.name() + " belongs to a " + current.kind().label() + ".");
     }
     if (old == null || push == null) {
       return current.with(settings, null);
@@ -373,14 +387,21 @@ public final class QueueAdmin {
 
   /** Stores a definition, and derives it again if another request has changed the queue in the meantime. */
   private QueueDefinition change(AlterQueueRequest.Action action, Supplier<AuthorizedQueues.Found> next) {
+    return retryingConflicts(() -> store(action, next.get()));
+  }
+
+  QueueDefinition store(AlterQueueRequest.Action action, AuthorizedQueues.Found found) {
+    if (queues.isLimited()) {
+      OwnerShare.require(cluster.image().queues(), found.queue());
+    }
+    cluster.administer(new AlterQueueRequest(action, found.topic(), found.queue()));
+    return found.queue();
+  }
+
+  QueueDefinition retryingConflicts(Supplier<QueueDefinition> attempt) {
     for (int conflicts = 0;; conflicts++) {
-      AuthorizedQueues.Found found = next.get();
-      if (queues.isLimited()) {
-        OwnerShare.require(cluster.image().queues(), found.queue());
-      }
       try {
-        cluster.administer(new AlterQueueRequest(action, found.topic(), found.queue()));
-        return found.queue();
+        return attempt.get();
       } catch (OttlaException e) {
         if (e.code() != ErrorCode.INVALID_UPDATE_VERSION || conflicts == MAX_CONFLICTS) {
           throw e;

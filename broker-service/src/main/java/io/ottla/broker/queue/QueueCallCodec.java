@@ -93,7 +93,8 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.Describe _,QueueCall.Backup _ ->
           List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
       default -> {
-        QueueDefinition queue = image.queues().get(name);
+        QueueDefinition queue = image.queues().named(name).stream()
+            .filter(one -> one.queueId().equals(call.queue().queueId())).findFirst().orElse(null);
         yield Stream.concat(Stream.of(new Action(AclOperation.READ, ResourceType.GROUP, name)),
             queue == null ? Stream.empty() : Action.onTopic(AclOperation.READ, queue.topicId(), image).stream())
             .toList();

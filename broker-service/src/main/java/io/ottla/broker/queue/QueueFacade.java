@@ -30,6 +30,7 @@ public final class QueueFacade {
   }
 
   public AuthorizedQueues forClient(RequestContext context) {
-    return new AuthorizedQueues(gateways.apply(List.of(context.caller())), admin.forClient(context), access, context);
+    return new AuthorizedQueues(gateways.apply(List.of(context.caller())), admin.forClient(context), access, context,
+        null);
   }
 }

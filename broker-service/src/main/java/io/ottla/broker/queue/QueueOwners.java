@@ -75,7 +75,7 @@ public class QueueOwners {
 
   /** A coordinator applies a new definition at its next tick, so its definition can be older than the image. */
   private static boolean hasCurrentOwner(QueueDefinition queue, MetadataImage image) {
-    QueueDefinition current = image.queues().get(queue.name());
+    QueueDefinition current = image.queues().get(queue.name(), queue.topicId());
     return queue.owner() == null || (current != null && queue.owner().equals(current.owner()));
   }
 

@@ -151,8 +151,8 @@ public final class TopicChangeWarnings {
   }
 
   private String name(Position position) {
-    QueueDefinition queue = before.queues().get(position.queue());
-    return queue == null ? "a queue" : names(List.of(queue));
+    List<QueueDefinition> named = before.queues().named(position.queue());
+    return named.isEmpty() ? "a queue" : names(named.subList(0, 1));
   }
 
   private String names(List<QueueDefinition> all) {

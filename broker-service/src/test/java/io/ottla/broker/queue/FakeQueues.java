@@ -86,7 +86,7 @@ public final class FakeQueues implements AutoCloseable {
               STATE_TOPIC.toString())));
     }
     metadata.accept(List.of(request.action() == AlterQueueRequest.Action.DELETE
-        ? new MetadataRecord.RemoveQueue(request.definition().name())
+        ? new MetadataRecord.RemoveQueue(request.definition().name(), request.definition().topicId())
         : new MetadataRecord.QueueRecord(request.definition())));
     skip(0);
   }

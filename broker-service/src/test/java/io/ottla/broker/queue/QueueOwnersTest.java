@@ -18,6 +18,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
@@ -30,13 +31,12 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.User;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -273,15 +273,18 @@ class QueueOwnersTest {
   @Test
   void oneOwnerGetsHalfOfTheClustersQueuesAndStartOffsets() {
     QueueDefinition amys = broker.define("jobs", SETTINGS, null).ownedBy(owner(AMY));
-    Map<String, QueueDefinition> stored = new HashMap<>();
-    IntStream.range(0, QueueDefinition.MAX_QUEUES / 2).forEach(number -> stored.put("q" + number, amys));
+    QueueImage others = QueueImage.EMPTY;
+    for (int number = 0; number < QueueDefinition.MAX_QUEUES / 2; number++) {
+      others = others.plus(new QueueDefinition("jobs", amys.queueId(), 1, new UUID(-1, number), 0, "latest", 0,
+          List.of(), SETTINGS, null).ownedBy(amys.owner()));
+    }
+    QueueImage stored = others;
     assertThatThrownBy(() -> OwnerShare.require(stored, amys)).hasMessageContaining("User:amy would own 5001 queues");
     OwnerShare.require(stored, amys.ownedBy(owner(Caller.user("bob", AMY.host()))));
     OwnerShare.require(stored, amys.ownedBy(null));
 
-    stored.put("jobs", amys);
-    OwnerShare.require(stored, amys.startingAt(List.of(1L)));
-    assertThatThrownBy(() -> OwnerShare.require(stored, amys.startingAt(Collections.nCopies(250_001, 1L))))
+    OwnerShare.require(stored.plus(amys), amys.startingAt(List.of(1L)));
+    assertThatThrownBy(() -> OwnerShare.require(stored.plus(amys), amys.startingAt(Collections.nCopies(250_001, 1L))))
         .hasMessageContaining("250001 start offsets");
   }
 

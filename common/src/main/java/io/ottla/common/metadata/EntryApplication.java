@@ -16,12 +16,15 @@ import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.registry.RegistryEditor;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -55,7 +58,7 @@ final class EntryApplication {
   private long nextProducerId;
   private int level;
   private SecurityImage security;
-  private TreePMap<String, QueueDefinition> queues;
+  private QueueImage queues;
   private @Nullable RegistryEditor registry;
 
   EntryApplication(MetadataImage before, long index, long term) {
@@ -149,8 +152,11 @@ final class EntryApplication {
       configs = configs.minus(resource);
       changedConfigs.add(resource);
     }
-    queues = queues.minusAll(queues.values().stream().filter(queue -> queue.topicId().equals(topic.id()))
-        .map(QueueDefinition::name).toList());
+    for (QueueDefinition queue : queues.values()) {
+      if (queue.topicId().equals(topic.id())) {
+        queues = queues.minus(queue);
+      }
+    }
     deletedTopics.put(topic.id(), topic);
     changedPartitions.subMap(new TopicIdPartition(topic.id(), 0), new TopicIdPartition(topic.id(), Integer.MAX_VALUE))
         .clear();
@@ -218,12 +224,19 @@ final class EntryApplication {
     require(level >= MetadataLevel.RELEASE_0_3 || change.queue().deadLetterSecret() == null,
         "signed dead letters are not supported at metadata level " + level, change);
     topic(change.queue().topicId(), change);
-    queues = queues.plus(change.queue().name(), change.queue());
+    require(level >= MetadataLevel.RELEASE_0_3 || !change.queue().ofShareGroup(),
+        "share groups are not supported at metadata level " + level, change);
+    require(change.queue().ofShareGroup() || !queues.containsKey(change.queue().name())
+        || queues.get(change.queue().name(), change.queue().topicId()) != null,
+        "the name belongs to a queue of another topic", change);
+    queues = queues.plus(change.queue());
   }
 
   private void apply(MetadataRecord.RemoveQueue remove) {
-    require(queues.containsKey(remove.name()), "unknown queue", remove);
-    queues = queues.minus(remove.name());
+    List<QueueDefinition> matches = queues.named(remove.name()).stream()
+        .filter(queue -> remove.topicId() == null || queue.topicId().equals(remove.topicId())).toList();
+    require(matches.size() == 1, "unknown queue", remove);
+    queues = queues.minus(matches.getFirst());
   }
 
   /** Requires the next producer id to increase, so that no block of ids is allocated twice. */
@@ -278,10 +291,17 @@ final class EntryApplication {
   private void markOwnerDeleted(String user) {
     for (QueueDefinition queue : queues.values()) {
       QueueOwner owner = queue.owner();
-      if (owner != null && owner.account() == QueueOwner.Account.USER && owner.userName().equals(user)) {
-        queues = queues.plus(queue.name(), queue.with(queue.settings(), queue.webhook()).ownedBy(owner.deleted()));
+      if (owner != null && owner.ownsAs(user)) {
+        queues = queues.plus(queue.with(queue.settings(), queue.webhook()).ownedBy(owner.deleted()));
       }
     }
+    configs.forEach((resource, stored) -> {
+      QueueOwner owner =
+          resource.type() == ConfigResource.Type.GROUP ? ShareGroupConfigs.of(stored).deadLetterOwner() : null;
+      if (owner != null && owner.ownsAs(user)) {
+        apply(new ConfigRecord(resource, ShareGroupConfigs.OWNER, owner.deleted().text()));
+      }
+    });
   }
 
   private void put(TopicImage topic, int partition, PartitionState state) {

@@ -5,6 +5,7 @@ import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.registry.RegistryEditor;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.settings.TopicTyping;
@@ -30,7 +31,7 @@ public final class ImageBuilder {
   private long nextProducerId;
   private int level = MetadataLevel.FIRST;
   private SecurityImage security = SecurityImage.EMPTY;
-  private TreePMap<String, QueueDefinition> queues = TreePMap.empty();
+  private QueueImage queues = QueueImage.EMPTY;
   private @Nullable OpenTopic open;
   private @Nullable RegistryEditor registry;
 
@@ -76,9 +77,9 @@ public final class ImageBuilder {
       case SchemaRecord schema -> addSchema(schema);
       case MetadataRecord.QueueRecord(QueueDefinition queue) -> {
         closeTopic();
-        require(topicsById.containsKey(queue.topicId()) && !queues.containsKey(queue.name()),
+        require(topicsById.containsKey(queue.topicId()) && queues.get(queue.name(), queue.topicId()) == null,
             "queue " + queue.name() + " has no topic or occurs twice");
-        queues = queues.plus(queue.name(), queue);
+        queues = queues.plus(queue);
       }
       case SecurityRecord change -> security = SecurityRecords.apply(security, change, index);
       case ConfigRecord _,FeatureLevel _ -> throw new IllegalArgumentException("invalid record " + part);

@@ -1,6 +1,6 @@
 package io.ottla.common.metadata;
 
-import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueuesByTopic;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
@@ -33,7 +33,7 @@ import org.pcollections.TreePMap;
 public final class MetadataImage {
   /** The image before the first log entry. */
   public static final MetadataImage EMPTY = new MetadataImage(0, 0, TreePMap.empty(), HashTreePMap.empty(),
-      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, TreePMap.empty(),
+      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, QueueImage.EMPTY,
       RegistryImage.EMPTY);
 
   private final long index;
@@ -45,7 +45,7 @@ public final class MetadataImage {
   private final long nextProducerId;
   private final int level;
   private final SecurityImage security;
-  private final TreePMap<String, QueueDefinition> queues;
+  private final QueueImage queues;
   private final RegistryImage registry;
   private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
   private volatile @Nullable QueuesByTopic queuesByTopic;
@@ -53,7 +53,7 @@ public final class MetadataImage {
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
       HashPMap<UUID, TopicImage> topicsById, TreePMap<String, UUID> topicIdsByName,
       TreePMap<ConfigResource, TreePMap<String, String>> configs, long nextProducerId, int level,
-      SecurityImage security, TreePMap<String, QueueDefinition> queues, RegistryImage registry) {
+      SecurityImage security, QueueImage queues, RegistryImage registry) {
     this.queues = queues;
     this.registry = registry;
     this.index = index;
@@ -157,8 +157,8 @@ public final class MetadataImage {
     return internalTopicIds.keySet().stream().filter(one -> topic.id().equals(internalTopicIds.get(one))).findFirst();
   }
 
-  /** Returns the queues and subscriptions by name. */
-  public TreePMap<String, QueueDefinition> queues() {
+  /** Returns the queues and subscriptions. */
+  public QueueImage queues() {
     return queues;
   }
 

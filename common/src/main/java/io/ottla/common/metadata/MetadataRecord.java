@@ -154,7 +154,12 @@ public sealed interface MetadataRecord {
   /** Creates or replaces a queue or a subscription. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL}. */
   record QueueRecord(QueueDefinition queue) implements MetadataRecord {}
 
-  record RemoveQueue(String name) implements MetadataRecord {}
+  /** @param topicId selects one of several queues with the name, or is null if there is only one */
+  record RemoveQueue(String name, @Nullable UUID topicId) implements MetadataRecord {
+    public RemoveQueue(String name) {
+      this(name, null);
+    }
+  }
 
   /**
    * Allocates a block of producer ids to a broker, from the first unallocated id (inclusive) to {@code nextProducerId}

@@ -5,6 +5,7 @@ import static io.ottla.common.metadata.queue.QueueDefinition.MAX_QUEUES;
 import static io.ottla.common.metadata.queue.QueueDefinition.MAX_START_OFFSETS;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -13,6 +14,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.ArrayList;
@@ -33,15 +35,18 @@ final class QueueControl {
       TopicControl topics) {
     FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Queues");
     QueueDefinition next = request.definition();
-    QueueDefinition current = image.queues().get(next.name());
+    QueueDefinition current = image.queues().get(next.name(), next.topicId());
+    List<QueueDefinition> named = image.queues().named(next.name());
     boolean sameQueue = current != null && current.queueId().equals(next.queueId());
     if (request.action() == AlterQueueRequest.Action.DELETE) {
-      return accept(image, sameQueue ? List.of(new MetadataRecord.RemoveQueue(next.name())) : List.of());
+      return accept(image, !sameQueue ? List.of()
+          : List.of(new MetadataRecord.RemoveQueue(next.name(), named.size() == 1 ? null : next.topicId())));
     }
     if (next.equals(current)) {
       return accept(image, List.of()); // a retry
     }
-    if (current == null ? next.revision() != 1 : !sameQueue || next.revision() != current.revision() + 1) {
+    if (current == null ? next.revision() != 1 || !canShareName(named, next)
+        : !sameQueue || next.revision() != current.revision() + 1 || next.ofShareGroup() != current.ofShareGroup()) {
       throw ErrorCode.INVALID_UPDATE_VERSION
           .exception(
               "The " + next.kind().label() + " " + next.name() + " was changed concurrently. Retry the request.");
@@ -51,6 +56,8 @@ final class QueueControl {
     }
     if (request.action() == AlterQueueRequest.Action.PUT) {
       requireValidOwner(image, next.owner());
+    } else if (request.action() == AlterQueueRequest.Action.JOIN) {
+      requireValidJoin(image, request);
     } else if (current == null || !hasSameOwnerAndSettings(current, next)) {
       throw ErrorCode.INVALID_REQUEST.exception("Only PUT can set the owner or the settings of " + next.name() + ".");
     }
@@ -66,10 +73,36 @@ final class QueueControl {
     if (next.webhook() != null && (next.webhook().rateLimitPerSecond() != null || next.webhook().headers() != null)) {
       FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Rate limits and headers of subscriptions");
     }
+    if (next.ofShareGroup()) {
+      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Share groups");
+    }
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
     records.add(new MetadataRecord.QueueRecord(next));
     return accept(image, records);
+  }
+
+  private static boolean canShareName(List<QueueDefinition> named, QueueDefinition next) {
+    return named.isEmpty()
+        || (next.ofShareGroup() && next.kind() == QueueKind.QUEUE && named.getFirst().kind() == QueueKind.QUEUE);
+  }
+
+  /** A share consumer can only create a queue, and only with the current settings of its group. */
+  private static void requireValidJoin(MetadataImage image, AlterQueueRequest request) {
+    QueueDefinition next = request.definition();
+    if (next.revision() != 1 || !next.ofShareGroup() || next.kind() != QueueKind.QUEUE) {
+      throw ErrorCode.INVALID_REQUEST.exception("A share consumer cannot change the queue " + next.name() + ".");
+    }
+    ShareGroupConfigs configs = ShareGroupConfigs.of(image.configs(ConfigResource.group(next.name())));
+    QueueOwner grantor = next.settings().deadLetterTopic() == null ? null : configs.deadLetterOwner();
+    if (!next.settings().equals(configs.newQueue(request.topic()))
+        || (grantor != null && !grantor.equals(next.owner()))) {
+      throw ErrorCode.INVALID_UPDATE_VERSION
+          .exception("The settings of group " + next.name() + " were changed concurrently. Retry the request.");
+    }
+    if (grantor == null) {
+      requireValidOwner(image, next.owner());
+    }
   }
 
   private static void requireValidOwner(MetadataImage image, @Nullable QueueOwner owner) {
@@ -101,7 +134,8 @@ final class QueueControl {
 
   private static void requireWithinLimits(MetadataImage image, QueueDefinition next) {
     List<QueueDefinition> others =
-        image.queues().values().stream().filter(queue -> !queue.name().equals(next.name())).toList();
+        image.queues().values().stream()
+            .filter(queue -> !(queue.name().equals(next.name()) && queue.topicId().equals(next.topicId()))).toList();
     int limit = next.kind() == QueueKind.QUEUE ? MAX_QUEUES : MAX_SUBSCRIPTIONS;
     if (others.stream().filter(queue -> queue.kind() == next.kind()).count() >= limit) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception(

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.GroupConfigs;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
@@ -55,6 +56,12 @@ final class ResourceConfigControl {
     }
     if (resource.type() == ConfigResource.Type.GROUP) {
       checkGroup(image, resource, wanted);
+      records.addAll(ShareGroupControl.follow(image, request, wanted));
+      EntrySize size = EntrySize.of(records);
+      if (!size.fits()) {
+        throw ErrorCode.INVALID_CONFIG.exception("Changing the queues of this group needs " + size.describe()
+            + ". Change each queue with PUT /queues.");
+      }
     } else if (!wanted.isEmpty()) {
       requireRegistered(image, resource);
     }
@@ -70,7 +77,7 @@ final class ResourceConfigControl {
             + ". This resource has the settings " + keys.stream().map(ConfigKey::name).toList() + "."));
     String value = ListChanges
         .resolve(change, Optional.of(key), list -> stored.getOrDefault(list.name(), list.defaultValue())).value();
-    return value == null
+    return value == null || (value.isBlank() && key.equals(ShareGroupConfigs.DEAD_LETTER_TOPIC))
         ? null
         : key.canonical(value).orElseThrow(() -> ErrorCode.INVALID_CONFIG.exception(key.problem(value).orElseThrow()));
   }

@@ -25,7 +25,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -71,7 +70,7 @@ class QueueControlTest {
     assertThat(List.of(put(first), put(first), put(second), put(second))).allMatch(Optional::isEmpty);
     assertThat(List.of(put(first), put(first.startingAt(List.of(8L))), put(queue("a", 2))))
         .containsOnly(Optional.of(ErrorCode.INVALID_UPDATE_VERSION));
-    assertThat(cluster.image().queues()).containsExactly(Map.entry("a", second));
+    assertThat(cluster.image().queues().values()).containsExactly(second);
   }
 
   @Test
@@ -80,14 +79,14 @@ class QueueControlTest {
     alter(AlterQueueRequest.Action.DELETE, queue("a", 1));
     put(queue("a", 2));
     assertThat(alter(AlterQueueRequest.Action.DELETE, queue("a", 1))).isEmpty();
-    assertThat(cluster.image().queues()).containsValue(queue("a", 2));
+    assertThat(cluster.image().queues().values()).contains(queue("a", 2));
   }
 
   @Test
   void aQueueIsDeletedWithItsTopicAndDoesNotAttachToANewOne() {
     put(queue("a", 1));
     cluster.run(cluster.control.administer(new DeleteTopicRequest("t")));
-    assertThat(cluster.image().queues()).isEmpty();
+    assertThat(cluster.image().queues().values()).isEmpty();
     cluster.topic("t", List.of(List.of(cluster.image().brokers().firstKey())));
     assertThat(put(queue("a", 2))).contains(ErrorCode.UNKNOWN_TOPIC);
   }

@@ -224,8 +224,8 @@ class RecoveryControlTest {
     QueueDefinition queue = new QueueDefinition("jobs", new UUID(5, 5), 1, orders, 0, "earliest", 0, List.of(),
         new QueueSettings(1_000, 3, List.of(), null, 10), null).repositioning(List.of(7L));
     cluster.append(List.of(new MetadataRecord.QueueRecord(queue)));
-    QueueDefinition first = RecoveredImage.of(cluster.image(), NOW_SECONDS).queues().firstEntry().getValue();
-    QueueDefinition second = RecoveredImage.of(cluster.image(), NOW_SECONDS + 60).queues().firstEntry().getValue();
+    QueueDefinition first = RecoveredImage.of(cluster.image(), NOW_SECONDS).queues().values().iterator().next();
+    QueueDefinition second = RecoveredImage.of(cluster.image(), NOW_SECONDS + 60).queues().values().iterator().next();
     assertThat(first.generations()).isEqualTo(queue.generations());
     assertThat(first.startOffsets()).containsExactly(7L);
     assertThat(first.startingAt(List.of()).generationOf(0)).isGreaterThan(RecoveredImage.EPOCH_MARGIN);

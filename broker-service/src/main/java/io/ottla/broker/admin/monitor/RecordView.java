@@ -15,6 +15,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.metadata.registry.Subject;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -166,8 +167,10 @@ final class RecordView {
 
   private Fields config(ConfigRecord config) {
     String name = config.resource().name();
+    // An owner has the address and the groups of a client.
+    boolean hidden = config.value() != null && config.key().equals(ShareGroupConfigs.OWNER);
     return new Fields("Config").put("resource_type", config.resource().type()).put("resource_name", name)
-        .put("key", config.key()).put("value", config.value())
+        .put("key", config.key()).put("value", hidden ? "(hidden)" : config.value())
         .onlyIf(switch (config.resource().type()) {
           case TOPIC -> permissions.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
               && permissions.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name);

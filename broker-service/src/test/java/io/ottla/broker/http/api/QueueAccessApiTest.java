@@ -15,7 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
-import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Permission;
@@ -113,7 +113,7 @@ class QueueAccessApiTest {
     for (String missing : needed) {
       createQueues();
       grant(needed.stream().filter(acl -> !acl.equals(missing)));
-      Map<String, QueueDefinition> before = server.cluster.image().queues();
+      QueueImage before = server.cluster.image().queues();
       assertThat(outcome(as("bob", request, body))).as("without " + missing).isEqualTo("403/40301");
       assertThat(server.cluster.image().queues()).isEqualTo(before);
     }

@@ -72,7 +72,7 @@ final class MetadataJsonSize {
       case ConfigRecord config -> text(config.resource().name()) + text(config.key()) + text(config.value());
       case SchemaRecord schema -> text(schema.document());
       case MetadataRecord.QueueRecord(QueueDefinition queue) -> bound(queue);
-      case MetadataRecord.RemoveQueue(String name) -> text(name);
+      case MetadataRecord.RemoveQueue remove -> text(remove.name());
       case FeatureLevel feature -> text(feature.name());
       case SecurityRecord part -> bound(part);
       case MetadataRecord.RegisteredSchemaRecord schema -> text(schema.text()) + text(schema.metadata())
@@ -122,6 +122,7 @@ final class MetadataJsonSize {
         + (queue.settings().ordered() ? ",\"keyOrder\":true".length() : 0)
         + (queue.settings().filter() == null ? 0 : ",\"filter\":\"\"".length() + text(queue.settings().filter()))
         + (queue.pausedNow() ? ",\"paused\":true".length() : 0) + (webhook == null ? 0 : boundOfRequests(webhook))
+        + (queue.ofShareGroup() ? ",\"shareGroup\":true".length() : 0)
         + bound(queue.owner()) + (queue.generations() == null ? 0 : FIXED + numbers(queue.generations().listed()))
         + (queue.deadLetterSecret() == null ? 0
             : FIXED + text(queue.deadLetterSecret().secret()) + text(queue.deadLetterSecret().publicKey()));

@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterSecret null for a queue from before metadata level 4, until its next dead letter at that level
  * @param generations null if all partitions and the redriven copies have the latest generation
  * @param paused true or null; see {@link #pausedNow}. Set only from metadata level 4, and never for a subscription.
+ * @param shareGroup true or null; see {@link #ofShareGroup}. Set only from metadata level 4, and never changed.
  */
 public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
     int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
     @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations,
-    @Nullable Boolean paused) {
+    @Nullable Boolean paused, @Nullable Boolean shareGroup) {
   /** The maximum number of queues in a cluster, not counting subscriptions. */
   public static final int MAX_QUEUES = 10_000;
   /** The limit for the start offsets of all queues together, which every node holds in memory. */
@@ -37,6 +38,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   public QueueDefinition {
     startOffsets = List.copyOf(startOffsets);
     paused = Boolean.TRUE.equals(paused) ? paused : null; // the default is not stored
+    shareGroup = Boolean.TRUE.equals(shareGroup) ? shareGroup : null;
   }
 
   /** Creates a definition that is not paused. */
@@ -44,7 +46,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
       int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
       @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations) {
     this(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings, webhook, owner,
-        deadLetterSecret, generations, null);
+        deadLetterSecret, generations, null, null);
   }
 
   /** Creates a definition without an owner and a secret. */
@@ -77,7 +79,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, with these settings. */
   public QueueDefinition with(QueueSettings newSettings, @Nullable Webhook newWebhook) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        newSettings, newWebhook, owner, deadLetterSecret, generations, paused);
+        newSettings, newWebhook, owner, deadLetterSecret, generations, paused, shareGroup);
   }
 
   /** Returns whether a queue leases nothing. A subscription has a {@link Webhook#state} instead. */
@@ -88,7 +90,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, paused or resumed. Requires metadata level 4. */
   public QueueDefinition pausing(boolean pause) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        settings, webhook, owner, deadLetterSecret, generations, pause);
+        settings, webhook, owner, deadLetterSecret, generations, pause, shareGroup);
   }
 
   /** Returns the next revision, which discards the state of all records and starts at these offsets. */
@@ -117,7 +119,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
    */
   public QueueDefinition skippingGenerationsTo(int used) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, used, startOffsets, settings,
-        webhook, owner, deadLetterSecret, allGenerations(), paused);
+        webhook, owner, deadLetterSecret, allGenerations(), paused, shareGroup);
   }
 
   /** Returns whether the queue has had no seek since {@link #skippingGenerationsTo}, which a quorum recovery calls. */
@@ -143,7 +145,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
         : new QueueDefinition(name, queueId, revision, topicId, createdMs, start, Math.max(generation, other.latest()),
             offsets, settings, webhook, owner, deadLetterSecret,
             new Generations(listed, Math.max(own.others(), other.others()), Math.max(own.copies(), other.copies())),
-            paused);
+            paused, shareGroup);
   }
 
   public Generations allGenerations() {
@@ -156,18 +158,29 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   private QueueDefinition nextGeneration(List<Long> offsets, @Nullable Generations next) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation + 1, offsets,
-        settings, webhook, owner, deadLetterSecret, next, paused);
+        settings, webhook, owner, deadLetterSecret, next, paused, shareGroup);
+  }
+
+  /** Returns whether the queue was created for a share group, whose id can be any text and can have further queues. */
+  public boolean ofShareGroup() {
+    return shareGroup != null;
+  }
+
+  /** Returns the same revision of a new queue, as a queue {@linkplain #ofShareGroup of a share group}. */
+  public QueueDefinition forShareGroup() {
+    return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
+        webhook, owner, deadLetterSecret, generations, paused, true);
   }
 
   /** Returns the same revision, with this owner. */
   public QueueDefinition ownedBy(@Nullable QueueOwner newOwner) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, newOwner, deadLetterSecret, generations, paused);
+        webhook, newOwner, deadLetterSecret, generations, paused, shareGroup);
   }
 
   /** Returns the same revision, with this secret. */
   public QueueDefinition signingWith(DeadLetterSecret secret) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, owner, secret, generations, paused);
+        webhook, owner, secret, generations, paused, shareGroup);
   }
 }

@@ -2,8 +2,13 @@ package io.ottla.common.metadata.queue;
 
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.SecurityImage;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The client that last set the settings of a queue, and on whose behalf brokers post its records and copy its dead
@@ -48,6 +53,25 @@ public record QueueOwner(String principal, List<String> groups, String host, Acc
 
   public QueueOwner deleted() {
     return new QueueOwner(principal, groups, host, Account.DELETED);
+  }
+
+  /** Returns the form in which a group's settings store an owner: URL-encoded fields, separated by spaces. */
+  public String text() {
+    return Stream.concat(Stream.of(account.name(), principal, host), groups.stream())
+        .map(field -> URLEncoder.encode(field, StandardCharsets.UTF_8)).collect(Collectors.joining(" "));
+  }
+
+  /** The inverse of {@link #text}. */
+  public static QueueOwner parse(String text) {
+    List<String> fields =
+        Stream.of(text.split(" ", -1)).map(field -> URLDecoder.decode(field, StandardCharsets.UTF_8)).toList();
+    return new QueueOwner(fields.get(1), fields.subList(3, fields.size()), fields.get(2),
+        Account.valueOf(fields.getFirst()));
+  }
+
+  /** Returns whether the owner is the existing user with this name. */
+  public boolean ownsAs(String user) {
+    return account == Account.USER && userName().equals(user);
   }
 
   /** Returns the length of the texts, of which every node holds a copy for each queue. */

@@ -1,13 +1,16 @@
 package io.ottla.common.metadata.settings;
 
 import io.ottla.common.metadata.MetadataLevel;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Defines the settings of a group (KIP-848), with the bounds that Kafka has by default. As in Kafka, the settings are
  * independent of the group's state: they can be set before the group exists, and remain after it is deleted.
+ * {@link ShareGroupConfigs} defines those of share groups.
  */
 public final class GroupConfigs {
   /** The maximum number of groups that have settings. */
@@ -24,7 +27,9 @@ public final class GroupConfigs {
       "The time without a heartbeat after which a member with `group.protocol=consumer` is removed.")
       .since(MetadataLevel.RELEASE_0_3);
 
-  private static final List<ConfigKey> KEYS = List.of(HEARTBEAT_INTERVAL, SESSION_TIMEOUT);
+  private static final List<ConfigKey> KEYS =
+      Stream.concat(Stream.of(HEARTBEAT_INTERVAL, SESSION_TIMEOUT), ShareGroupConfigs.KEYS.stream())
+          .sorted(Comparator.comparing(ConfigKey::name)).toList();
   private static final int MIN_HEARTBEATS_PER_SESSION = 3;
 
   private GroupConfigs() {

@@ -15,6 +15,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Authorizer;
@@ -136,8 +137,14 @@ public final class AclEnforcer {
       case AlterTopicSchemaRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
       case AlterQueueRequest alter -> requireOnQueue(image, client, alter);
       case RegistryRequest<?> change -> requireOnRegistry(image, client, change);
-      case AlterResourceConfigsRequest alter when alter.type() == ConfigResource.Type.GROUP ->
-          require(image, client, ALTER_CONFIGS, ResourceType.GROUP, alter.name());
+      case AlterResourceConfigsRequest alter when alter.type() == ConfigResource.Type.GROUP -> {
+        require(image, client, ALTER_CONFIGS, ResourceType.GROUP, alter.name());
+        String deadLetters = alter.newDeadLetterTopic();
+        if (deadLetters != null) {
+          require(image, client, AclOperation.READ, ResourceType.GROUP, alter.name());
+          require(image, client, AclOperation.WRITE, ResourceType.TOPIC, deadLetters);
+        }
+      }
       case AlterClusterConfigsRequest _,AlterResourceConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
       case BalanceRequest balance when !balance.execute() -> requireOnCluster(image, client, DESCRIBE);
       case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(image, client, DESCRIBE);
@@ -174,6 +181,44 @@ public final class AclEnforcer {
       }
       if (owner != null && !owner.caller().equals(client)) {
         throw ErrorCode.NOT_AUTHORIZED.exception("Not authorized: a client cannot make another principal the owner.");
+      }
+    }
+    if (isEnabled() && request instanceof AlterQueueRequest alter && alter.action() == AlterQueueRequest.Action.JOIN) {
+      requireOwnerOfJoin(image, client, alter.definition());
+    }
+    if (isEnabled() && request instanceof AlterResourceConfigsRequest alter) {
+      requireOnDeadLetters(image, client, alter);
+    }
+  }
+
+  /** The owner of a share consumer's queue is the consumer, or the client that has set the group's dead letters. */
+  private static void requireOwnerOfJoin(MetadataImage image, Caller client, QueueDefinition queue) {
+    QueueOwner owner = queue.owner();
+    QueueOwner grantor = queue.settings().deadLetterTopic() == null ? null
+        : ShareGroupConfigs.of(image.configs(ConfigResource.group(queue.name()))).deadLetterOwner();
+    if (owner == null || !(owner.caller().equals(client) || owner.equals(grantor))) {
+      throw ErrorCode.INVALID_UPDATE_VERSION.exception("The group's settings have changed. Retry the request.");
+    }
+  }
+
+  /** A client that sets a group's dead-letter topic needs the permissions to set it for each of the group's queues. */
+  private void requireOnDeadLetters(MetadataImage image, Caller client, AlterResourceConfigsRequest request) {
+    String deadLetters = request.newDeadLetterTopic();
+    if (deadLetters == null) {
+      return;
+    }
+    if (request.owner() == null || !request.owner().caller().equals(client)) {
+      throw ErrorCode.NOT_AUTHORIZED.exception("Not authorized: a client cannot make another principal the owner.");
+    }
+    if (image.topic(deadLetters).filter(topic -> topic.hasSchema() || topic.isTyped()).isPresent()) {
+      require(image.security(), client, ALTER_CONFIGS, ResourceType.TOPIC, deadLetters);
+    }
+    for (QueueDefinition queue : image.queues().named(request.name())) {
+      try {
+        require(image.security(), client, AclOperation.READ, ResourceType.TOPIC,
+            image.topic(queue.topicId()).orElseThrow().name());
+      } catch (OttlaException denied) { // the client may lack the permission to learn the topic's name
+        throw denied.code().exception("Not authorized: this needs READ on each topic of group " + request.name() + ".");
       }
     }
   }

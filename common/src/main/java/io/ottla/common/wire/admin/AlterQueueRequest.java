@@ -24,7 +24,9 @@ public record AlterQueueRequest(Action action, String topic,
     ROTATE_SECRET,
     /** A coordinator gives a queue its secret for dead letters. Requires metadata level 4. */
     ADD_SECRET,
-    DELETE
+    DELETE,
+    /** A share consumer creates its group's queue for a topic, with the group's settings. Requires metadata level 4. */
+    JOIN
   }
 
   /** Returns the entry for the audit log. */
@@ -34,6 +36,6 @@ public record AlterQueueRequest(Action action, String topic,
     String destination = webhook == null ? "" : " to " + webhook.origin();
     return action.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + definition.kind().label() + " "
         + definition.name() + " on topic " + topic
-        + (action == Action.PUT ? " with " + definition.settings() + destination : "");
+        + (action == Action.PUT || action == Action.JOIN ? " with " + definition.settings() + destination : "");
   }
 }

@@ -131,7 +131,8 @@ public final class QueuesController {
     String topic = QueueFields.required("topic", body.topic());
     List<String> warnings = new ArrayList<>();
     List<Long> waits =
-        RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue), warnings::add);
+        RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue, topic),
+            warnings::add);
     QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null);
     if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
       warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");

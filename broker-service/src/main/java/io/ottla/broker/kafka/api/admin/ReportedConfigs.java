@@ -14,6 +14,7 @@ import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.GroupConfigs;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,6 +83,9 @@ public final class ReportedConfigs {
 
   /** Returns the value that applies on this broker if the group does not set the setting. */
   Synonym groupDefault(MetadataImage image, ConfigResource group, ConfigKey key) {
+    if (ShareGroupConfigs.defines(key.name())) {
+      return new Synonym(key.clusterName(), key.defaultValue(), DEFAULT_CONFIG);
+    }
     long sessionMs = image.defaultSessionTimeoutMs();
     String value = Long.toString(key.equals(GroupConfigs.SESSION_TIMEOUT)
         ? sessionMs

@@ -135,8 +135,8 @@ class ConfigRoundTripTest {
   @Test
   void aGroupAcceptsItsReportedSettings() {
     assertRoundTrip(GROUP, "g");
-    assertThat(values(GROUP, "g"))
-        .isEqualTo(Map.of("consumer.heartbeat.interval.ms", "5000", "consumer.session.timeout.ms", "45000"));
+    assertThat(values(GROUP, "g")).hasSize(14)
+        .containsAllEntriesOf(Map.of("consumer.heartbeat.interval.ms", "5000", "consumer.session.timeout.ms", "45000"));
   }
 
   @Test
@@ -145,8 +145,9 @@ class ConfigRoundTripTest {
 
     assertRoundTrip(GROUP, "g");
     assertThat(values(GROUP, "g"))
-        .isEqualTo(Map.of("consumer.heartbeat.interval.ms", "2000", "consumer.session.timeout.ms", "6000"));
-    assertThat(cluster.image().groupsWithConfigs()).isEmpty();
+        .containsAllEntriesOf(Map.of("consumer.heartbeat.interval.ms", "2000", "consumer.session.timeout.ms", "6000"));
+    assertThat(cluster.image().configs(ConfigResource.group("g")).keySet())
+        .noneMatch(name -> name.startsWith("consumer."));
   }
 
   @Test

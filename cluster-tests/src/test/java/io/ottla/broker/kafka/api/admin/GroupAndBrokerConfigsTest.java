@@ -58,7 +58,8 @@ class GroupAndBrokerConfigsTest {
   void aGroupIsListedWhileItHasASetting() {
     assertThat(set(GROUP, "g", SESSION, "50000")).isEmpty();
 
-    assertThat(describe(GROUP, "g")).extracting(one -> one.name(), one -> one.value(), one -> one.configSource())
+    assertThat(describe(GROUP, "g")).filteredOn(one -> one.name().startsWith("consumer."))
+        .extracting(one -> one.name(), one -> one.value(), one -> one.configSource())
         .containsExactly(tuple(HEARTBEAT, "5000", ConfigSource.DEFAULT_CONFIG.id()),
             tuple(SESSION, "50000", ConfigSource.GROUP_CONFIG.id()));
     assertThat(listedGroups()).containsExactly("g");
@@ -94,7 +95,7 @@ class GroupAndBrokerConfigsTest {
         .containsExactly(Errors.GROUP_AUTHORIZATION_FAILED);
 
     cluster.asAliceWith(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, "g");
-    assertThat(describe(GROUP, "g")).hasSize(2);
+    assertThat(describe(GROUP, "g")).hasSize(14);
     assertThat(set(GROUP, "g", SESSION, "50000")).containsExactly(Errors.GROUP_AUTHORIZATION_FAILED);
     assertThatThrownBy(
         () -> cluster.administer(new AlterResourceConfigsRequest(ConfigResource.Type.GROUP, "g", List.of(), false)))
