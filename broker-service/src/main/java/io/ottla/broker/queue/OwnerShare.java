@@ -18,6 +18,8 @@ final class OwnerShare {
     require(stored, next, "start offsets", QueueDefinition.MAX_START_OFFSETS, queue -> queue.startOffsets().size());
     require(stored, next, "characters of names and groups", QueueDefinition.MAX_OWNER_CHARACTERS,
         QueueDefinition::ownerCharacters);
+    require(stored, next, "characters of filters", QueueDefinition.MAX_FILTER_CHARACTERS,
+        QueueDefinition::filterCharacters);
   }
 
   private static void require(QueueImage stored, QueueDefinition next, String unit, int limit,

@@ -50,11 +50,16 @@ public class QueueOwners {
     return isAuthenticationEnabled && queue.owner() == null;
   }
 
-  /** Returns the principal whose ACLs apply to the schemas of a subscription's records, or null if none do. */
+  /** Returns the principal whose ACLs apply to the schemas of a queue's records, or null if none do. */
   @Nullable
-  Caller readerOf(QueueDefinition subscription) {
-    QueueOwner owner = subscription.owner();
+  Caller readerOf(QueueDefinition queue) {
+    QueueOwner owner = queue.owner();
     return owner == null || !isAuthenticationEnabled ? null : owner.caller();
+  }
+
+  /** Returns whether the owner may still take the queue's records, without which it may not decode them either. */
+  boolean mayRead(QueueDefinition queue, MetadataImage image) {
+    return denial(queue, image, null) == null;
   }
 
   /** Returns whether a subscription may post records. */
@@ -88,6 +93,12 @@ public class QueueOwners {
     String denial = queue.kind() == QueueKind.SUBSCRIPTION ? denial(queue, image, null) : null;
     if (denial != null) {
       return sentence("Records are not posted", queue, denial);
+    }
+    if (queue.settings().filter() != null && image.topic(queue.topicId()).filter(TopicImage::isTyped).isPresent()) {
+      denial = denial(queue, image, null);
+      if (denial != null) {
+        return sentence("The filter may be unable to decode records", queue, denial);
+      }
     }
     String deadLetters = queue.settings().deadLetterTopic();
     denial = deadLetters == null ? null : denial(queue, image, deadLetters);

@@ -1,10 +1,12 @@
 package io.ottla.broker.queue;
 
+import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The warnings for a queue or a subscription whose settings are valid, but probably not what the client wants. */
 final class QueueWarnings {
@@ -23,6 +25,7 @@ final class QueueWarnings {
       warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + settings.maxDeliveries()
           + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
     }
+    Optional.ofNullable(settings.filter()).map(filter -> RecordFilter.parse(filter).warning()).ifPresent(warnings::add);
     LossRisk.of(image, queue).forEach(risk -> warnings.add(risk.message("this " + queue.kind().label())));
     return warnings;
   }

@@ -8,6 +8,7 @@ import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
+import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.security.AccessCheck;
@@ -45,12 +46,15 @@ final class Receivers {
   private static final Logger LOG = LoggerFactory.getLogger(Receivers.class);
   /** How long a request waits beyond its timeout for a round that reaches all partitions. */
   private static final long LEADER_WAIT_MS = 5_000;
+  /** How long a request with a shorter timeout waits while the filter passes over records. */
+  private static final long SCAN_WAIT_MS = 250;
   private static final long RETRY_MS = 200;
   private static final long IDLE_WAIT_MS = 10_000;
 
   private final QueueStore store;
   private final QueueServices services;
   private final ReadAhead cache;
+  private final QueueFilter filter;
   private final HeldMemory cacheMemory;
   private final SingleTask rounds;
   private final SequencedMap<Long, Waiter> waiters = new LinkedHashMap<>();
@@ -59,6 +63,8 @@ final class Receivers {
   private long startedRounds;
   /** The last round that reached every partition and found nothing new. */
   private long exhaustedRound;
+  /** The last round in which the filter has held back records. */
+  private long filteredRound;
   private long retryAtMs = Long.MAX_VALUE;
   private int knownPartitions;
   private volatile CompletableFuture<Object> newRecords = new CompletableFuture<>();
@@ -74,12 +80,17 @@ final class Receivers {
     private long number;
     private boolean progress;
     private boolean unavailable;
+    /** Whether the round runs without waiting requests, see {@link QueueFilter}. */
+    private boolean sweeps;
+    private boolean admitted;
+    private boolean filterDeferred;
   }
 
   Receivers(QueueStore store, QueueState state, QueueServices services) {
     this.store = store;
     this.services = services;
     this.cache = new ReadAhead(state);
+    this.filter = new QueueFilter(services);
     this.cacheMemory = services.budget().open(MemoryUse.READ);
     this.rounds = new SingleTask(services.scheduler(), finished -> {
       round();
@@ -148,6 +159,9 @@ final class Receivers {
         knownPartitions = partitions;
         wake();
       }
+      if (waiters.isEmpty() && filter.isSweepDue(state.definition(), now)) {
+        rounds.request();
+      }
       return endWaits(now, image, new ArrayList<>());
     }));
   }
@@ -179,7 +193,8 @@ final class Receivers {
   /** Ends the waits that have timed out, and those of brokers that can no longer deliver a response. */
   private List<Served> endWaits(Now now, MetadataImage image, List<Served> served) {
     waiters.values().removeIf(waiter -> {
-      long graceMs = exhaustedRound >= waiter.round() ? 0 : LEADER_WAIT_MS;
+      long graceMs = exhaustedRound >= waiter.round() ? 0
+          : filteredRound >= waiter.round() ? Math.max(0, SCAN_WAIT_MS - waiter.call().waitMs()) : LEADER_WAIT_MS;
       boolean over = now.monotonicMs() >= waiter.deadlineMs() + graceMs
           || image.broker(waiter.call().server()).map(BrokerRegistration::fenced).orElse(true);
       return over && served.add(new Served(waiter, List.of()));
@@ -202,12 +217,12 @@ final class Receivers {
   }
 
   /** Returns the number of records that the waiting requests want, up to the size of one read. */
-  private int demand() {
+  private int demand(Round round) {
     int demand = 0;
     for (Iterator<Waiter> all = waiters.values().iterator(); all.hasNext() && demand < ReadAhead.MAX_RECORDS;) {
       demand += all.next().call().maxRecords();
     }
-    return Math.min(demand, ReadAhead.MAX_RECORDS);
+    return Math.clamp(demand, round.sweeps ? 1 : 0, ReadAhead.MAX_RECORDS);
   }
 
   private void round() {
@@ -215,15 +230,16 @@ final class Receivers {
     try {
       TopicImage topic = services.topicOf(store.definition());
       Round round = new Round();
-      read(topic, null, round, QueueStore.uncommitted(store.run((_, now) -> {
+      read(topic, null, round, QueueStore.uncommitted(store.run((state, now) -> {
         round.number = ++startedRounds;
+        round.sweeps = waiters.isEmpty() && filter.beginSweep(state.definition(), now);
         cache.evict(now);
-        return cache.planReread(demand());
+        return cache.planReread(demand(round));
       })));
       readCopies(round);
       ReadAhead.Plan admission = QueueStore.uncommitted(store.run((_, now) -> {
-        int demand = demand();
-        boolean enough = demand == 0 || cache.canFill(demand, Long.MAX_VALUE);
+        int demand = demand(round);
+        boolean enough = demand == 0 || (!round.sweeps && cache.canFill(demand, Long.MAX_VALUE));
         round.progress |= enough;
         return cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now);
       }));
@@ -242,6 +258,13 @@ final class Receivers {
       cacheMemory.holdAnyway(cache.heapBytes());
       if (!round.progress && !round.unavailable) {
         exhaustedRound = round.number;
+      }
+      boolean filtered = cache.takeFiltered();
+      if (filtered || round.filterDeferred) {
+        filteredRound = round.number;
+      }
+      if (filtered || (round.sweeps && round.admitted)) {
+        filter.sweepSoon();
       }
       endWaits(now, services.view().image(), served);
       waiting[0] = !waiters.isEmpty();
@@ -273,7 +296,7 @@ final class Receivers {
   }
 
   private void readCopies(Round round) {
-    ReadAhead.Plan plan = QueueStore.uncommitted(store.run((_, _) -> cache.planCopies(demand())));
+    ReadAhead.Plan plan = QueueStore.uncommitted(store.run((_, _) -> cache.planCopies(demand(round))));
     if (plan.offsets().isEmpty()) {
       return;
     }
@@ -305,6 +328,11 @@ final class Receivers {
       if (verifier != null) {
         found.forEach((partition, records) -> records.removeIf(record -> !verifier.isCopy(partition, record)));
       }
+      QueueFilter.Evaluation tested = filter.evaluate(store.definition(), verifier == null ? result.records()
+          : found.entrySet().stream().map(one -> new PartitionRecords(one.getKey(), one.getValue())).toList(),
+          verifier != null, held);
+      round.filterDeferred |= tested.deferred();
+      round.unavailable |= tested.deferred();
       // A leader of an earlier version returns transaction markers in the same form as compacted records.
       MetadataImage image = services.view().image();
       boolean countsGaps = image.level() >= MetadataLevel.RELEASE_0_3 || image.settings(topic).compacts();
@@ -312,11 +340,16 @@ final class Receivers {
         for (ReadPosition position : result.next()) {
           int number = verifier == null ? position.partition() : Copies.partitionOf(position.partition());
           long next = ((OffsetSpec.At) position.from()).offset();
-          round.progress |= result.lost() == null
+          boolean progress = result.lost() == null
               ? cache.apply(plan, number, found.getOrDefault(position.partition(), List.of()), next,
+                  tested.of(position.partition()),
                   (from, to) -> countsGaps ? to - from - result.hidden().count(number, from, to) : 0, now)
               : moveIntoRange(state, plan, number, next);
+          round.progress |= progress;
+          round.admitted |= progress && plan.admits();
         }
+        // A read for a former filter is discarded, which must not look like the end of the topic.
+        round.progress |= !Objects.equals(tested.filter(), state.definition().settings().filter());
       });
     }
   }

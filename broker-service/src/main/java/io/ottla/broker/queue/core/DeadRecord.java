@@ -13,6 +13,9 @@ public record DeadRecord(Lease lease, int deliveryCount, boolean rejected, Strin
     @Nullable LetterPosition letter) {
   /** Returns the value of the dead letter's header {@code cause}. */
   public String cause() {
+    if (lease.holder() < Entry.RETURNED) { // see QueuePartition.failFilter
+      return "filter_error";
+    }
     return rejected ? "rejected" : deliveryCount == 0 ? "invalid_delivery_time" : "max_deliveries";
   }
 }

@@ -34,6 +34,8 @@ public final class QueuePartition {
 
   /** Limits the size of one change of the state. */
   private static final int MAX_DEATHS_AT_ONCE = 4096;
+  /** No worker paces the retries of a record whose filter cannot be evaluated. */
+  private static final long MIN_FILTER_RETRY_MS = 1_000;
 
   private final QueueState queue;
   private final int number;
@@ -346,6 +348,22 @@ public final class QueuePartition {
       }
     }
     return 0;
+  }
+
+  /** Settles an available record that does not match the filter. */
+  void settleFiltered(Entry entry) {
+    unlink(entry);
+    countFiltered(1);
+    queue.markDeliverable(); // the partition's next record may be cached
+  }
+
+  /** Counts a failed delivery of an available record whose filter cannot be evaluated. */
+  void failFilter(Entry entry, String reason, Now now) {
+    unlink(entry);
+    entry.deliveries++;
+    entry.holder = -now.epochMs(); // no lease has it, so it identifies a death and stores its cause
+    long delayMs = Math.max(MIN_FILTER_RETRY_MS, queue.definition().settings().retryDelayMs(entry.deliveries));
+    fail(entry, Entry.NO_HOLDER, delayMs, reason, now);
   }
 
   /** Returns all records of a holder that never received them. */

@@ -3,7 +3,9 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The safety rules of a queue. Mutation tests override them to inject bugs. */
 public class QueueRules {
@@ -66,6 +68,16 @@ public class QueueRules {
 
   boolean isPaused(QueueDefinition queue) {
     return queue.pausedNow();
+  }
+
+  /** Returns whether a record is settled as a non-match. A record whose filter cannot be evaluated is not. */
+  boolean isFilteredOut(FilterResults results, long offset) {
+    return results.isMiss(offset);
+  }
+
+  /** Returns whether the results of a filter are valid. The filter can change during a read, or after it. */
+  boolean isCurrentFilter(@Nullable String evaluated, QueueSettings settings) {
+    return Objects.equals(evaluated, settings.filter());
   }
 
   boolean isDue(long deliverAtMs, Now now) {

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.LongBinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A short-lived cache of a queue's available records, which plans the reads of the topic and leases the cached records.
  * Without it, a worker that receives one record at a time would make the coordinator fetch a whole batch for each. An
- * ordered queue also caches the next records of each key, so that an acknowledgement needs no read. Not thread-safe.
+ * ordered queue also caches the next records of each key, so that an acknowledgement needs no read. The cache has
+ * only records that match the current filter, so no other record is leased. Not thread-safe.
  */
 public final class ReadAhead {
   public static final int MAX_RECORDS = 4096;
@@ -46,6 +48,9 @@ public final class ReadAhead {
   private int firstToRead;
   private int lastServed = -1;
   private int lastReread = -1;
+  /** The filter that the cached records have passed. */
+  private @Nullable String filter;
+  private boolean filtered;
 
   /**
    * A read of the topic, which the caller must execute and pass to {@link #apply}.
@@ -71,6 +76,23 @@ public final class ReadAhead {
       records.clear();
       heapBytes = 0;
     }
+    followFilter();
+  }
+
+  /** Clears the cache if the filter has changed. */
+  private void followFilter() {
+    if (!queue.rules().isCurrentFilter(filter, queue.definition().settings())) {
+      filter = queue.definition().settings().filter();
+      records.clear();
+      heapBytes = 0;
+    }
+  }
+
+  /** Returns whether the filter has settled or failed any record since the last call. */
+  public boolean takeFiltered() {
+    boolean result = filtered;
+    filtered = false;
+    return result;
   }
 
   /** Returns whether {@link #take} would reach one of these limits. */
@@ -78,6 +100,7 @@ public final class ReadAhead {
     if (!queue.delivers()) {
       return false;
     }
+    followFilter();
     int count = 0;
     long bytes = 0;
     for (QueuePartition partition : queue.active().values()) {
@@ -105,6 +128,7 @@ public final class ReadAhead {
     if (!queue.delivers()) {
       return new ArrayList<>();
     }
+    followFilter();
     List<QueuePartition> order = new ArrayList<>(queue.active().tailMap(lastServed, false).values());
     order.addAll(queue.active().headMap(lastServed, true).values());
     List<Message> messages = new ArrayList<>();
@@ -195,14 +219,19 @@ public final class ReadAhead {
   /**
    * Applies one partition's part of a read, and returns whether the read has made progress.
    *
-   * @param found all records from the planned offset up to {@code next}, in offset order
+   * @param read all records from the planned offset up to {@code reached}, in offset order
    * @param removed returns how many offsets of a range without records once had a record that a consumer could read
    */
-  public boolean apply(Plan plan, int number, List<Record> found, long next, LongBinaryOperator removed, Now now) {
+  public boolean apply(Plan plan, int number, List<Record> read, long reached, FilterResults results,
+      LongBinaryOperator removed, Now now) {
     long from = Objects.requireNonNull(plan.offsets().get(number));
-    if (next <= from || plan.generation() != queue.definition().generation()) {
+    long next = Math.min(reached, results.untested());
+    if (next <= from || plan.generation() != queue.definition().generation()
+        || !queue.rules().isCurrentFilter(results.filter(), queue.definition().settings())) {
       return false;
     }
+    followFilter();
+    List<Record> found = next == reached ? read : read.stream().filter(record -> record.offset() < next).toList();
     if (records.isEmpty()) {
       filledMs = now.monotonicMs();
     }
@@ -211,18 +240,20 @@ public final class ReadAhead {
     }
     QueuePartition partition = queue.partition(number);
     if (plan.admits()) {
-      admit(partition, found, next, removed, now);
+      admit(partition, found, next, results, removed, now);
     } else {
-      refill(partition, found, from, next, now);
+      refill(partition, found, from, next, results, now);
     }
     return true;
   }
 
-  private void admit(QueuePartition partition, List<Record> found, long next, LongBinaryOperator removed, Now now) {
+  private void admit(QueuePartition partition, List<Record> found, long next, FilterResults results,
+      LongBinaryOperator removed, Now now) {
     firstToRead = partition.number() + 1;
     widen(found.size(), now);
     int available = partition.available().size();
     Map<Long, Integer> cachedByKey = new HashMap<>();
+    int misses = 0;
     for (Record record : found) {
       if (!partition.canAdmit()) {
         if (partition.available().size() == available) {
@@ -230,14 +261,44 @@ public final class ReadAhead {
         }
         return;
       }
-      if (record.offset() >= partition.next()) {
-        partition.countGap(record.offset(), true, removed);
+      if (record.offset() >= partition.next() && queue.rules().isFilteredOut(results, record.offset())) {
+        misses++;
+      } else if (record.offset() >= partition.next()) {
+        countPassed(partition, record.offset(), true, misses, removed);
+        misses = 0;
         long key = queue.order().isEnabled() ? KeyOrder.hash(record.key()) : KeyOrder.UNKNOWN;
-        cache(partition.admit(record.offset(), DeliverAt.of(record.headers()), null, key, now), record, cachedByKey);
+        Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), null, key, now);
+        if (passes(partition, entry, results, now)) {
+          cache(entry, record, cachedByKey);
+        }
       }
     }
-    partition.countGap(next, false, removed);
+    countPassed(partition, next, false, misses, removed);
     partition.advanceTo(next);
+  }
+
+  /** Counts the non-matching and the lost records below an offset. They get no entries. */
+  private void countPassed(QueuePartition partition, long offset, boolean admitted, int misses,
+      LongBinaryOperator removed) {
+    partition.countGap(offset, admitted, misses == 0 ? removed : (from, to) -> removed.applyAsLong(from, to) - misses);
+    if (misses > 0) {
+      partition.countFiltered(misses);
+      filtered = true;
+    }
+  }
+
+  /** Returns whether a record matches. Any other record is settled or fails, once it could be delivered. */
+  private boolean passes(QueuePartition partition, Entry entry, FilterResults results, Now now) {
+    boolean miss = queue.rules().isFilteredOut(results, entry.offset);
+    String error = results.error(entry.offset);
+    if (miss && entry.state == Entry.State.AVAILABLE) {
+      partition.settleFiltered(entry);
+      filtered = true;
+    } else if (error != null && partition.available().contains(entry)) {
+      partition.failFilter(entry, error, now);
+      filtered = true;
+    }
+    return !miss && error == null;
   }
 
   private void widen(int read, Now now) {
@@ -245,7 +306,8 @@ public final class ReadAhead {
     window = Math.min(MAX_RECORDS, window + read);
   }
 
-  private void refill(QueuePartition partition, List<Record> found, long from, long next, Now now) {
+  private void refill(QueuePartition partition, List<Record> found, long from, long next, FilterResults results,
+      Now now) {
     if (queue.order().isEnabled() && !Copies.areIn(partition.number())) {
       lastReread = partition.number();
       widen(found.size(), now);
@@ -262,7 +324,9 @@ public final class ReadAhead {
         if (queue.order().isEnabled() && entry.key() == KeyOrder.UNKNOWN) {
           partition.setKey(entry, KeyOrder.hash(record.key()));
         }
-        cache(entry, record, cachedByKey);
+        if (passes(partition, entry, results, now)) {
+          cache(entry, record, cachedByKey);
+        }
       }
     }
     partition.forget(gap, next);

@@ -50,6 +50,21 @@ class QueueDefinitionsApiTest {
   }
 
   @Test
+  void aFilterIsValidatedAndApplied() throws Exception {
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    for (var invalid : List.of(send("PUT", "/queues/jobs", "{'topic':'work','filter':'a or'}"),
+        send("PUT", "/subscriptions/hook", HOOK + ",'filter':'a or'}"))) {
+      assertThat(outcome(invalid)).isEqualTo("400/400");
+      assertThat(invalid.body()).contains("at position 4", "\"position\":4");
+    }
+    append(cluster, 2);
+    assertThat(send("PUT", "/queues/jobs", "{'topic':'work','filter':'(absent)'}").headers().allValues("Warning"))
+        .anyMatch(warning -> warning.contains("parentheses as text"));
+    assertThat(json(send("POST", "/queues/jobs/receive", ""))).isEmpty();
+    assertThat(json(ApiServer.get("/queues/jobs")).at("/counts/filtered").asInt()).isEqualTo(2);
+  }
+
+  @Test
   void aQueueThatIsCreatedAgainStartsOver() throws Exception {
     append(cluster, 1);
     send("PUT", "/queues/jobs", "{'topic':'work'}");

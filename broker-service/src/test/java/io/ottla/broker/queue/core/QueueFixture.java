@@ -91,7 +91,7 @@ final class QueueFixture {
       left -= found.size();
       Long omitted = records.ceilingKey(found.isEmpty() ? from.getValue() : found.getLast().offset() + 1);
       progress |= cache.apply(plan, from.getKey(), found, omitted == null ? ends[from.getKey()] : omitted,
-          (first, end) -> end - first, now());
+          FilterResults.UNFILTERED, (first, end) -> end - first, now());
     }
     return progress;
   }

@@ -32,6 +32,8 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   public static final int MAX_START_OFFSETS = 500_000;
   /** The limit for the {@link QueueOwner#characters} of all queues together. */
   public static final int MAX_OWNER_CHARACTERS = 4_000_000;
+  /** The limit for the filters of all queues together. */
+  public static final int MAX_FILTER_CHARACTERS = 2_000_000;
   /** The start position of a queue that delivers nothing until a restore has set its progress. */
   public static final String RESTORE = "restore";
 
@@ -70,6 +72,10 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   public int ownerCharacters() {
     return owner == null ? 0 : owner.characters();
+  }
+
+  public int filterCharacters() {
+    return settings.filter() == null ? 0 : settings.filter().length();
   }
 
   public QueueKind kind() {

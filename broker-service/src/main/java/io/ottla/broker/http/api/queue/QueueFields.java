@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.queue;
 
 import io.ottla.broker.queue.QueueStart;
+import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -60,9 +61,13 @@ final class QueueFields {
     return settings.ordered() ? "key" : "none";
   }
 
-  /** Returns the filter to store, or null if the request has none. */
+  /** Returns the filter to store, or null if the request has none. Throws if the filter is malformed. */
   static @Nullable String filter(@Nullable String query) {
-    return query == null || query.isBlank() ? null : query;
+    if (query == null || query.isBlank()) {
+      return null;
+    }
+    var _ = RecordFilter.parse(query);
+    return query;
   }
 
   static QueueStart start(String field, @Nullable Object value) {

@@ -1,0 +1,221 @@
+package io.ottla.broker.queue;
+
+import static io.ottla.broker.queue.core.Settlement.Action.ACK;
+import static io.ottla.broker.queue.core.Settlement.Action.REJECT;
+import static io.ottla.broker.queue.core.Settlement.Action.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.broker.records.decode.DecodeFixtures;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.record.Record;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.PatternType;
+import io.ottla.common.security.Permission;
+import io.ottla.common.security.ResourceType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Filtered queues and subscriptions on the production coordinator. */
+class QueueFilterTest {
+  private final RedriveFixture queue = new RedriveFixture(new QueueRules(), new SimSignatures(), one -> one);
+  private final SimQueueBroker broker = queue.broker;
+
+  private void setFilter(@Nullable String filter) {
+    QueueDefinition current = queue.definition();
+    broker.put(current.with(current.settings().withFilter(filter), null));
+  }
+
+  private void produce(String... values) {
+    List.of(values).forEach(value -> queue.produce(0, value));
+  }
+
+  private void produceTyped(byte[]... values) {
+    broker.change(DecodeFixtures.orderSchema("work-value").toArray(MetadataRecord[]::new));
+    broker.change(DecodeFixtures.typed(SimTopics.WORK));
+    List.of(values).forEach(value -> broker.topics.append(SimTopics.WORK, 0, new Record(0, 0, null, value, List.of())));
+  }
+
+  private void pass(long ms) {
+    broker.timeMs += ms;
+    queue.tick();
+  }
+
+  private CompletableFuture<QueueCall.Received> request(int waitMs) {
+    return broker.call(new QueueCall.Receive(queue.queue(), queue.newId(), 1, 1_000, 0, waitMs, 1, List.of()));
+  }
+
+  private List<Long> receiveOffsets() {
+    return queue.receive().stream().map(message -> message.record().offset()).toList();
+  }
+
+  private void setOwnerMayRead(boolean may) {
+    for (ResourceType type : List.of(ResourceType.GROUP, ResourceType.TOPIC)) {
+      Acl acl = new Acl(type, Acl.ANY, PatternType.LITERAL, "User:amy", Acl.ANY, AclOperation.READ, Permission.ALLOW);
+      broker.change(may ? new MetadataRecord.AclRecord(acl) : new MetadataRecord.RemoveAcl(acl));
+    }
+  }
+
+  private void adopt() {
+    QueueDefinition current = queue.definition();
+    broker.put(current.with(current.settings(), null)
+        .ownedBy(new QueueOwner("User:amy", List.of(), "10.0.0.1", QueueOwner.Account.EXTERNAL)));
+    setOwnerMayRead(true);
+  }
+
+  @Test
+  void nonMatchingRecordsAreSettledAndCountedButNotAsLost() {
+    setFilter("a");
+    produce("b", "a1", "b", "b", "b", "a2", "b");
+    broker.topics.remove(0, 3);
+    assertThat(queue.drain(ACK)).containsExactly("a1", "a2");
+    queue.failOver();
+    assertThat(List.of(queue.counts().filtered(), queue.counts().lost(), queue.counts().available()))
+        .containsExactly(4L, 1L, 0L);
+  }
+
+  @Test
+  void aChangedFilterAppliesToCachedAndToReleasedRecords() {
+    produce("b1", "b2", "a");
+    CompletableFuture<QueueCall.Received> first = request(0);
+    queue.runAll();
+    setFilter("a");
+    CompletableFuture<QueueCall.Received> second = request(0);
+    queue.runAll();
+    assertThat(second.resultNow().messages().getFirst().record().offset()).isEqualTo(2);
+    queue.settle(first.resultNow().messages(), RELEASE, 0);
+    assertThat(queue.receive()).isEmpty();
+    assertThat(queue.counts().filtered()).isEqualTo(2);
+  }
+
+  @Test
+  void aFilterThatChangesDuringItsEvaluationSettlesNothing() {
+    adopt();
+    setFilter("value.id = 1");
+    produceTyped(DecodeFixtures.order(1), DecodeFixtures.order(2));
+    broker.mayReadSchema = (_, _) -> {
+      broker.mayReadSchema = (_, _) -> true;
+      setFilter("value.id = 2");
+      var _ = broker.call(new QueueCall.Cancel(queue.queue(), List.of())); // applies the definition
+      return true;
+    };
+    assertThat(receiveOffsets()).containsExactly(1L);
+  }
+
+  @Test
+  void aRecordThatCannotBeEvaluatedIsRetriedAndDiesWhileOthersAreDelivered() {
+    setFilter("value.id > 5");
+    produceTyped(DecodeFixtures.framed(DecodeFixtures.ORDER_ID, 0x80), DecodeFixtures.order(1),
+        DecodeFixtures.order(7));
+    List<Message> matches = queue.receive();
+    assertThat(matches).extracting(message -> message.record().offset()).containsExactly(2L);
+    queue.settle(matches, ACK, 0);
+    for (int retry = 0; retry < 2; retry++) {
+      pass(999);
+      assertThat(queue.counts().delayed()).isEqualTo(1);
+      queue.failOver();
+      pass(1);
+      assertThat(queue.receive()).isEmpty();
+    }
+    assertThat(List.of(queue.counts().dead(), queue.counts().filtered())).containsExactly(1L, 1L);
+    Record letter = IntStream.range(0, 2).mapToObj(number -> broker.topics.records(SimTopics.DEAD, number))
+        .flatMap(List::stream).findFirst().orElseThrow();
+    assertThat(letter.headers()).extracting(header -> RedriveFixture.text(header.value())).contains("filter_error", "3")
+        .anyMatch(text -> text.startsWith("Cannot evaluate the filter. The value cannot be decoded."));
+    setFilter(null);
+    assertThat(queue.redrive().redriven()).isEqualTo(1);
+    assertThat(receiveOffsets()).containsExactly(0L);
+  }
+
+  @Test
+  void aTemporaryFailureAndARevokedOwnerUseNoDelivery() {
+    adopt();
+    setFilter("value.id > 5");
+    produceTyped(DecodeFixtures.order(7));
+    broker.mayReadSchema = (_, _) -> {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("The ACLs may be out of date.");
+    };
+    for (int second = 0; second < 10; second++) {
+      if (second == 5) {
+        setOwnerMayRead(false);
+        broker.mayReadSchema = (_, _) -> false;
+      }
+      CompletableFuture<QueueCall.Received> response = request(1_000);
+      queue.runAll();
+      pass(1_000);
+      assertThat(response.resultNow().messages()).isEmpty();
+    }
+    broker.mayReadSchema = (_, _) -> true;
+    assertThat(queue.receive()).extracting(Message::deliveryCount).containsExactly(1);
+  }
+
+  @Test
+  void aRedrivenCopyIsTestedAsItsOriginal() {
+    produce("a", "b");
+    queue.drain(REJECT);
+    queue.trim(SimTopics.WORK);
+    setFilter("header.trace = \"a\" and not header.__dlq.errors.group = \"jobs\"");
+    assertThat(queue.redrive().redriven()).isEqualTo(2);
+    assertThat(queue.drain(ACK)).containsExactly("a");
+    assertThat(queue.counts().filtered()).isEqualTo(1);
+  }
+
+  @Test
+  void aReceiveEndsAtItsTimeoutWithinALongRunOfNonMatchesAndTheQueueSettlesTheRest() {
+    setFilter("a");
+    IntStream.range(0, 20_000).forEach(_ -> broker.topics.append(0));
+    produce("a", "b");
+    broker.log.onWait = broker.log::commitAll;
+    CompletableFuture<QueueCall.Received> response = request(300);
+    int rounds = 0;
+    for (; !response.isDone(); rounds++) {
+      broker.timeMs += 100;
+      assertThat(broker.runTask(_ -> 0)).isTrue();
+      broker.log.commitAll();
+    }
+    assertThat(rounds).isEqualTo(3);
+    assertThat(response.resultNow().messages()).isEmpty();
+    IntStream.range(0, 15).forEach(_ -> pass(100));
+    assertThat(List.of(queue.counts().filtered(), queue.counts().available())).containsExactly(20_001L, 1L);
+    assertThat(queue.send(new QueueCall.Describe(queue.queue())).resultNow().positions()).containsExactly(20_000L, 0L);
+  }
+
+  @Test
+  void aQueueWithoutWorkersSettlesNewNonMatchesUnlessItIsPaused() {
+    setFilter("a");
+    queue.tick();
+    produce("b");
+    pass(10_000);
+    assertThat(queue.counts().filtered()).isEqualTo(1);
+    broker.put(queue.definition().pausing(true));
+    produce("b");
+    pass(10_000);
+    assertThat(queue.counts().filtered()).isEqualTo(1);
+  }
+
+  @Test
+  void aSubscriptionPostsOnlyMatches() {
+    List<Long> posted = new ArrayList<>();
+    broker.webhooks = (_, _, _, message) -> {
+      posted.add(message.record().offset());
+      return new WebhookSender.Result(204, "", 0);
+    };
+    produceTyped(DecodeFixtures.order(1), DecodeFixtures.order(7));
+    broker.put(broker.define("hook", RedriveFixture.SETTINGS.withFilter("value.id > 5"),
+        new Webhook("https://example.com/", 1_000, Webhook.State.ACTIVE, "", null, 0)));
+    pass(100);
+    pass(100);
+    assertThat(posted).containsExactly(1L);
+  }
+}
