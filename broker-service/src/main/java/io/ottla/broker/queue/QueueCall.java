@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
@@ -98,13 +99,15 @@ public sealed interface QueueCall<A> {
    * @param restoring whether the queue delivers nothing, because its restore is not complete
    * @param throttledUntilMs when a subscription may probe its overloaded receiver, or null if it is not throttled
    * @param held whether the queue delivers nothing, for {@link #HELD_REASON}
+   * @param keyBacklogs the keys that stop an ordered queue from reading ahead, or null if there are none
    */
   record Status(QueueCounts counts, List<Long> positions, List<Integer> unavailable,
       @Nullable PushFailure lastFailure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String deadLetterError,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long throttledUntilMs,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean held) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean held,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<KeyBacklog> keyBacklogs) {
     static final String HELD_REASON = "Records are not delivered, because a quorum recovery found no stored progress. "
         + "If the queue or subscription had been deleted, delete it again. To keep it, seek it.";
   }

@@ -49,6 +49,8 @@ public final class QueueMetrics {
     add(registry, "leased.records", "Records that workers hold", one -> one.counts().leased(), Double::sum);
     add(registry, "delayed.records", "Records that wait for their delivery time or a retry",
         one -> one.counts().delayed(), Double::sum);
+    add(registry, "waiting.for.key.records", "Records of an ordered queue that wait for another record of their key",
+        one -> one.counts().waitingForKey(), Double::sum);
     add(registry, "dead.records", "Running total of dead records", one -> one.counts().dead(), Double::sum);
     add(registry, "records.lost", "Running total of the records that were removed before they were settled",
         one -> one.counts().lost(), Double::sum);

@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.queue.core.DeliverAt;
+import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.Settlement;
@@ -162,9 +163,10 @@ final class RunningQueue {
         positions.add(state.start(number));
       }
       counts = counts.plus(state.copyCounts());
+      List<KeyBacklog> backlogs = KeyBacklog.of(state, now);
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
           counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring(),
-          push == null ? null : push.throttledUntilMs(now), state.isHeld());
+          push == null ? null : push.throttledUntilMs(now), state.isHeld(), backlogs.isEmpty() ? null : backlogs);
     }));
   }
 

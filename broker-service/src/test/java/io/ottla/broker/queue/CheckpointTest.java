@@ -11,6 +11,7 @@ import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.common.error.ErrorCode;
@@ -132,6 +133,27 @@ class CheckpointTest {
     restore(new Checkpoint(List.of(3L), List.of(), null)).resultNow();
     target.tick();
     assertThat(posted).containsExactlyInAnyOrder("unsettled", "unread");
+  }
+
+  @Test
+  void anOrderedQueueRestoresASuffixOfEachKeyThoughRecordsAreSettledBetweenPages() {
+    for (RedriveFixture one : List.of(source, target)) {
+      one.broker.put(one.definition().with(one.definition().settings().withOrdering(true), null));
+      one.tick();
+      IntStream.range(0, Checkpoint.MAX_UNSETTLED + 3)
+          .forEach(i -> one.produce(0, i == 0 || i > Checkpoint.MAX_UNSETTLED ? "a" : "b"));
+    }
+    Message first = source.receive().getFirst();
+    Checkpoint.Page page = source.send(new QueueCall.Backup(source.queue(), null)).resultNow();
+    source.settle(List.of(first), ACK, Settlement.DEFAULT);
+    assertThat(source.drain(ACK)).containsExactly("a");
+    Checkpoint.Page last = source.send(new QueueCall.Backup(source.queue(), page.next())).resultNow();
+    assertThat(last.next()).isNull();
+
+    restore(last.checkpoint()).resultNow();
+    restore(new Checkpoint(page.checkpoint().nextOffsets(), page.checkpoint().unsettled(), null)).resultNow();
+    assertThat(target.receive()).extracting(message -> message.record().offset())
+        .containsExactly(1L, Checkpoint.MAX_UNSETTLED + 1L);
   }
 
   @Test

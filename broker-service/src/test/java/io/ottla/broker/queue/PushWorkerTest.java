@@ -10,6 +10,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -80,6 +81,54 @@ class PushWorkerTest {
     broker.runTasks();
     broker.log.onWait = () -> {};
     return status.resultNow();
+  }
+
+  /** Subscribes with order by key, to records whose keys repeat in rotation. */
+  private void subscribeOrdered(int records, int keys, Long... waitsMs) {
+    subscribe(0, waitsMs);
+    broker.put(subscription().with(subscription().settings().withOrdering(true), OLD));
+    IntStream.range(0, records).forEach(i -> broker.topics.appendKeyed(0, new byte[] {(byte) (i % keys)}));
+  }
+
+  private void assertPostedInOrder(int keys) {
+    IntStream.range(0, keys)
+        .forEach(key -> assertThat(posted.stream().filter(offset -> offset % keys == key)).isSorted());
+  }
+
+  @Test
+  void aRetryHoldsBackOnlyItsKeyUntilTheRecordIsDead() {
+    receiver = offset -> response(offset == 0 ? 500 : 204, 0);
+    subscribeOrdered(300, 3, 10_000L);
+    runSeconds(5);
+    assertThat(accepted).hasSize(200).noneMatch(offset -> offset % 3 == 0);
+    assertThat(status().counts().waitingForKey()).isEqualTo(99);
+
+    runSeconds(10);
+    assertThat(accepted).hasSize(299);
+    assertPostedInOrder(3);
+  }
+
+  @Test
+  void anOutageKeepsTheOrderAndKillsNoRecord() {
+    receiver = _ -> response(502, 0);
+    subscribeOrdered(300, 3, 100L);
+    runSeconds(300);
+    assertThat(status().counts().dead()).isZero();
+
+    receiver = _ -> response(204, 0);
+    runSeconds(35);
+    assertThat(accepted).hasSize(300);
+    assertPostedInOrder(3);
+  }
+
+  @Test
+  void theOnlyKeyDoesNotYieldItsProbesToBlockedRecords() {
+    receiver = _ -> response(502, 0);
+    subscribeOrdered(100, 1, Collections.nCopies(19, 100L).toArray(Long[]::new));
+    runSeconds(280);
+    receiver = _ -> response(204, 0);
+    runSeconds(35);
+    assertThat(accepted).hasSize(100);
   }
 
   @Test

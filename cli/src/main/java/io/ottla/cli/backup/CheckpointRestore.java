@@ -66,7 +66,8 @@ final class CheckpointRestore {
     Set<JsonNode> listedCopies = new TreeSet<>(BY_POSITION);
     stored.path(COPIES).forEach(listedCopies::add);
     int absent = 0;
-    for (JsonNode record : stored.path(UNSETTLED)) {
+    // The pages of an ordered queue start with each partition's highest offsets.
+    for (JsonNode record : stored.path(UNSETTLED).valueStream().sorted(BY_POSITION).toList()) {
       if (record.path("offset").asLong() >= nextOffset(record.path("partition").asInt())) {
         continue;
       }

@@ -1,8 +1,11 @@
 package io.ottla.broker.queue.core;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -12,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * One page of a queue's progress, for a backup or a restore. It is a fuzzy checkpoint: the queue keeps running between
  * the pages. The first page has the next offsets and the redrive cursor, so a record that is admitted or redriven later
  * is covered by those. Brokers exchange it as JSON, so its names must not change.
+ *
+ * <p>The pages of an ordered queue go through each partition backwards. Otherwise, a record could be listed while a
+ * later record of its key is settled before its page is read, and a restore would deliver only the earlier one again.
  *
  * @param nextOffsets by partition, the offset from which all records are unsettled; null except in the first page of a
  *     backup and in the last page of a restore
@@ -47,8 +53,13 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
   public record Letters(List<Long> redriveOffsets, List<ReplayWindow> windows, List<LetterSigner> signers,
       List<Long> endOffsets) {}
 
-  /** The position at which a page starts. */
-  public record Cursor(int generation, int partition, long offset) {}
+  /**
+   * The position at which a page starts.
+   *
+   * @param backwards whether the page continues with lower offsets; the first page determines it for all pages
+   */
+  public record Cursor(int generation, int partition, long offset,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean backwards) {}
 
   /**
    * @param next null for the last page
@@ -67,18 +78,20 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
    */
   public static Page read(QueueState state, int partitions, @Nullable LetterTopic topic, @Nullable Cursor from) {
     boolean withCopies = topic != null && topic.id().equals(state.letters().examined().topicId());
+    boolean backwards = from == null ? state.order().isEnabled() : from.backwards();
     List<Unsettled> found = new ArrayList<>();
     for (QueuePartition partition : state.active().tailMap(from == null ? 0 : from.partition(), true).values()) {
       if (withCopies || !Copies.areIn(partition.number())) {
-        partition.entriesFrom(from != null && from.partition() == partition.number() ? from.offset() : 0).stream()
+        remaining(partition, from, backwards).stream()
             .limit(MAX_UNSETTLED + 1L - found.size()).forEach(entry -> found.add(new Unsettled(partition.number(),
                 entry.offset, entry.state == Entry.State.DELAYED ? entry.untilMs : 0,
                 withCopies ? entry.letter : null)));
       }
     }
     Unsettled surplus = found.size() > MAX_UNSETTLED ? found.removeLast() : null;
-    Cursor next =
-        surplus == null ? null : new Cursor(state.definition().generation(), surplus.partition(), surplus.offset());
+    Cursor next = surplus == null ? null
+        : new Cursor(state.definition().generation(), surplus.partition(), surplus.offset(), backwards);
+    found.sort(Comparator.comparingInt(Unsettled::partition).thenComparingLong(Unsettled::offset));
     if (from != null) {
       return new Page(new Checkpoint(null, found, null), next, 0);
     }
@@ -86,6 +99,13 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
         new Checkpoint(IntStream.range(0, partitions).mapToObj(state::next).toList(), found,
             topic == null ? null : letters(state, topic)),
         next, withCopies ? 0 : state.copies().stream().mapToLong(copies -> copies.entriesFrom(0).size()).sum());
+  }
+
+  private static Collection<Entry> remaining(QueuePartition partition, @Nullable Cursor from, boolean backwards) {
+    if (from == null || from.partition() != partition.number()) {
+      return backwards ? partition.entriesDownFrom(Long.MAX_VALUE) : partition.entriesFrom(0);
+    }
+    return backwards ? partition.entriesDownFrom(from.offset()) : partition.entriesFrom(from.offset());
   }
 
   private static Letters letters(QueueState state, LetterTopic topic) {

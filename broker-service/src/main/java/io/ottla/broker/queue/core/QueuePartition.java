@@ -143,6 +143,10 @@ public final class QueuePartition {
     return entries.byOffset().tailMap(offset).values();
   }
 
+  Collection<Entry> entriesDownFrom(long offset) {
+    return entries.byOffset().headMap(offset, true).descendingMap().values();
+  }
+
   public boolean isSettled(long offset) {
     return offset < next && !entries.byOffset().containsKey(offset);
   }

@@ -20,6 +20,7 @@ import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Copies;
+import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
@@ -130,10 +131,10 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Settle(queue, List.of(lease), new Settlement(Settlement.Action.RELEASE, 500, "timeout")),
         new QueueCall.Settled(List.of(0L), 1_500));
     exchanges.queue("describe", new QueueCall.Describe(queue), new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5),
-        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null, false, null, false));
+        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null, false, null, false, null));
     exchanges.queue("describe with losses", new QueueCall.Describe(queue),
         new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6), List.of(6L, 7L), List.of(), null, "No leader.", false,
-            null, false));
+            null, false, null));
     exchanges.queue("positions",
         new QueueCall.Positions(queue,
             List.of(new QueueCall.TopicQueues(new UUID(1, 2), List.of(3, 5), List.of(queue)))),
@@ -149,17 +150,22 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Received(List.of(new Message(new Lease(2, Copies.partitionOf(1), 41, -77), 3,
             new Record(-42, TIME_MS, null, null, List.of()), 5, TIME_MS + 2))));
     exchanges.queue("describe during a restore", new QueueCall.Describe(queue),
-        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, true, null, false));
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, true, null, false, null));
     exchanges.queue("describe throttled", new QueueCall.Describe(queue),
-        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, TIME_MS, false));
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, TIME_MS, false, null));
     exchanges.queue("describe held", new QueueCall.Describe(queue),
-        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, null, true));
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, null, true, null));
+    exchanges.queue("describe with a key's backlog", new QueueCall.Describe(queue),
+        new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6, 7, 8, 9), List.of(0L), List.of(), null, null, false,
+            null, false, List.of(new KeyBacklog(1, 41, 9))));
     Checkpoint checkpoint = new Checkpoint(List.of(6L, 7L),
         List.of(new Checkpoint.Unsettled(1, 2, TIME_MS, new LetterPosition(3, 4))),
         new Checkpoint.Letters(List.of(8L), List.of(new ReplayWindow(new UUID(1, 2), 9, -10)),
             List.of(new LetterSigner(new UUID(1, 2), "key", List.of(11L), List.of(12L, 13L))), List.of(14L)));
-    exchanges.queue("backup", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41)),
-        new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 4, 42), 15));
+    exchanges.queue("backup", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41, false)),
+        new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 4, 42, false), 15));
+    exchanges.queue("backup backwards", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41, true)),
+        new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 3, 12, true), 0));
     exchanges.queue("restore", new QueueCall.Restore(queue, 9, checkpoint), 1);
   }
 

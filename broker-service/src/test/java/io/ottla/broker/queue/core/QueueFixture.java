@@ -1,5 +1,7 @@
 package io.ottla.broker.queue.core;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
@@ -17,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A queue with its topic and its state log in memory. */
 final class QueueFixture {
@@ -59,8 +62,13 @@ final class QueueFixture {
 
   /** Appends a record, and returns its offset. */
   long produce(int partition, Header... headers) {
+    return produceKeyed(partition, null, headers);
+  }
+
+  long produceKeyed(int partition, @Nullable String key, Header... headers) {
     long offset = ends[partition]++;
-    topic.get(partition).put(offset, new Record(offset, timeMs, null, new byte[10], List.of(headers)));
+    topic.get(partition).put(offset,
+        new Record(offset, timeMs, key == null ? null : key.getBytes(UTF_8), new byte[10], List.of(headers)));
     return offset;
   }
 

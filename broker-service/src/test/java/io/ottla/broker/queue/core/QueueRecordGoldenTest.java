@@ -65,6 +65,14 @@ class QueueRecordGoldenTest {
     QueueState restarted = restarted(List.of());
     assertThat(restarted(stored(golden, "restarted ", restarted.takeChanges())).takeChanges()).isEmpty();
     stored(golden, "restarted tombstone ", restarted.tombstones());
+    QueueState ordered = ordered(List.of());
+    ordered.partition(NUMBER).admit(33, 0, null, KeyOrder.hash(new byte[] {'a'}), NOW);
+    ordered.partition(NUMBER).admit(34, 0, new LetterPosition(1, 2), KeyOrder.hash(new byte[] {'a'}), NOW);
+    ordered.partition(NUMBER).admit(35, 0, null, KeyOrder.hash(null), NOW);
+    ordered.partition(NUMBER).admit(36, 0, NOW);
+    assertThat(ordered(stored(golden, "ordered ", ordered.takeChanges())).partition(NUMBER).entriesFrom(0))
+        .extracting(Entry::key)
+        .containsExactly(0xaf63dc4c8601ec8cL, 0xaf63dc4c8601ec8cL, KeyOrder.NO_KEY, KeyOrder.UNKNOWN);
     golden.check("seeks", new StoredSeeks(true, new Generations(List.of(8, 7), 6, 5), List.of(300L, 0L, 4L)),
         seeks -> requireNonNull(seeks.record(QUEUE.queueId()).value()),
         bytes -> StoredSeeks.read(QueueRecordFormat.value(bytes)));
@@ -112,6 +120,13 @@ class QueueRecordGoldenTest {
   private static QueueState restarted(List<StateRecord> records) {
     Webhook webhook = new Webhook("https://example.com/", 1_000, Webhook.State.ACTIVE, "", null, 0, 2L, null);
     QueueState state = new QueueState(QUEUE.with(QUEUE.settings(), webhook), new QueueMemory(1 << 20),
+        new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
+    state.restore(records, NOW);
+    return state;
+  }
+
+  private static QueueState ordered(List<StateRecord> records) {
+    QueueState state = new QueueState(QUEUE.with(QUEUE.settings().withOrdering(true), null), new QueueMemory(1 << 20),
         new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
     state.restore(records, NOW);
     return state;

@@ -24,6 +24,7 @@ final class CheckpointBodies {
   private static final String COPIES = "Unsettled redriven copies, by their position in the dead-letter topic.";
   private static final String NEXT_OFFSETS = "For each partition, the offset from which all records are unsettled.";
   private static final String SIGNERS = "The queues that have signed the dead letters, oldest first.";
+  private static final String BACKWARDS = "b";
 
   private CheckpointBodies() {
   }
@@ -121,7 +122,9 @@ final class CheckpointBodies {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @Required({"unsettled", "copies"})
   record Page(@Schema(description = NEXT_OFFSETS + " Only in the first page.") @Nullable List<Long> nextOffsets,
-      @Schema(description = UNSETTLED) List<Unsettled> unsettled, @Schema(description = COPIES) List<Unsettled> copies,
+      @Schema(description = UNSETTLED + " In an ordered queue, later pages have a partition's lower "
+          + "offsets.") List<Unsettled> unsettled,
+      @Schema(description = COPIES) List<Unsettled> copies,
       @Nullable Letters deadLetters,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
           description = "The number of redriven copies in a former dead-letter topic.") long omittedCopies,
@@ -132,7 +135,8 @@ final class CheckpointBodies {
       Checkpoint.Cursor next = page.next();
       return new Page(checkpoint.nextOffsets(), Unsettled.of(checkpoint, false), Unsettled.of(checkpoint, true),
           letters == null ? null : Letters.of(letters, signers), page.omittedCopies(),
-          next == null ? null : next.generation() + "." + next.partition() + "." + next.offset());
+          next == null ? null : next.generation() + "." + next.partition() + "." + next.offset()
+              + (next.backwards() ? "." + BACKWARDS : ""));
     }
   }
 
@@ -142,8 +146,9 @@ final class CheckpointBodies {
     }
     String[] parts = page.split("\\.", -1);
     try {
-      if (parts.length == 3) {
-        return new Checkpoint.Cursor(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
+      if (parts.length == 3 || (parts.length == 4 && parts[3].equals(BACKWARDS))) {
+        return new Checkpoint.Cursor(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]),
+            parts.length == 4);
       }
     } catch (NumberFormatException e) {
       // reported below

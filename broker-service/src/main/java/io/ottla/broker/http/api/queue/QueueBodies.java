@@ -41,6 +41,17 @@ final class QueueBodies {
     }
   }
 
+  @Schema(name = "KeyBacklog", description = "A key whose backlog stops an ordered queue from reading ahead.")
+  @Required({"partition", "offset", "waiting"})
+  record Backlog(int partition, @Schema(description = "The key's first unsettled record.") long offset,
+      @Schema(description = "The number of the key's records that wait.") int waiting) {
+    static List<Backlog> of(QueueCall.@Nullable Status status) {
+      return status == null || status.keyBacklogs() == null ? List.of()
+          : status.keyBacklogs().stream().map(one -> new Backlog(one.partition(), one.offset(), one.waiting()))
+              .toList();
+    }
+  }
+
   @Schema(name = "QueueSeek")
   @Required({})
   record Seek(@Schema(types = {

@@ -89,6 +89,7 @@ public final class QueuesController {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<QueueBodies.Backlog> keyBacklogs,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.DEAD_LETTER_ERROR) @Nullable String deadLetterError,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
@@ -104,7 +105,7 @@ public final class QueuesController {
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
           settings.maxInFlight(), QueueFields.ordering(settings), settings.filter(), queue.pausedNow(),
           described.owner(), described.needsOwner(), described.blockedReason(),
-          QueueBodies.Counts.of(status), described.deadLetterError(),
+          QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           status == null ? List.of() : status.unavailable(),
           status != null && status.restoring());
     }

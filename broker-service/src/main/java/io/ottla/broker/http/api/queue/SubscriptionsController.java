@@ -134,6 +134,7 @@ public final class SubscriptionsController {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.BLOCKED_REASON) @Nullable String blockedReason,
       QueueBodies.@Nullable Counts counts,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<QueueBodies.Backlog> keyBacklogs,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.DEAD_LETTER_ERROR) @Nullable String deadLetterError,
       @Nullable LastFailure lastFailure,
@@ -158,7 +159,7 @@ public final class SubscriptionsController {
           queue.settings().filter(), webhook.rateLimitPerSecond(), List.copyOf(headers.keySet()),
           webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
-          QueueBodies.Counts.of(status), described.deadLetterError(),
+          QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
           status == null ? null : status.throttledUntilMs(),
           status != null && status.restoring(),
