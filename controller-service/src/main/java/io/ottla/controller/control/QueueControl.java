@@ -152,6 +152,11 @@ final class QueueControl {
           + " characters, and the limit is " + MAX_HEADER_CHARACTERS
           + ". Remove headers of other subscriptions first.");
     }
+    long filters = others.stream().mapToLong(QueueDefinition::filterCharacters).sum() + next.filterCharacters();
+    if (filters > QueueDefinition.MAX_FILTER_CHARACTERS) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The filters of all queues and subscriptions would have " + filters
+          + " characters, and the limit is " + QueueDefinition.MAX_FILTER_CHARACTERS + ". Delete other queues first.");
+    }
     long characters = others.stream().mapToLong(QueueDefinition::ownerCharacters).sum() + next.ownerCharacters();
     if (characters > MAX_OWNER_CHARACTERS) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("The names and groups of the owners of all queues would have "

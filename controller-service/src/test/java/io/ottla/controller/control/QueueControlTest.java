@@ -169,6 +169,14 @@ class QueueControlTest {
   }
 
   @Test
+  void theFiltersOfAllQueuesAreLimited() {
+    QueueDefinition queue = queue("a", 1);
+    put(queue);
+    String filter = "f".repeat(QueueDefinition.MAX_FILTER_CHARACTERS + 1);
+    assertThat(put(queue.with(queue.settings().withFilter(filter), null))).contains(ErrorCode.INCOMPLETE_REQUEST);
+  }
+
+  @Test
   void ownersNeedLevelFour() {
     assertThatThrownBy(() -> MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
         List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
