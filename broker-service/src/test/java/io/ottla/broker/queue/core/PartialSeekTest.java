@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,23 @@ class PartialSeekTest {
         .containsExactlyInAnyOrder("0/1", "0/2", "1/2");
     assertThat(leased).filteredOn(one -> queue.settle(one, Settlement.Action.ACK) != QueuePartition.LOST)
         .extracting(one -> one.lease().partition()).containsExactly(2, 2, 2);
+  }
+
+  @Test
+  void aSeekOfALaterPartitionKeepsTheEarlierOnes() {
+    for (int partition = 0; partition < 3; partition++) {
+      queue.produceMany(partition, 2);
+    }
+    List<Message> leased = queue.receive(6);
+    queue.flush();
+
+    queue.state.update(queue.state.definition().repositioning(new TreeMap<>(Map.of(1, 1L))));
+    queue.failOver();
+
+    assertThat(queue.receive(6)).extracting(one -> one.lease().partition() + "/" + one.lease().offset())
+        .containsExactly("1/1");
+    assertThat(leased).filteredOn(one -> queue.settle(one, Settlement.Action.ACK) == QueuePartition.LOST)
+        .extracting(one -> one.lease().partition()).containsExactly(1, 1);
   }
 
   @Test

@@ -1,8 +1,9 @@
 package io.ottla.common.metadata.queue;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -111,12 +112,25 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   /** Like {@link #replayingFrom}, but also keeps the state of the partitions beyond the list. */
   public QueueDefinition repositioning(List<Long> offsets) {
+    SortedMap<Integer, Long> byPartition = new TreeMap<>();
+    offsets.forEach(offset -> byPartition.put(byPartition.size(), offset));
+    return repositioning(byPartition);
+  }
+
+  /** Like {@link #replayingFrom}, but also keeps the state of the partitions that are not in the map. */
+  public QueueDefinition repositioning(SortedMap<Integer, Long> offsets) {
     if (offsets.isEmpty()) {
       return with(settings, webhook);
     }
     Generations old = allGenerations();
-    return nextGeneration(replacePrefix(startOffsets, offsets), new Generations(
-        replacePrefix(old.listed(), Collections.nCopies(offsets.size(), generation + 1)), old.others(), old.copies()));
+    List<Integer> listed = new ArrayList<>();
+    List<Long> starts = new ArrayList<>();
+    for (int partition = 0; partition <= offsets.lastKey(); partition++) {
+      listed.add(offsets.containsKey(partition) ? generation + 1 : old.of(partition));
+      starts.add(offsets.getOrDefault(partition, startOffset(partition)));
+    }
+    return nextGeneration(replacePrefix(startOffsets, starts),
+        new Generations(replacePrefix(old.listed(), listed), old.others(), old.copies()));
   }
 
   /**
