@@ -88,13 +88,13 @@ public final class AuthorizedGroups implements GroupGateway {
   public static List<Action> actions(GroupCall<?> call) {
     AclOperation operation = switch (call) {
       case GroupCall.OfMember<?> _,GroupCall.CommitForGroup _,GroupCall.StageOffsets _ -> READ;
-      case GroupCall.Committed _,GroupCall.DescribeGroup _ -> DESCRIBE;
+      case GroupCall.Committed _,GroupCall.DescribeGroup _,GroupCall.ShareSubscribers _ -> DESCRIBE;
       case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> DELETE;
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
           null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
       case GroupCall.EndTransaction _ ->
           throw ErrorCode.NOT_AUTHORIZED.exception("Only a transaction coordinator may end a transaction in a group.");
-      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _ ->
+      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _,GroupCall.ListShareGroups _ ->
           throw new IllegalArgumentException("only AuthorizedKafkaGroups may send this");
     };
     return operation == null ? List.of()

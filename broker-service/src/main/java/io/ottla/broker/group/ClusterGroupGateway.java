@@ -147,7 +147,7 @@ public final class ClusterGroupGateway implements GroupGateway {
     try {
       requireTopic(call);
       boolean isLocal = call instanceof GroupCall.Local || call instanceof GroupCall.StageKafkaOffsets
-          || call instanceof GroupCall.ListGroups;
+          || call instanceof GroupCall.ListGroups || call instanceof GroupCall.ListShareGroups;
       return isLocal ? router.sendLocal(request) : router.send(call.group(), request);
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);

@@ -5,11 +5,15 @@ import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.group.core.ShareMessages;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionOffsets;
+import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupAdmin {
   private static final long ENTRY_BYTES = 150;
   private static final long LAG_BYTES = 400;
+  private static final long SHARE_CONSUMERS_WAIT_MS = 1_000;
 
   private final AuthorizedAdmin cluster;
   private final GroupGateway groups;
@@ -57,6 +63,33 @@ public final class GroupAdmin {
   public MemberDescription describe(String group, String member) {
     return describe(group).members().stream().filter(one -> one.id().equals(member)).findFirst()
         .orElseThrow(() -> ErrorCode.UNKNOWN_MEMBER_ID.exception("Consumer instance not found."));
+  }
+
+  /**
+   * Returns the share consumers of a queue, or empty if the group's coordinator has not responded. The request is not
+   * retried, because a queue's HTTP workers do not depend on that coordinator.
+   */
+  public Optional<List<ShareMessages.Subscriber>> shareConsumers(String group, String topic) {
+    MetadataImage image = cluster.image();
+    if (image.level() < MetadataLevel.RELEASE_0_3 || image.offsetsTopic().isEmpty()) {
+      return Optional.of(List.of());
+    }
+    CompletableFuture<List<ShareMessages.Subscriber>> response =
+        groups.begin(new GroupCall.ShareSubscribers(group, topic));
+    if (!Futures.await(response, SHARE_CONSUMERS_WAIT_MS) || response.isCompletedExceptionally()) {
+      return Optional.empty();
+    }
+    memory.addUpToAll(response.join().stream()
+        .mapToLong(one -> ENTRY_BYTES + 2L * (one.id().length() + one.clientId().length())).sum());
+    return Optional.of(response.join());
+  }
+
+  /** Throws NON_EMPTY_GROUP if a queue is known to have share consumers, whose heartbeats would create it again. */
+  public void requireNoShareConsumers(String group, String topic) {
+    if (!shareConsumers(group, topic).orElse(List.of()).isEmpty()) {
+      throw ErrorCode.NON_EMPTY_GROUP
+          .exception("The queue " + group + " has share consumers, which would create it again. Stop them first.");
+    }
   }
 
   /** Returns the id of the broker that coordinates a group, if there is one. */

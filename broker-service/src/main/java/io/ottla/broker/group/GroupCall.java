@@ -19,6 +19,7 @@ import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Poll;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.Progress;
+import io.ottla.broker.group.core.ShareMessages;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.group.core.VerifiedTransaction;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = GroupCall.ListGroups.class, name = "list-groups"),
     @JsonSubTypes.Type(value = GroupCall.DescribeGroup.class, name = "describe-group"),
     @JsonSubTypes.Type(value = GroupCall.DeleteGroup.class, name = "delete-group"),
+    @JsonSubTypes.Type(value = GroupCall.ShareSubscribers.class, name = "share-subscribers"),
     @JsonSubTypes.Type(value = GroupCall.Rewind.class, name = "rewind"),
     @JsonSubTypes.Type(value = GroupCall.StageOffsets.class, name = "stage-offsets"),
     @JsonSubTypes.Type(value = GroupCall.EndTransaction.class, name = "end-transaction")})
@@ -79,7 +81,8 @@ public sealed interface GroupCall<A> {
    * requests are read-only.
    */
   default boolean hasLargeResponse() {
-    return this instanceof Committed || this instanceof DescribeGroup || this instanceof ListGroups;
+    return this instanceof Committed || this instanceof DescribeGroup || this instanceof ListGroups
+        || this instanceof ShareSubscribers;
   }
 
   /**
@@ -289,6 +292,17 @@ public sealed interface GroupCall<A> {
     public static <A> Local<A> immediate(String group,
         BiFunction<GroupCoordinator, Now, CoordinatorResult<A>> operation) {
       return new Local<>(group, (coordinator, now) -> operation.apply(coordinator, now).map(Progress.Done::new));
+    }
+  }
+
+  /** Returns the members of a share group that subscribe to a topic. Requires metadata level 4. */
+  record ShareSubscribers(String group, String topic) implements GroupCall<List<ShareMessages.Subscriber>> {}
+
+  /** Lists the share groups in the memory of this broker's coordinators. It is never sent to another broker. */
+  record ListShareGroups(List<Integer> partitions) implements GroupCall<List<ShareMessages.Listed>> {
+    @Override
+    public String group() {
+      return "";
     }
   }
 }

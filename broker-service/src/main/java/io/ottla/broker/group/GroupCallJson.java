@@ -37,6 +37,7 @@ import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Poll;
+import io.ottla.broker.group.core.ShareMessages;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
@@ -137,7 +138,8 @@ public final class GroupCallJson {
       case DeleteMember _,DeleteGroup _,DeleteOffsets _,Confirm _,Commit _,CommitDelivered _,CommitForGroup _ ->
           types.constructType(Boolean.class);
       case GroupCall.Rewind _,GroupCall.StageOffsets _,GroupCall.EndTransaction _ -> types.constructType(Boolean.class);
-      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _ ->
+      case GroupCall.ShareSubscribers _ -> types.constructCollectionType(List.class, ShareMessages.Subscriber.class);
+      case GroupCall.Local<?> _,GroupCall.StageKafkaOffsets _,GroupCall.ListShareGroups _ ->
           throw new IllegalArgumentException("a local operation has no JSON form");
     };
   }

@@ -144,6 +144,13 @@ public final class GroupCoordinators implements Feature<GroupShard>, GroupCalls,
     if (call instanceof GroupCall.ListGroups list) {
       return (CompletableFuture<A>) list(list);
     }
+    if (call instanceof GroupCall.ListShareGroups list) {
+      // A partition that was evicted from memory has no members.
+      return (CompletableFuture<A>) Futures.merge(list.partitions().stream()
+          .filter(number -> runtime.unloaded(number).isEmpty())
+          .map(number -> send(list, () -> runtime.coordinator(number))).toList(),
+          lists -> lists.flatMap(List::stream).toList());
+    }
     return send(call,
         () -> fromClient ? runtime.coordinatorOf(call.group())
             : runtime.coordinator(runtime.partitionOf(call.group())));

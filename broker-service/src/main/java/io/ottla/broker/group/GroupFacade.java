@@ -5,6 +5,7 @@ import io.ottla.broker.records.tail.AuthorizedTail;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Caller;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -28,9 +29,22 @@ public final class GroupFacade {
   }
 
   public AuthorizedKafkaGroups forKafkaClient(RequestContext context) {
+    return new AuthorizedKafkaGroups(localCoordinators(context), access, context);
+  }
+
+  public AuthorizedShareGroups forShareClient(RequestContext context) {
+    return new AuthorizedShareGroups(localCoordinators(context), access, context);
+  }
+
+  /** Returns whether the cluster's metadata level supports share groups. */
+  public boolean hasShareGroups() {
+    return view.image().level() >= MetadataLevel.RELEASE_0_3;
+  }
+
+  private LocalCoordinators localCoordinators(RequestContext context) {
     List<Caller> callers = List.of(context.caller());
-    return new AuthorizedKafkaGroups(new LocalCoordinators(view, gateways.groups(callers, () -> true),
-        adminGateways.admin(callers), context::requireConnected), access, context);
+    return new LocalCoordinators(view, gateways.groups(callers, () -> true), adminGateways.admin(callers),
+        context::requireConnected);
   }
 
   /** Returns the operations of a group's live tail. */

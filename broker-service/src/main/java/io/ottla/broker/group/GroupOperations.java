@@ -84,6 +84,8 @@ record GroupOperations(GroupCoordinator groups, StateStore<?> store, PollConfirm
       case ListGroups _ -> groups.groups(now);
       case DescribeGroup of -> groups.describe(of.group(), now);
       case DeleteGroup delete -> groups.deleteGroup(delete.group());
+      case GroupCall.ShareSubscribers of -> groups.shareGroups().subscribers(of.group(), of.topic(), now);
+      case GroupCall.ListShareGroups _ -> groups.shareGroups().list(now);
       case GroupCall.Local<?> local -> local.operation().apply(groups, now);
     };
   }

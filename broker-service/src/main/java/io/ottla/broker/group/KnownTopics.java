@@ -11,6 +11,8 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicOrigin;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,17 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     @Override
     public boolean isQueue(String name) {
       return image.queues().containsKey(name);
+    }
+
+    @Override
+    public boolean isSubscription(String name) {
+      List<QueueDefinition> named = image.queues().named(name);
+      return !named.isEmpty() && named.getFirst().kind() == QueueKind.SUBSCRIPTION;
+    }
+
+    @Override
+    public boolean hasQueue(String group, UUID topicId) {
+      return image.queues().get(group, topicId) != null;
     }
 
     @Override

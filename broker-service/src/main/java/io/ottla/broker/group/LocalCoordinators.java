@@ -3,19 +3,24 @@ package io.ottla.broker.group;
 import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.group.core.GroupDescription;
+import io.ottla.broker.group.core.ShareMessages;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.InternalTopic;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -82,6 +87,27 @@ final class LocalCoordinators {
   List<GroupDescription.Summary> list() {
     List<Integer> led = router.localPartitions();
     return led.isEmpty() ? List.of() : call(new GroupCall.ListGroups(led), () -> true);
+  }
+
+  /** Returns the share groups that this broker coordinates, including the queues that have no share consumer. */
+  List<ShareMessages.Listed> listShareGroups() {
+    MetadataImage image = view.image();
+    // Without the offsets topic no broker is a coordinator, so the active broker with the lowest id lists all queues.
+    boolean listsAll = !router.hasTopic() && image.brokers().values().stream().filter(BrokerRegistration::active)
+        .noneMatch(broker -> broker.brokerId() < view.brokerId());
+    Map<String, ShareMessages.Listed> groups = new TreeMap<>();
+    image.queues().values().stream().filter(queue -> queue.kind() == QueueKind.QUEUE).map(QueueDefinition::name)
+        .filter(name -> listsAll || router.isLocal(name))
+        .forEach(name -> groups.put(name, new ShareMessages.Listed(name, false)));
+    List<Integer> led = router.localPartitions();
+    if (!led.isEmpty()) {
+      call(new GroupCall.ListShareGroups(led), () -> true).forEach(one -> groups.put(one.group(), one));
+    }
+    return List.copyOf(groups.values());
+  }
+
+  int metadataLevel() {
+    return view.image().level();
   }
 
   private <A> A call(GroupCall<A> call, BooleanSupplier isLeader) {

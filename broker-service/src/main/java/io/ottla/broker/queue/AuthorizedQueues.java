@@ -182,6 +182,11 @@ public final class AuthorizedQueues {
     return queues.status(found.queue(), check);
   }
 
+  /** Returns the backlog of each partition. The caller must have checked the ACLs and the metadata level. */
+  List<QueueCall.Backlog> backlogs(QueueDefinition queue) {
+    return queues.backlogs(queue).partitions();
+  }
+
   /** @param signers the public keys of the queue's dead letters, oldest first */
   public record Backup(Checkpoint.Page page, List<LetterSigner> signers) {}
 

@@ -133,6 +133,10 @@ final class ClusterQueueGateway {
     return call(queue, check, QueueCall.Describe::new);
   }
 
+  QueueCall.Backlogs backlogs(QueueDefinition queue) {
+    return call(queue, () -> {}, QueueCall.DescribeBacklogs::new);
+  }
+
   QueueCall.Redriven redrive(QueueDefinition queue, int maxRecords) {
     long requestId = newId(random);
     return call(queue, () -> {}, target -> new QueueCall.Redrive(target, requestId, maxRecords));

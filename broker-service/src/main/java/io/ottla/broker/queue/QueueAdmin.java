@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -99,6 +101,10 @@ public final class QueueAdmin {
 
   public ShareQueues shareQueues() {
     return new ShareQueues(this, cluster, shared);
+  }
+
+  public ShareOffsets shareOffsets() {
+    return new ShareOffsets(this, queues, cluster);
   }
 
   public Described describe(QueueKind kind, String name) {
@@ -301,7 +307,7 @@ public final class QueueAdmin {
     QueueDefinition sought = change(AlterQueueRequest.Action.SEEK, kind, name, queue -> {
       List<Long> offsets = offsets(cluster.topic(queue.topicId()), target);
       if (!to.equals(QueueStart.LATEST)) {
-        applyDeletions(found, offsets.size());
+        applyDeletions(found, number -> number < offsets.size());
       }
       if (!keepsState || to.equals(QueueStart.LATEST)) {
         return queue.startingAt(withoutTrailingZeros(offsets));
@@ -316,14 +322,32 @@ public final class QueueAdmin {
     return warnings;
   }
 
+  /** Repositions any partitions of a queue, which must exist. Requires metadata level 4. */
+  void seekPartitions(String name, SortedMap<Integer, Long> wanted) {
+    AuthorizedQueues.Found found = queues.readable(QueueKind.QUEUE, name);
+    QueueDefinition sought = change(AlterQueueRequest.Action.SEEK, QueueKind.QUEUE, name, queue -> {
+      Map<Integer, PartitionOffsets> ranges =
+          records.ranges(found.topic(), List.copyOf(wanted.keySet()), HeldMemory.unlimited());
+      TreeMap<Integer, Long> offsets = new TreeMap<>(wanted);
+      offsets.replaceAll((partition, offset) -> {
+        PartitionOffsets range =
+            Objects.requireNonNullElseGet(ranges.get(partition), () -> records.offsets(found.topic(), partition));
+        return Math.clamp(offset, range.beginning(), range.highWatermark());
+      });
+      applyDeletions(found, offsets::containsKey);
+      return queue.repositioning(offsets);
+    });
+    withStatus(new AuthorizedQueues.Found(sought, found.topic()), shared.clock().millis() + STATUS_WAIT_MS);
+  }
+
   /**
    * Makes the coordinator count the deleted records as lost, and replace deleted redriven originals with their copies.
    * A seek discards the state that this needs. The seek's offsets must be resolved first, so that they pass no deletion
    * that the coordinator has not seen.
    *
-   * @param partitions the number of partitions that the seek repositions
+   * @param repositioned selects the partitions that the seek repositions
    */
-  private void applyDeletions(AuthorizedQueues.Found found, int partitions) {
+  private void applyDeletions(AuthorizedQueues.Found found, Predicate<Integer> repositioned) {
     String rejected = "The " + found.queue().kind().label() + " " + found.queue().name() + " was not repositioned";
     QueueCall.Status status;
     try {
@@ -333,7 +357,7 @@ public final class QueueAdmin {
       throw e.code().outcome() == Outcome.REFUSED ? e : ErrorCode.LEADER_NOT_AVAILABLE
           .exception(rejected + ", because the request to its coordinator failed: " + e.getMessage());
     }
-    status.unavailable().stream().filter(number -> number < partitions).findFirst().ifPresent(number -> {
+    status.unavailable().stream().filter(repositioned).findFirst().ifPresent(number -> {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception(
           rejected + ", because the leader of " + found.topic() + "-" + number
               + " does not respond. Retry the request.");

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = QueueCall.Cancel.class, name = "cancel"),
     @JsonSubTypes.Type(value = QueueCall.Settle.class, name = "settle"),
     @JsonSubTypes.Type(value = QueueCall.Describe.class, name = "describe"),
+    @JsonSubTypes.Type(value = QueueCall.DescribeBacklogs.class, name = "backlogs"),
     @JsonSubTypes.Type(value = QueueCall.Backup.class, name = "backup"),
     @JsonSubTypes.Type(value = QueueCall.Restore.class, name = "restore"),
     @JsonSubTypes.Type(value = QueueCall.Positions.class, name = "positions"),
@@ -66,6 +67,17 @@ public sealed interface QueueCall<A> {
   record Settled(List<Long> results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ageWhenDueMs) {}
 
   record Describe(Target queue) implements QueueCall<Status> {}
+
+  /** Queries the backlog of each partition. Requires metadata level 4. */
+  record DescribeBacklogs(Target queue) implements QueueCall<Backlogs> {}
+
+  record Backlogs(List<Backlog> partitions) {}
+
+  /**
+   * @param start the lowest offset that is not settled
+   * @param lag the number of records that remain to be delivered or are leased, or -1 without a response of the leader
+   */
+  record Backlog(long start, long lag) {}
 
   /**
    * Queries the lowest offsets that queues still need. Requires metadata level 4.

@@ -90,7 +90,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
     return switch (call) {
       case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
       case QueueCall.Positions _ -> List.of(); // the sender decides what a client may learn
-      case QueueCall.Describe _,QueueCall.Backup _ ->
+      case QueueCall.Describe _,QueueCall.DescribeBacklogs _,QueueCall.Backup _ ->
           List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
       default -> {
         QueueDefinition queue = image.queues().named(name).stream()
@@ -155,6 +155,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.Settle _ -> WireJson.read(body, QueueCall.Settled.class);
       case QueueCall.Positions _ -> WireJson.read(body, QueueCall.Lowest.class);
       case QueueCall.Describe _ -> WireJson.read(body, QueueCall.Status.class);
+      case QueueCall.DescribeBacklogs _ -> WireJson.read(body, QueueCall.Backlogs.class);
       case QueueCall.Backup _ -> WireJson.read(body, Checkpoint.Page.class);
       case QueueCall.Restore _ -> WireJson.read(body, Integer.class);
       case QueueCall.Redrive _ -> WireJson.read(body, QueueCall.Redriven.class);

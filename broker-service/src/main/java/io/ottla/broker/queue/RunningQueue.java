@@ -88,6 +88,7 @@ final class RunningQueue {
       case QueueCall.Settle settle -> settle(settle);
       case QueueCall.Positions _ -> throw new IllegalArgumentException("the request is for several queues");
       case QueueCall.Describe _ -> CompletableFuture.supplyAsync(this::status, services.scheduler());
+      case QueueCall.DescribeBacklogs _ -> CompletableFuture.supplyAsync(this::backlogs, services.scheduler());
       case QueueCall.Backup backup -> CompletableFuture
           .supplyAsync(() -> new Checkpoints(store, services).read(backup.from()), services.scheduler());
       case QueueCall.Restore restore ->
@@ -167,6 +168,26 @@ final class RunningQueue {
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
           counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring(),
           push == null ? null : push.throttledUntilMs(now), state.isHeld(), backlogs.isEmpty() ? null : backlogs);
+    }));
+  }
+
+  /** Blocks while it queries the leaders of the topic. */
+  private QueueCall.Backlogs backlogs() {
+    TopicImage topic = services.topicOf(definition());
+    Map<Integer, PartitionOffsets> ranges = services.ranges(topic);
+    return store.await(store.run((state, now) -> {
+      state.expire(now);
+      List<QueueCall.Backlog> backlogs = new ArrayList<>();
+      for (int number = 0; number < topic.partitions().size(); number++) {
+        PartitionOffsets range = ranges.get(number);
+        if (range != null && range.beginning() > state.start(number)) {
+          state.partition(number).trim(range.beginning());
+        }
+        QueueCounts counts = state.counts(number, range == null ? 0 : range.end());
+        backlogs.add(new QueueCall.Backlog(state.start(number),
+            range == null ? -1 : counts.available() + counts.leased() + counts.delayed() + counts.waitingForKey()));
+      }
+      return new QueueCall.Backlogs(backlogs);
     }));
   }
 

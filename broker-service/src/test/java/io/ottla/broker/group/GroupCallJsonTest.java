@@ -64,6 +64,7 @@ class GroupCallJsonTest {
         new GroupCall.StageOffsets("g", "m", "t", new Producer(4, (short) 2),
             List.of(new OffsetCommit(ORDERS, AT, "", false, 5L)), "User:a"),
         new GroupCall.StageOffsets("g", null, "t", new Producer(4, (short) 2), List.of(), null),
+        new GroupCall.ShareSubscribers("g", "orders"),
         new GroupCall.ListGroups(List.of(3, 4)), new GroupCall.DescribeGroup("g"), new GroupCall.DeleteGroup("g"));
   }
 

@@ -36,6 +36,7 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.broker.kafka.api.KafkaSession;
 import io.ottla.broker.kafka.api.group.GroupApis;
+import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.AtomicWriteGateway;
@@ -190,7 +191,8 @@ class GroupApisTest {
         new GroupFacade((_, _) -> groups, returning(AdminGatewayFactory.class, groups), view, access),
         new TransactionFacade(mock(TransactionGateway.class), mock(AtomicWriteGateway.class), mock(DirectGateway.class),
             mock(AdminFacade.class), mock(GroupFacade.class), view, access),
-        new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0).apis().stream().filter(one -> one.key() == key)
+        mock(QueueAdmins.class), new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0).apis().stream()
+        .filter(one -> one.key() == key)
         .findFirst().orElseThrow();
     short version = oldest ? api.minVersion() : api.maxVersion();
     AbstractResponse response = api.handler().apply(
@@ -608,7 +610,7 @@ class GroupApisTest {
   }
 
   @Test
-  void shareGroupsAreRejectedWithAnErrorThatClientsDoNotRetry() {
+  void aLookupOfAShareCoordinatorFailsWithAnErrorThatClientsDoNotRetry() {
     FindCoordinatorResponseData.Coordinator result = find(2).coordinators().getFirst();
     assertThat(error(result.errorCode())).isEqualTo("UNSUPPORTED_VERSION");
     assertThat(result.errorMessage()).contains("not supported");

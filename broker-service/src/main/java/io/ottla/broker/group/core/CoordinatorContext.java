@@ -17,7 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongPredicate;
@@ -34,6 +36,8 @@ class CoordinatorContext {
   private final StateLog log;
   private final GroupSettings settings;
   private final GroupStore store;
+  private final GroupMemory.Account memory;
+  private final Map<String, ShareGroup> shareGroups = new TreeMap<>();
   private final long loadTo;
   private final Set<String> changedGroups = new TreeSet<>();
   private final Set<String> settledGroups = new TreeSet<>();
@@ -52,6 +56,7 @@ class CoordinatorContext {
     this.log = log;
     this.settings = settings;
     this.store = new GroupStore(logEndOffset, log, settings, memory);
+    this.memory = memory;
     this.loadTo = logEndOffset;
   }
 
@@ -61,6 +66,14 @@ class CoordinatorContext {
 
   GroupSettings settings() {
     return settings;
+  }
+
+  GroupMemory.Account memory() {
+    return memory;
+  }
+
+  Map<String, ShareGroup> shareGroups() {
+    return shareGroups;
   }
 
   /** Returns the groups whose members may have partitions to acquire or release. */
@@ -255,10 +268,8 @@ class CoordinatorContext {
    */
   void write(List<? extends GroupEntry> entries, @Nullable String user) {
     String group = entries.isEmpty() ? null : entries.getFirst().group();
-    if (group != null && !store.groups().containsKey(group) && !store.unreadable().containsKey(group)
-        && topics().isQueue(group)) {
-      throw ErrorCode.QUEUE_NAME_IN_USE.exception(
-          "The name " + group + " belongs to a queue or a subscription. Use another name for the consumer group.");
+    if (group != null && !store.groups().containsKey(group) && !store.unreadable().containsKey(group)) {
+      requireUnusedName(group);
     }
     markSettled(entries);
     Group known = group == null ? null : store.groups().get(group);
@@ -266,6 +277,15 @@ class CoordinatorContext {
         known != null && known.hasAbandonedOffsets() ? AbandonedOffsets.withReclaimed(known, entries, topics())
             : entries;
     guard(() -> store.write(all, user));
+  }
+
+  private void requireUnusedName(String group) {
+    ShareGroup share = shareGroups.get(group);
+    boolean isQueue = topics().isQueue(group);
+    if (isQueue || (share != null && share.isInUse())) {
+      throw ErrorCode.QUEUE_NAME_IN_USE.exception("The name " + group + " belongs to "
+          + (isQueue ? "a queue or a subscription" : "a share group") + ". Use another name for the consumer group.");
+    }
   }
 
   /** Writes changes that no client has requested, such as fencing a member. {@link GroupLimits} does not apply. */

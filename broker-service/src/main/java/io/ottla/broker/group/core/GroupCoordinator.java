@@ -61,6 +61,7 @@ public final class GroupCoordinator implements StateMachine {
   private final ConsumerHeartbeats heartbeats;
   private final KafkaOffsets kafkaOffsets;
   private final TransactionalOffsets transactions;
+  private final ShareGroups shareGroups;
   private long nextExpiryMs = Long.MAX_VALUE;
 
   /**
@@ -88,6 +89,7 @@ public final class GroupCoordinator implements StateMachine {
     this.kafkaOffsets = new KafkaOffsets(context, kafkaMembers, rebalance, newPartitions, transactions);
     this.members = new GroupMembers(context, ownership, offsets, newPartitions, adapter);
     this.polls = new MemberPolls(context, ownership, offsets, newPartitions, sessions);
+    this.shareGroups = new ShareGroups(context);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
   }
 
@@ -122,6 +124,10 @@ public final class GroupCoordinator implements StateMachine {
 
   public TransactionalOffsets transactions() {
     return transactions;
+  }
+
+  public ShareGroups shareGroups() {
+    return shareGroups;
   }
 
   // ---- lifecycle
@@ -229,6 +235,7 @@ public final class GroupCoordinator implements StateMachine {
     if (!isServing()) {
       return failures;
     }
+    shareGroups.expire(now);
     for (Group group : readableGroups().filter(group -> newPartitions.isDue(group) || !group.members().isEmpty())
         .toList()) {
       try {

@@ -1,6 +1,7 @@
 package io.ottla.broker.group.core;
 
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ final class HeapCost {
   private static final int KAFKA_GROUP = 400;
   private static final int KAFKA_MEMBER = 400;
   private static final int PROTOCOL = 80;
+  private static final int SHARE_MEMBER = 400;
+  /** The heap bytes per subscribed topic of a share group's member, with its entry in the assignment. */
+  private static final int SHARE_TOPIC = 160;
   private static final long STRING = 48;
 
   private HeapCost() {
@@ -63,6 +67,12 @@ final class HeapCost {
         ? bytes
         : bytes + classic.assignment().size() + classic.protocols().stream()
             .mapToLong(one -> PROTOCOL + ofText(one.name()) + one.metadata().size()).sum();
+  }
+
+  static long ofShareMember(String id, MemberClient client, Set<String> topics) {
+    return SHARE_MEMBER + (long) SHARE_TOPIC * topics.size()
+        + Stream.concat(Stream.of(id, client.clientId(), client.host(), client.rack()), topics.stream())
+            .filter(Objects::nonNull).mapToLong(HeapCost::ofText).sum();
   }
 
   /** Returns the cost of a group's Kafka state, which is kept as long as its offsets and is charged with them. */

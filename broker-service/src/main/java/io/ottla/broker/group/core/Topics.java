@@ -25,6 +25,15 @@ public interface Topics {
     return false;
   }
 
+  default boolean isSubscription(String name) {
+    return false;
+  }
+
+  /** Returns whether a share group has a queue for a topic. */
+  default boolean hasQueue(String group, UUID topicId) {
+    return false;
+  }
+
   /** Returns the settings that the metadata has for a group, by name. */
   default Map<String, String> groupConfigs(String group) {
     return Map.of();

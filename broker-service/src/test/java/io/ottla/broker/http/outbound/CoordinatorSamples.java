@@ -16,6 +16,7 @@ import io.ottla.broker.group.core.MemberSettings;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Poll;
 import io.ottla.broker.group.core.Position;
+import io.ottla.broker.group.core.ShareMessages;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.core.Checkpoint;
@@ -83,6 +84,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.group("confirm", new GroupCall.Confirm(GROUP, MEMBER, 11, true), true);
     exchanges.group("seek", new GroupCall.Seek(GROUP, MEMBER, List.of(new GroupCall.Target(ORDERS, POSITION))),
         assignment);
+    exchanges.group("share subscribers", new GroupCall.ShareSubscribers(GROUP, "orders"),
+        List.of(new ShareMessages.Subscriber(MEMBER, "app", "/127.0.0.1")));
     exchanges.group("rewind", new GroupCall.Rewind(GROUP, MEMBER), true);
     exchanges.group("start",
         new GroupCall.StartAt(GROUP, MEMBER, List.of(new GroupCall.Start(part, new Position(50, 4)))), assignment);
@@ -166,6 +169,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 4, 42, false), 15));
     exchanges.queue("backup backwards", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41, true)),
         new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 3, 12, true), 0));
+    exchanges.queue("backlogs", new QueueCall.DescribeBacklogs(queue),
+        new QueueCall.Backlogs(List.of(new QueueCall.Backlog(41, 7), new QueueCall.Backlog(3, -1))));
     exchanges.queue("restore", new QueueCall.Restore(queue, 9, checkpoint), 1);
   }
 

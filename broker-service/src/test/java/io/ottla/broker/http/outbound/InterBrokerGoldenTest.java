@@ -34,9 +34,9 @@ class InterBrokerGoldenTest {
     constants(golden, "transaction state", TransactionState.class);
     constants(golden, "usage detail", UsageMessages.Detail.class);
     routes(golden);
-    // The first three calls never leave their broker, and a plain outcome is sent as an append response.
-    golden.verify(GroupCall.Local.class, GroupCall.StageKafkaOffsets.class, TransactionCall.FromClient.class,
-        GuardedOutcome.Plain.class);
+    // The first four calls never leave their broker, and a plain outcome is sent as an append response.
+    golden.verify(GroupCall.Local.class, GroupCall.StageKafkaOffsets.class, GroupCall.ListShareGroups.class,
+        TransactionCall.FromClient.class, GuardedOutcome.Plain.class);
   }
 
   private static <E extends Enum<E>> void constants(GoldenFile golden, String name, Class<E> type) {

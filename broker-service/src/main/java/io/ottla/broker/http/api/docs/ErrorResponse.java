@@ -115,6 +115,8 @@ public enum ErrorResponse {
       "The name belongs to a consumer group or to another topic's queue (40902), a redrive has no dead-letter topic "
           + "(40903), or the cluster's metadata level is too low (40901).",
       ErrorCode.QUEUE_NAME_IN_USE, "The name jobs belongs to a consumer group."),
+  QUEUE_HAS_MEMBERS("The queue has share consumers (40903).", ErrorCode.NON_EMPTY_GROUP,
+      "The queue jobs has share consumers, which would create it again. Stop them first."),
   LEASE_LOST("No receipt was accepted, and the first one no longer holds its record (40912).", ErrorCode.LEASE_LOST,
       "The lease is lost: the record was released, settled or delivered again, or the queue was repositioned."),
   DESTINATION_DENIED("A value is missing or invalid (422), or the broker does not allow the URL (42212).",

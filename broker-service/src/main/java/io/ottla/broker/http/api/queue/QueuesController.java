@@ -2,7 +2,10 @@ package io.ottla.broker.http.api.queue;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.group.GroupAdmin;
+import io.ottla.broker.group.core.ShareMessages.Subscriber;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.QueryOrBody;
@@ -14,12 +17,14 @@ import io.ottla.broker.queue.QueueCall;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.security.AclOperation;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -38,7 +43,8 @@ import org.springframework.web.bind.annotation.RestController;
 public final class QueuesController {
   @Required("topic")
   // A client may send a description back without removing the fields that it does not know.
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs",
+      "members"})
   record QueueRequest(String topic,
       @Schema(types = {
           "string", "integer"},
@@ -69,6 +75,10 @@ public final class QueuesController {
     }
   }
 
+  @Schema(name = "ShareConsumer")
+  @Required({"member_id", "client_id", "client_host"})
+  record Member(String memberId, String clientId, String clientHost) {}
+
   @Schema(name = "Queue")
   @ApiDoc(example = "{'name':'jobs','topic':'orders','start':'earliest','lease_ms':30000,'max_deliveries':5,"
       + "'retry_delay_ms':0,'dead_letter_topic':null,'max_in_flight':2000,"
@@ -95,8 +105,15 @@ public final class QueuesController {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "The partitions without a leader, whose new records are not "
               + "counted.") List<Integer> unavailablePartitions,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.RESTORING) boolean restoring){
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.RESTORING) boolean restoring,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
+          description = "The Kafka share consumers of the queue. Absent if there are none, in a list, and in the "
+              + "response to `PUT`.") List<Member> members){
     static QueueResource of(QueueAdmin.Described described) {
+      return withMembers(described, List.of());
+    }
+
+    static QueueResource withMembers(QueueAdmin.Described described, List<Subscriber> members) {
       QueueDefinition queue = described.found().queue();
       QueueSettings settings = queue.settings();
       QueueCall.Status status = described.status();
@@ -107,7 +124,8 @@ public final class QueuesController {
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           status == null ? List.of() : status.unavailable(),
-          status != null && status.restoring());
+          status != null && status.restoring(),
+          members.stream().map(one -> new Member(one.id(), one.clientId(), one.host())).toList());
     }
   }
 
@@ -142,17 +160,23 @@ public final class QueuesController {
   }
 
   @Operation(operationId = "describeQueue", summary = "Get a queue's settings and counts")
-  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @ApiDoc(headers = ResponseHeader.WARNING, errors = ErrorResponse.NO_QUEUE)
   @GetMapping("/{queue}")
-  QueueResource describe(QueueAdmin queues, @PathVariable String queue) {
-    return QueueResource.of(queues.describe(QueueKind.QUEUE, queue));
+  ResponseEntity<QueueResource> describe(QueueAdmin queues, GroupAdmin groups, @PathVariable String queue) {
+    QueueAdmin.Described described = queues.describe(QueueKind.QUEUE, queue);
+    Optional<List<Subscriber>> members = groups.shareConsumers(queue, described.found().topic());
+    return ResponseEntity.ok().headers(Warnings.headers(members.isPresent() ? List.of()
+        : List.of("'members' is omitted, because the group's coordinator did not respond.")))
+        .body(QueueResource.withMembers(described, members.orElse(List.of())));
   }
 
   @Operation(operationId = "deleteQueue", summary = "Delete a queue", description = "The topic's records are kept.")
   @ApiResponse(responseCode = "204", description = "The queue was deleted.")
-  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @ApiDoc(errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_HAS_MEMBERS})
   @DeleteMapping("/{queue}")
-  ResponseEntity<Void> delete(QueueAdmin queues, @PathVariable String queue) {
+  ResponseEntity<Void> delete(QueueAdmin queues, AuthorizedQueues lookup, GroupAdmin groups,
+      @PathVariable String queue) {
+    groups.requireNoShareConsumers(queue, lookup.find(QueueKind.QUEUE, queue, AclOperation.DELETE).topic());
     queues.delete(QueueKind.QUEUE, queue);
     return ResponseEntity.noContent().build();
   }

@@ -59,7 +59,8 @@ final class FindCoordinatorHandler {
         yield id -> findTransaction(call, transactions, id);
       }
       case SHARE -> key -> failure(key, Errors.UNSUPPORTED_VERSION,
-          "Share groups are not supported by Ottla. Use a consumer group.");
+          "Share coordinators are not supported, because only Kafka's brokers use them. "
+              + "Look up a share group as a group.");
       default -> key -> failure(key, Errors.INVALID_REQUEST, "The coordinator type " + type + " is unknown.");
     };
   }

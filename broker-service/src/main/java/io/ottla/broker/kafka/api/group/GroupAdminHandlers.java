@@ -42,6 +42,8 @@ import org.apache.kafka.common.requests.ListGroupsResponse;
 final class GroupAdminHandlers {
   /** The first version of DescribeGroups that reports an unknown group as an error instead of as a dead group. */
   private static final int DESCRIBE_WITH_NOT_FOUND = 6;
+  /** Only from this version on can a client tell a share group from a consumer group by its type. */
+  private static final int LIST_WITH_TYPES = 5;
   private static final int MAX_MESSAGE = 1_000;
   private static final long ENTRY_BYTES = 500;
   private static final long PARTITION_BYTES = 50;
@@ -49,10 +51,12 @@ final class GroupAdminHandlers {
       AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
 
   private final GroupFacade groupFacade;
+  private final ShareGroupHandlers shareGroups;
   private final GroupErrors errors;
 
-  GroupAdminHandlers(GroupFacade groupFacade, GroupErrors errors) {
+  GroupAdminHandlers(GroupFacade groupFacade, ShareGroupHandlers shareGroups, GroupErrors errors) {
     this.groupFacade = groupFacade;
+    this.shareGroups = shareGroups;
     this.errors = errors;
   }
 
@@ -76,6 +80,13 @@ final class GroupAdminHandlers {
           response.groups().add(new ListedGroup().setGroupId(group.group()).setProtocolType(protocolType(group))
               .setGroupState(state).setGroupType(type));
         }
+      }
+      if (call.version() >= LIST_WITH_TYPES && (types.isEmpty() || types.contains(ShareGroupHandlers.TYPE))) {
+        // Concurrent creations can give a queue the name of a consumer group, which then keeps it.
+        Set<String> taken = found.stream().map(Summary::group).collect(Collectors.toSet());
+        shareGroups.list(call).stream().filter(one -> !taken.contains(one.groupId())
+            && (states.isEmpty() || states.contains(one.groupState().toLowerCase(Locale.ROOT))))
+            .forEach(response.groups()::add);
       }
     } catch (OttlaException e) {
       // Clients send this request to every broker, and retry it only after these two errors.
@@ -219,7 +230,7 @@ final class GroupAdminHandlers {
     return group;
   }
 
-  private static int authorizedOperations(AuthorizedKafkaGroups groups, String group) {
+  static int authorizedOperations(AuthorizedKafkaGroups groups, String group) {
     return GROUP_OPERATIONS.stream().filter(operation -> groups.allows(operation, group))
         .mapToInt(operation -> 1 << org.apache.kafka.common.acl.AclOperation.valueOf(operation.name()).code()).sum();
   }
@@ -230,7 +241,9 @@ final class GroupAdminHandlers {
     for (String id : distinct(call, request.data().groupsNames())) {
       Errors error = Errors.NONE;
       try {
-        groups.delete(id);
+        if (!shareGroups.delete(call, id)) {
+          groups.delete(id);
+        }
       } catch (OttlaException e) {
         error = e.code() == ErrorCode.ILLEGAL_GROUP_STATE ? Errors.NON_EMPTY_GROUP : errors.of(id, e);
       }
@@ -240,7 +253,7 @@ final class GroupAdminHandlers {
   }
 
   /** Removes repeated ids, which must not multiply the size of the response, and reserves memory for the rest. */
-  private static List<String> distinct(KafkaCall call, List<String> ids) {
+  static List<String> distinct(KafkaCall call, List<String> ids) {
     List<String> distinct = ids.stream().distinct().toList();
     call.memory().add(ENTRY_BYTES * distinct.size());
     return distinct;

@@ -3,14 +3,19 @@ package io.ottla.broker.kafka.api.group;
 import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.KafkaGroupSettings;
 import io.ottla.broker.kafka.api.KafkaApi;
+import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.JoinGroupRequest;
@@ -19,25 +24,39 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 
-/** The Kafka APIs for consumer groups, with the versions that this broker offers. */
+/** The Kafka APIs for consumer groups and share groups, with the versions that this broker offers. */
 public final class GroupApis implements KafkaApi.Family {
   private final FindCoordinatorHandler coordinators;
   private final MembershipHandlers members;
   private final OffsetHandlers offsets;
   private final TxnOffsetCommitHandler transactionalOffsets;
   private final GroupAdminHandlers admin;
+  private final ShareGroupHandlers shareGroups;
+  private final ShareOffsetHandlers shareOffsets;
+  private final GroupFacade groupFacade;
 
-  public GroupApis(GroupFacade groupFacade, TransactionFacade transactionFacade, KafkaGroupSettings settings,
-      MonotonicClock clock) {
+  public GroupApis(GroupFacade groupFacade, TransactionFacade transactionFacade, QueueAdmins queues,
+      KafkaGroupSettings settings, MonotonicClock clock) {
     GroupErrors errors = new GroupErrors(clock);
     coordinators = new FindCoordinatorHandler(groupFacade, transactionFacade);
     members = new MembershipHandlers(groupFacade, settings, errors);
     offsets = new OffsetHandlers(groupFacade, errors);
     transactionalOffsets = new TxnOffsetCommitHandler(groupFacade, errors);
-    admin = new GroupAdminHandlers(groupFacade, errors);
+    shareGroups = new ShareGroupHandlers(groupFacade, queues, errors, clock);
+    shareOffsets = new ShareOffsetHandlers(groupFacade, queues, errors);
+    admin = new GroupAdminHandlers(groupFacade, shareGroups, errors);
+    this.groupFacade = groupFacade;
+  }
+
+  @Override
+  public List<KafkaApi.Feature> features() {
+    return !groupFacade.hasShareGroups() ? List.of() : List.of(new KafkaApi.Feature("share.version", (short) 1,
+        Map.of(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, ApiKeys.SHARE_FETCH, 1, ApiKeys.SHARE_ACKNOWLEDGE, 1)));
   }
 
   @Override
@@ -57,6 +76,15 @@ public final class GroupApis implements KafkaApi.Family {
         KafkaApi.blocking(ApiKeys.DESCRIBE_GROUPS, 0, 6, DescribeGroupsRequest.class, admin::describe),
         KafkaApi.blocking(ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1, ConsumerGroupDescribeRequest.class,
             admin::describeConsumerGroups),
-        KafkaApi.blocking(ApiKeys.DELETE_GROUPS, 0, 2, DeleteGroupsRequest.class, admin::delete));
+        KafkaApi.blocking(ApiKeys.DELETE_GROUPS, 0, 2, DeleteGroupsRequest.class, admin::delete),
+        KafkaApi.blocking(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, 1, ShareGroupHeartbeatRequest.class,
+            shareGroups::heartbeat),
+        KafkaApi.blocking(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, ShareGroupDescribeRequest.class, shareGroups::describe),
+        KafkaApi.blocking(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, DescribeShareGroupOffsetsRequest.class,
+            shareOffsets::describe),
+        KafkaApi.blocking(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, 0, AlterShareGroupOffsetsRequest.class,
+            shareOffsets::alter),
+        KafkaApi.blocking(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, 0, DeleteShareGroupOffsetsRequest.class,
+            shareOffsets::delete));
   }
 }

@@ -98,7 +98,7 @@ final class MembershipHandlers {
   }
 
   /** Kafka reports a client's address with a leading slash, which tools expect. */
-  private static MemberClient client(KafkaCall call, @Nullable String instanceId, @Nullable String rack) {
+  static MemberClient client(KafkaCall call, @Nullable String instanceId, @Nullable String rack) {
     return new MemberClient(shortened(call.clientId()), "/" + call.context().caller().host(), instanceId, rack);
   }
 

@@ -38,6 +38,7 @@ import io.ottla.broker.partition.PartitionContext;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PendingFetchUpdates;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
@@ -184,7 +185,8 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     Stream
         .of(new ProduceApis(recordFacade), new FetchApi(recordFacade), new LogApis(recordFacade),
             new TransactionApis(recordFacade, transactionFacade, this, () -> 0, () -> NOW),
-            new GroupApis(groupFacade, transactionFacade, new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0))
+            new GroupApis(groupFacade, transactionFacade, mock(QueueAdmins.class),
+                new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0))
         .forEach(family -> apis.addAll(family.apis()));
   }
 
