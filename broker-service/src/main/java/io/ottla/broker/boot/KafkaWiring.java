@@ -12,7 +12,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /** Spring configuration of the Kafka protocol. A broker without a Kafka listener loads none of its classes. */
 @Configuration(proxyBeanMethods = false)
 @Conditional(KafkaWiring.HasListener.class)
-@Import({KafkaServerWiring.class, KafkaRecordsWiring.class, KafkaGroupsWiring.class, KafkaAdminWiring.class})
+@Import({KafkaServerWiring.class, KafkaRecordsWiring.class, KafkaGroupsWiring.class, KafkaAdminWiring.class,
+    KafkaShareFetchWiring.class})
 class KafkaWiring {
   static final class HasListener implements Condition {
     @Override

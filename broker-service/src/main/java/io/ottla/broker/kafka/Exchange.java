@@ -29,6 +29,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   private static @Nullable String byteQuota(ApiKeys key) {
     return switch (key) {
       case PRODUCE -> Quotas.PRODUCE;
-      case FETCH -> Quotas.CONSUME;
+      case FETCH, SHARE_FETCH -> Quotas.CONSUME;
       default -> null;
     };
   }
@@ -99,6 +100,8 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   private CompletableFuture<? extends AbstractResponse> callHandler() {
     RequestDecoder.Request request = received.request();
     if (request.body() instanceof FetchRequest fetch) {
+      fetch.data().setMaxBytes(services.admission().limitRead(authentication.caller(), fetch.data().maxBytes()));
+    } else if (request.body() instanceof ShareFetchRequest fetch) {
       fetch.data().setMaxBytes(services.admission().limitRead(authentication.caller(), fetch.data().maxBytes()));
     }
     KafkaCall call = new KafkaCall(services.admission().context(authentication, client.listenerName(), this),
@@ -142,7 +145,7 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     throttleMs = Math.max(throttleMs, services.admission().delayMs(caller, byteQuota(api.key())));
     if (throttleMs > 0) {
       // A producer needs the whole delay, because its next request would otherwise time out and be retried.
-      long maxMs = response instanceof FetchResponse ? RequestReader.MAX_PAUSE_MS : Integer.MAX_VALUE;
+      long maxMs = Quotas.CONSUME.equals(byteQuota(api.key())) ? RequestReader.MAX_PAUSE_MS : Integer.MAX_VALUE;
       response.maybeSetThrottleTimeMs((int) Math.min(throttleMs, maxMs));
     }
     received.memory().addResponse(encoder.allocatedBytes(), handlerMemory.bytes());
@@ -198,7 +201,8 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
           CREATE_PARTITIONS, DELETE_RECORDS, DESCRIBE_PRODUCERS ->
           Errors.TOPIC_AUTHORIZATION_FAILED;
       case FIND_COORDINATOR, JOIN_GROUP, SYNC_GROUP, HEARTBEAT, LEAVE_GROUP, OFFSET_COMMIT, OFFSET_FETCH, OFFSET_DELETE,
-          DESCRIBE_GROUPS, DELETE_GROUPS, CONSUMER_GROUP_HEARTBEAT, CONSUMER_GROUP_DESCRIBE ->
+          SHARE_FETCH, SHARE_ACKNOWLEDGE, DESCRIBE_GROUPS, DELETE_GROUPS, CONSUMER_GROUP_HEARTBEAT,
+          CONSUMER_GROUP_DESCRIBE ->
           Errors.GROUP_AUTHORIZATION_FAILED;
       case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, END_TXN, DESCRIBE_TRANSACTIONS ->
           Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
@@ -225,6 +229,11 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   @Override
   public CompletableFuture<Void> disconnected() {
     return disconnected;
+  }
+
+  @Override
+  public boolean chargeFetch(long bytes) {
+    return services.admission().tryCharge(authentication.caller(), Quotas.CONSUME, bytes, 0) == 0;
   }
 
   @Override

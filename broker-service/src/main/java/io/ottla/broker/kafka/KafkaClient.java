@@ -171,5 +171,14 @@ final class KafkaClient {
     if (uncountLibrary != null) {
       uncountLibrary.run();
     }
+    for (Object one : state.values()) {
+      if (one instanceof AutoCloseable closeable) {
+        try {
+          closeable.close();
+        } catch (Exception e) {
+          throw new IllegalStateException("cannot close the state of a connection", e);
+        }
+      }
+    }
   }
 }

@@ -11,6 +11,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ShareAcknowledgeRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,11 @@ final class RequestDecoder extends ByteBufferAccessor {
       ApiKeys.ALTER_CONFIGS, ApiKeys.ALTER_REPLICA_LOG_DIRS, ApiKeys.DESCRIBE_LOG_DIRS, ApiKeys.CREATE_PARTITIONS,
       ApiKeys.DELETE_GROUPS, ApiKeys.ELECT_LEADERS, ApiKeys.INCREMENTAL_ALTER_CONFIGS, ApiKeys.OFFSET_DELETE,
       ApiKeys.DESCRIBE_PRODUCERS, ApiKeys.ADD_PARTITIONS_TO_TXN, ApiKeys.DESCRIBE_TOPIC_PARTITIONS);
+  /**
+   * These APIs have such tables only in their requests, so their handlers, which may wait for records, are not
+   * isolated. Their single bytes are the types of acknowledgements, which do not make a request large.
+   */
+  private static final Set<ApiKeys> KEYED_REQUESTS = EnumSet.of(ApiKeys.SHARE_FETCH, ApiKeys.SHARE_ACKNOWLEDGE);
   /** A request of these APIs with more fields is large: see {@link LargeRequests}. */
   static final int MAX_SMALL_FIELDS = 512;
   private static final long MAX_DECODING_MS = 2_000;
@@ -53,6 +60,10 @@ final class RequestDecoder extends ByteBufferAccessor {
             * produce.data().topicData().stream().mapToLong(topic -> 1L + topic.partitionData().size()).sum();
         case FetchRequest fetch -> FETCH_RESULT_BYTES
             * fetch.data().topics().stream().mapToLong(topic -> 1L + topic.partitions().size()).sum();
+        case ShareFetchRequest fetch -> FETCH_RESULT_BYTES
+            * fetch.data().topics().stream().mapToLong(topic -> 1L + topic.partitions().size()).sum();
+        case ShareAcknowledgeRequest acknowledge -> FETCH_RESULT_BYTES
+            * acknowledge.data().topics().stream().mapToLong(topic -> 1L + topic.partitions().size()).sum();
         default -> 0;
       };
     }
@@ -64,6 +75,7 @@ final class RequestDecoder extends ByteBufferAccessor {
   private final BooleanSupplier overdue;
   private long used;
   private int fields;
+  private int smallFields;
   private int stringsLeft;
 
   private RequestDecoder(ApiKeys key, byte[] frame, long allowance, int maxFields, BooleanSupplier overdue) {
@@ -79,7 +91,7 @@ final class RequestDecoder extends ByteBufferAccessor {
   static @Nullable Request decodeIfSmall(ApiKeys key, short version, byte[] frame, long allowance)
       throws CloseException {
     RequestDecoder in =
-        new RequestDecoder(key, frame, allowance, KEYED.contains(key) ? MAX_SMALL_FIELDS : MAX_FIELDS, () -> false);
+        new RequestDecoder(key, frame, allowance, isKeyed(key) ? MAX_SMALL_FIELDS : MAX_FIELDS, () -> false);
     try {
       return in.read(version);
     } catch (CloseException e) {
@@ -101,7 +113,7 @@ final class RequestDecoder extends ByteBufferAccessor {
     try {
       RequestHeaderData header = new RequestHeaderData(this, key.requestHeaderVersion(version));
       AbstractRequest body = AbstractRequest.parseRequest(key, version, this).request;
-      return new Request(header, body, used, isLarge());
+      return new Request(header, body, used, KEYED.contains(key) && isLarge());
     } catch (RuntimeException e) {
       String request = "the " + key.name + " request of version " + version;
       throw isExhausted()
@@ -110,12 +122,17 @@ final class RequestDecoder extends ByteBufferAccessor {
     }
   }
 
+  private static boolean isKeyed(ApiKeys key) {
+    return KEYED.contains(key) || KEYED_REQUESTS.contains(key);
+  }
+
   private boolean isLarge() {
-    return KEYED.contains(key) && fields > MAX_SMALL_FIELDS;
+    return isKeyed(key) && fields - smallFields > MAX_SMALL_FIELDS;
   }
 
   private boolean isExhausted() {
-    return used > allowance || fields > maxFields || stringsLeft < 0 || overdue.getAsBoolean();
+    return used > allowance || fields > MAX_FIELDS || fields - smallFields > maxFields || stringsLeft < 0
+        || overdue.getAsBoolean();
   }
 
   private void charge(int bytes) {
@@ -132,6 +149,7 @@ final class RequestDecoder extends ByteBufferAccessor {
 
   @Override
   public byte readByte() {
+    smallFields += KEYED_REQUESTS.contains(key) ? 1 : 0;
     chargeField();
     return super.readByte();
   }

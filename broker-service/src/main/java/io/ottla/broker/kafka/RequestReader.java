@@ -110,7 +110,7 @@ final class RequestReader {
   private void awaitQuotas(Caller caller, ApiKeys key, int size) throws IOException {
     if (key == ApiKeys.PRODUCE) {
       awaitAndCharge(caller, Quotas.PRODUCE, size);
-    } else if (key == ApiKeys.FETCH) {
+    } else if (key == ApiKeys.FETCH || key == ApiKeys.SHARE_FETCH) {
       long delayMs = services.admission().delayMs(caller, Quotas.CONSUME);
       if (delayMs > 0) {
         // If the user is still over the quota after the pause, the response has no records.

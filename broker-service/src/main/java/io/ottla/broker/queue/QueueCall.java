@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.ottla.broker.queue.core.Acquired;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
@@ -10,6 +11,7 @@ import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.queue.core.ShareSettlements;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
 import java.util.UUID;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 @JsonSubTypes({@JsonSubTypes.Type(value = QueueCall.Receive.class, name = "receive"),
     @JsonSubTypes.Type(value = QueueCall.Cancel.class, name = "cancel"),
     @JsonSubTypes.Type(value = QueueCall.Settle.class, name = "settle"),
+    @JsonSubTypes.Type(value = QueueCall.Share.class, name = "share"),
     @JsonSubTypes.Type(value = QueueCall.Describe.class, name = "describe"),
     @JsonSubTypes.Type(value = QueueCall.DescribeBacklogs.class, name = "backlogs"),
     @JsonSubTypes.Type(value = QueueCall.Backup.class, name = "backup"),
@@ -65,6 +68,41 @@ public sealed interface QueueCall<A> {
    * @param ageWhenDueMs the highest age that a released record will have at its next delivery, or 0 if it is unknown
    */
   record Settled(List<Long> results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ageWhenDueMs) {}
+
+  /**
+   * Settles records of a share session, and then leases records for it. Requires metadata level 4.
+   *
+   * @param leaseMs the length of new and renewed leases
+   * @param acquire null to lease nothing
+   */
+  record Share(Target queue, int leaseMs, List<ShareSettlements> settlements,
+      @Nullable Acquire acquire) implements QueueCall<Shared> {}
+
+  /**
+   * Like a {@link Receive} from some of the topic's partitions. {@link Cancel} ends it.
+   *
+   * @param batchLimit the number of records up to which {@code maxRecords} may be exceeded to complete a stored batch
+   */
+  record Acquire(long holder, List<Integer> partitions, int maxRecords, int batchLimit, int maxBytes, int minBytes,
+      long waitMs,
+      int server, List<Long> abandoned) {}
+
+  /**
+   * @param applied for each element of the request's settlements, whether it was applied
+   * @param ranges the leased originals, which the sender reads from its own logs
+   * @param copies the leased redriven copies
+   */
+  record Shared(List<Boolean> applied, List<Acquired> ranges, List<Message> copies) {
+    static final Shared NONE = new Shared(List.of(), List.of(), List.of());
+
+    boolean hasRecords() {
+      return !ranges.isEmpty() || !copies.isEmpty();
+    }
+
+    Shared withoutRecords() {
+      return new Shared(applied, List.of(), List.of());
+    }
+  }
 
   record Describe(Target queue) implements QueueCall<Status> {}
 

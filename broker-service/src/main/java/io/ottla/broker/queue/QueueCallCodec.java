@@ -6,9 +6,11 @@ import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.RecordWriter;
+import io.ottla.broker.queue.core.Acquired;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.LeaseRange;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.security.Action;
 import io.ottla.common.memory.HeldMemory;
@@ -28,6 +30,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +92,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
     String name = call.queue().name();
     return switch (call) {
       case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
+      case QueueCall.Share share when isCleanup(share) -> List.of();
       case QueueCall.Positions _ -> List.of(); // the sender decides what a client may learn
       case QueueCall.Describe _,QueueCall.DescribeBacklogs _,QueueCall.Backup _ ->
           List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
@@ -102,10 +106,17 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
     };
   }
 
+  private static boolean isCleanup(QueueCall.Share call) {
+    return call.acquire() == null
+        && call.settlements().stream().flatMap(one -> one.ranges().stream()).allMatch(one -> one.action().isCleanup());
+  }
+
   @Override
   public HeldMemory holdWhileWaiting(QueueCall<?> call, int bodyBytes, HeldMemory held, MemoryBudget budget) {
     // A waiting worker counts as a client's read, so that it leaves the coordinator the memory to serve it.
-    boolean waits = call instanceof QueueCall.Receive receive && receive.waitMs() > 0;
+    boolean waits = (call instanceof QueueCall.Receive receive && receive.waitMs() > 0)
+        || (call instanceof QueueCall.Share share && share.acquire() != null && share.acquire().waitMs() > 0
+            && share.settlements().isEmpty());
     HeldMemory waiting = budget.open(waits ? MemoryUse.READ : MemoryUse.FORWARDED_READ);
     held.hold(0);
     waiting.hold(WAITING_BYTES + (long) bodyBytes); // if this throws, the reservation is empty
@@ -119,11 +130,23 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
 
   @Override
   public byte[] writeResponse(QueueCall<?> call, Object response, HeldMemory memory) {
+    if (response instanceof QueueCall.Shared shared) {
+      return write(shared);
+    }
     if (!(response instanceof QueueCall.Received(List<Message> messages))) {
       return WireJson.write(response);
     }
     RecordWriter out = new RecordWriter(VERSION);
     return out.list(messages, message -> write(out, message)).bytes();
+  }
+
+  private static byte[] write(QueueCall.Shared shared) {
+    RecordWriter out = new RecordWriter(VERSION);
+    return out.list(shared.applied(), out::flag)
+        .list(shared.ranges(), range -> out.number(range.leases().generation()).number(range.partition())
+            .number(range.first()).number(range.last() - range.first()).number(range.leases().holder())
+            .number(range.deliveryCount()))
+        .list(shared.copies(), copy -> write(out, copy)).bytes();
   }
 
   private static void write(RecordWriter out, Message message) {
@@ -150,7 +173,9 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
   @Override
   public Object readResponse(QueueCall<?> call, byte[] body, HeldMemory memory) throws IOException {
     return switch (call) {
-      case QueueCall.Receive _ -> received(body);
+      case QueueCall.Receive _ -> read(body, in -> new QueueCall.Received(in.list(() -> message(in))));
+      case QueueCall.Share _ -> read(body,
+          in -> new QueueCall.Shared(in.list(in::flag), in.list(() -> range(in)), in.list(() -> message(in))));
       case QueueCall.Cancel _ -> WireJson.read(body, Boolean.class);
       case QueueCall.Settle _ -> WireJson.read(body, QueueCall.Settled.class);
       case QueueCall.Positions _ -> WireJson.read(body, QueueCall.Lowest.class);
@@ -162,16 +187,24 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
     };
   }
 
-  private static QueueCall.Received received(byte[] body) throws IOException {
+  private static Object read(byte[] body, Function<RecordReader, Object> content) throws IOException {
     try {
       RecordReader in = new RecordReader(body);
       if (in.type() != VERSION) {
         throw new IOException("unknown version of received records");
       }
-      return new QueueCall.Received(in.list(() -> message(in)));
+      return content.apply(in);
     } catch (RecordReader.MalformedStateException e) {
       throw new IOException(e);
     }
+  }
+
+  private static Acquired range(RecordReader in) {
+    int generation = in.natural();
+    int partition = in.natural();
+    long first = in.number();
+    return new Acquired(partition, first,
+        new LeaseRange(generation, partition, first, first + in.number(), in.number()), in.natural());
   }
 
   private static Message message(RecordReader in) {

@@ -8,6 +8,7 @@ import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
+import io.ottla.broker.queue.core.ShareScope;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +50,8 @@ final class Receivers {
   private static final long LEADER_WAIT_MS = 5_000;
   /** How long a request with a shorter timeout waits while the filter passes over records. */
   private static final long SCAN_WAIT_MS = 250;
+  /** How long a share fetch waits beyond its timeout for its first round. */
+  private static final long ROUND_WAIT_MS = 1_000;
   private static final long RETRY_MS = 200;
   private static final long IDLE_WAIT_MS = 10_000;
 
@@ -61,6 +65,7 @@ final class Receivers {
   /** By holder, the responses that are not complete, which must fail if the store closes. */
   private final Map<Long, CompletableFuture<QueueCall.Received>> open = new ConcurrentHashMap<>();
   private long startedRounds;
+  private long finishedRound;
   /** The last round that reached every partition and found nothing new. */
   private long exhaustedRound;
   /** The last round in which the filter has held back records. */
@@ -69,8 +74,11 @@ final class Receivers {
   private int knownPartitions;
   private volatile CompletableFuture<Object> newRecords = new CompletableFuture<>();
 
-  /** @param round the first round that starts after the request has arrived */
-  private record Waiter(QueueCall.Receive call, long deadlineMs, long round,
+  /**
+   * @param scope the partitions of a share fetch, or null for a request that takes any record
+   * @param round the first round that starts after the request has arrived
+   */
+  private record Waiter(QueueCall.Receive call, @Nullable ShareScope scope, long deadlineMs, long round,
       CompletableFuture<QueueCall.Received> response) {}
 
   private record Served(Waiter waiter, List<Message> messages) {}
@@ -99,6 +107,12 @@ final class Receivers {
   }
 
   CompletableFuture<QueueCall.Received> receive(QueueCall.Receive call) {
+    return receive(call, null, (_, _) -> {});
+  }
+
+  /** @param first runs before the request is served, and is committed before the response */
+  CompletableFuture<QueueCall.Received> receive(QueueCall.Receive call, @Nullable ShareScope scope,
+      BiConsumer<QueueState, Now> first) {
     CompletableFuture<QueueCall.Received> response = new CompletableFuture<>();
     open.put(call.holder(), response);
     response.whenComplete((_, _) -> open.remove(call.holder()));
@@ -106,7 +120,9 @@ final class Receivers {
       boolean served = respond(store.run((state, now) -> {
         List<Served> result = cancel(call.abandoned(), state, now);
         state.expire(now);
-        waiters.put(call.holder(), new Waiter(call, now.monotonicMs() + call.waitMs(), startedRounds + 1, response));
+        first.accept(state, now);
+        waiters.put(call.holder(),
+            new Waiter(call, scope, now.monotonicMs() + call.waitMs(), startedRounds + 1, response));
         serve(state, now, false, result);
         return result;
       })).anyMatch(one -> one.waiter().call().holder() == call.holder());
@@ -166,19 +182,29 @@ final class Receivers {
     }));
   }
 
-  /** @param partial whether to also serve the requests that the cache cannot fill */
+  /**
+   * Serves requests from the cache. A share fetch whose partitions have too few records holds up no other request.
+   *
+   * @param partial whether to also serve the requests that the cache cannot fill
+   */
   private void serve(QueueState state, Now now, boolean partial, List<Served> served) {
-    while (!waiters.isEmpty()) {
-      Waiter waiter = waiters.firstEntry().getValue();
+    for (Iterator<Waiter> all = waiters.values().iterator(); all.hasNext();) {
+      Waiter waiter = all.next();
       QueueCall.Receive call = waiter.call();
-      if (!cache.canFill(partial ? 1 : call.maxRecords(), call.maxBytes())) {
+      ShareScope.Selection selection =
+          waiter.scope() == null ? null : waiter.scope().select(state, cache, call.maxRecords(), call.maxBytes());
+      if (selection == null && !cache.canFill(partial ? 1 : call.maxRecords(), call.maxBytes())) {
         return;
       }
+      if (selection != null && !(partial ? selection.isSufficient() : selection.isFull())) {
+        continue;
+      }
       int leaseMs = call.leaseMs() > 0 ? call.leaseMs() : state.definition().settings().leaseMs();
-      List<Message> messages = cache.take(call.holder(), call.maxRecords(), call.maxBytes(), leaseMs, now);
+      List<Message> messages = selection != null ? selection.lease(call.holder(), leaseMs, now)
+          : cache.take(call.holder(), call.maxRecords(), call.maxBytes(), leaseMs, now);
       messages.replaceAll(message -> Copies.areIn(message.lease().partition()) ? unwrap(state, message) : message);
       served.add(new Served(waiter, messages));
-      waiters.remove(call.holder());
+      all.remove();
     }
   }
 
@@ -193,8 +219,9 @@ final class Receivers {
   /** Ends the waits that have timed out, and those of brokers that can no longer deliver a response. */
   private List<Served> endWaits(Now now, MetadataImage image, List<Served> served) {
     waiters.values().removeIf(waiter -> {
-      long graceMs = exhaustedRound >= waiter.round() ? 0
-          : filteredRound >= waiter.round() ? Math.max(0, SCAN_WAIT_MS - waiter.call().waitMs()) : LEADER_WAIT_MS;
+      long graceMs = waiter.scope() != null ? (finishedRound >= waiter.round() ? 0 : ROUND_WAIT_MS)
+          : exhaustedRound >= waiter.round() ? 0
+              : filteredRound >= waiter.round() ? Math.max(0, SCAN_WAIT_MS - waiter.call().waitMs()) : LEADER_WAIT_MS;
       boolean over = now.monotonicMs() >= waiter.deadlineMs() + graceMs
           || image.broker(waiter.call().server()).map(BrokerRegistration::fenced).orElse(true);
       return over && served.add(new Served(waiter, List.of()));
@@ -220,9 +247,20 @@ final class Receivers {
   private int demand(Round round) {
     int demand = 0;
     for (Iterator<Waiter> all = waiters.values().iterator(); all.hasNext() && demand < ReadAhead.MAX_RECORDS;) {
-      demand += all.next().call().maxRecords();
+      Waiter waiter = all.next();
+      demand += waiter.scope() == null ? waiter.call().maxRecords() : waiter.scope().demand(waiter.call().maxRecords());
     }
     return Math.clamp(demand, round.sweeps ? 1 : 0, ReadAhead.MAX_RECORDS);
+  }
+
+  private List<ShareScope> scopes() {
+    return waiters.values().stream().map(Waiter::scope).filter(Objects::nonNull).toList();
+  }
+
+  /** Removes the partitions that no waiting request can use. */
+  private ReadAhead.Plan wanted(QueueState state, ReadAhead.Plan plan) {
+    List<ShareScope> scopes = scopes();
+    return scopes.isEmpty() || scopes.size() < waiters.size() ? plan : plan.only(ShareScope.wanted(state, scopes));
   }
 
   private void round() {
@@ -234,14 +272,14 @@ final class Receivers {
         round.number = ++startedRounds;
         round.sweeps = waiters.isEmpty() && filter.beginSweep(state.definition(), now);
         cache.evict(now);
-        return cache.planReread(demand(round));
+        return wanted(state, cache.planReread(demand(round)));
       })));
       readCopies(round);
-      ReadAhead.Plan admission = QueueStore.uncommitted(store.run((_, now) -> {
+      ReadAhead.Plan admission = QueueStore.uncommitted(store.run((state, now) -> {
         int demand = demand(round);
-        boolean enough = demand == 0 || (!round.sweeps && cache.canFill(demand, Long.MAX_VALUE));
+        boolean enough = demand == 0 || (!round.sweeps && scopes().isEmpty() && cache.canFill(demand, Long.MAX_VALUE));
         round.progress |= enough;
-        return cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now);
+        return wanted(state, cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now));
       }));
       read(topic, null, round, admission);
       finish(topic, round, admission);
@@ -255,6 +293,9 @@ final class Receivers {
     respond(store.run((state, now) -> {
       List<Served> served = new ArrayList<>();
       serve(state, now, true, served);
+      finishedRound = round.number;
+      // The partitions that had enough records were not read, and may now have too few for the other requests.
+      round.progress |= admission.blocked() && served.stream().anyMatch(one -> one.waiter().scope() != null);
       cacheMemory.holdAnyway(cache.heapBytes());
       if (!round.progress && !round.unavailable) {
         exhaustedRound = round.number;
@@ -347,6 +388,9 @@ final class Receivers {
               : moveIntoRange(state, plan, number, next);
           round.progress |= progress;
           round.admitted |= progress && plan.admits();
+        }
+        if (verifier == null) {
+          result.records().forEach(part -> ShareScope.markBatches(state, part.partition(), part.records()));
         }
         // A read for a former filter is discarded, which must not look like the end of the topic.
         round.progress |= !Objects.equals(tested.filter(), state.definition().settings().filter());

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
@@ -27,10 +28,14 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
   private final byte[][] chunks;
   /** The headers of each record, up to the last record that has headers. */
   private final List<List<Header>> headers;
+  /** The records that are not known to continue the batch of the previous offset, or null for all records. */
+  private final @Nullable BitSet batchStarts;
   private final int first;
   private final int count;
 
-  private PackedRecords(long[] fields, byte[][] chunks, List<List<Header>> headers, int first, int count) {
+  private PackedRecords(long[] fields, byte[][] chunks, List<List<Header>> headers, @Nullable BitSet batchStarts,
+      int first, int count) {
+    this.batchStarts = batchStarts;
     this.fields = fields;
     this.chunks = chunks;
     this.headers = headers;
@@ -95,6 +100,11 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     return first + index < headers.size() ? headers.get(first + index) : List.of();
   }
 
+  /** Returns false only if the record's stored batch starts at a lower offset. */
+  public boolean startsBatch(int index) {
+    return batchStarts == null || batchStarts.get(first + index);
+  }
+
   /** Returns the total size of all keys and values. */
   public long payloadBytes() {
     long bytes = 0;
@@ -122,7 +132,7 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     for (int i = 0; i < indexes.length; i++) {
       System.arraycopy(fields, (first + Objects.checkIndex(indexes[i], count)) * FIELDS, selected, i * FIELDS, FIELDS);
     }
-    return new PackedRecords(selected, chunks, Arrays.stream(indexes).mapToObj(this::headers).toList(), 0,
+    return new PackedRecords(selected, chunks, Arrays.stream(indexes).mapToObj(this::headers).toList(), null, 0,
         indexes.length);
   }
 
@@ -139,13 +149,14 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
   @Override
   public PackedRecords subList(int from, int to) {
     Objects.checkFromToIndex(from, to, count);
-    return new PackedRecords(fields, chunks, headers, first + from, to - from);
+    return new PackedRecords(fields, chunks, headers, batchStarts, first + from, to - from);
   }
 
   /** Builds a {@link PackedRecords}. This class is not thread-safe. */
   public static final class Builder {
     private final List<byte[]> chunks = new ArrayList<>();
     private final List<List<Header>> headers = new ArrayList<>();
+    private final BitSet batchStarts = new BitSet();
     private long[] fields = new long[4 * FIELDS];
     private int count;
     /** The chunk that small records currently share, with its index and the number of bytes used. */
@@ -155,11 +166,15 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
 
     /** Adds the cursor's current record, with the headers that the caller has read from the cursor. */
     public void add(RecordCursor cursor, List<Header> recordHeaders) {
+      if (cursor.offsetDelta() == 0) {
+        batchStarts.set(count);
+      }
       long place = addFields(cursor.offset(), cursor.timestamp(), cursor.keySize(), cursor.valueSize(), recordHeaders);
       cursor.copyPayload(chunks.get((int) (place >> 32)), (int) place);
     }
 
     private void add(Record record) {
+      batchStarts.set(count);
       byte[] key = record.key();
       byte[] value = record.value();
       long place = addFields(record.offset(), record.timestamp(), key == null ? -1 : key.length,
@@ -226,7 +241,7 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     }
 
     public PackedRecords build() {
-      return new PackedRecords(fields, chunks.toArray(byte[][]::new), List.copyOf(headers), 0, count);
+      return new PackedRecords(fields, chunks.toArray(byte[][]::new), List.copyOf(headers), batchStarts, 0, count);
     }
   }
 }

@@ -35,6 +35,8 @@ final class Entry {
   long timestampMs = -1;
   /** If positive, the wall-clock time from which the record is due once its receiver recovers. It is not stored. */
   long recoveryMs;
+  /** Whether the record is the first of its stored batch. It is known while the record is cached, and not stored. */
+  boolean startsBatch;
   boolean rejected;
   String reason = "";
   /** The dead letter of a redriven original, which takes its place if the original is removed. */

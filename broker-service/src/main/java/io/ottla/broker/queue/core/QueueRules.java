@@ -80,6 +80,26 @@ public class QueueRules {
     return Objects.equals(evaluated, settings.filter());
   }
 
+  /** Returns whether a share consumer may acknowledge a record. Unlike a receipt, its lease must not have expired. */
+  boolean isLeasedTo(Entry entry, long holder) {
+    return entry.state == Entry.State.LEASED && entry.holder == holder;
+  }
+
+  /** Returns whether one invalid acknowledgement of a share consumer rejects all others in its partition. */
+  boolean settlesAtomically() {
+    return true;
+  }
+
+  /** Returns whether a share consumer's claim that an offset has no record settles the offset. */
+  boolean settlesGap() {
+    return false;
+  }
+
+  /** Returns whether leases continue after their share session is lost, because the consumer may still be working. */
+  boolean outlivesSession(QueueSettings settings) {
+    return settings.ordered();
+  }
+
   boolean isDue(long deliverAtMs, Now now) {
     return deliverAtMs <= now.epochMs();
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.function.IntPredicate;
 import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,14 @@ public final class ReadAhead {
    * @param blocked whether a limit excludes a partition, which the caller must therefore check again later
    */
   public record Plan(int generation, SequencedMap<Integer, Long> offsets, int maxRecords, int maxBytes, boolean admits,
-      boolean blocked) {}
+      boolean blocked) {
+    /** Returns the plan for only some of its partitions. */
+    public Plan only(IntPredicate partitions) {
+      SequencedMap<Integer, Long> kept = new LinkedHashMap<>(offsets);
+      kept.keySet().removeIf(number -> !partitions.test(number));
+      return new Plan(generation, kept, maxRecords, maxBytes, admits, blocked);
+    }
+  }
 
   public ReadAhead(QueueState queue) {
     this.queue = queue;
@@ -80,7 +88,7 @@ public final class ReadAhead {
   }
 
   /** Clears the cache if the filter has changed. */
-  private void followFilter() {
+  void followFilter() {
     if (!queue.rules().isCurrentFilter(filter, queue.definition().settings())) {
       filter = queue.definition().settings().filter();
       records.clear();
@@ -93,6 +101,16 @@ public final class ReadAhead {
     boolean result = filtered;
     filtered = false;
     return result;
+  }
+
+  @Nullable
+  Record cached(Entry entry) {
+    return records.get(entry);
+  }
+
+  void remove(Entry entry) {
+    Record record = records.remove(entry);
+    heapBytes -= record == null ? 0 : heapBytes(record);
   }
 
   /** Returns whether {@link #take} would reach one of these limits. */
@@ -356,7 +374,7 @@ public final class ReadAhead {
     return ObjectSize.of(payloadBytes(record), record.headers());
   }
 
-  private static long payloadBytes(Record record) {
+  static long payloadBytes(Record record) {
     byte[] key = record.key();
     byte[] value = record.value();
     return (key == null ? 0L : key.length) + (value == null ? 0 : value.length);

@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.ProducerIdSource;
 import io.ottla.broker.coordinator.ProducerKind;
 import io.ottla.broker.coordinator.TransactionVerifier;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.CoveringBatches;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchAttempt;
@@ -224,6 +225,16 @@ public final class DirectGateway {
       }
     }
     return withLeaders;
+  }
+
+  /** See {@link CoveringBatches#read}. */
+  public CoveringBatches readCovering(TopicIdPartition id, List<CoveringBatches.Range> ranges, int maxBytes,
+      boolean atLeastOne, HeldMemory memory) {
+    DirectPartition partition = hosted.apply(id);
+    if (partition == null) {
+      throw new OttlaException(ErrorCode.NOT_LEADER, "Broker " + view.brokerId() + " does not host the partition.");
+    }
+    return CoveringBatches.read(partition, ranges, maxBytes, atLeastOne, memory);
   }
 
   /** See {@link DirectPartition#lookUp}. */

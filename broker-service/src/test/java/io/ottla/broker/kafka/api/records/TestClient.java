@@ -139,6 +139,11 @@ final class TestClient implements KafkaSession, ProducerConnection {
   }
 
   @Override
+  public boolean chargeFetch(long bytes) {
+    return true;
+  }
+
+  @Override
   public ProducerConnection producerConnection() {
     return this;
   }

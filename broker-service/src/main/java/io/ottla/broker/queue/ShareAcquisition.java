@@ -1,0 +1,58 @@
+package io.ottla.broker.queue;
+
+import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.queue.core.Acquired;
+import io.ottla.broker.queue.core.Copies;
+import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.QueueState;
+import io.ottla.broker.queue.core.ShareScope;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Executes a share session's request at the coordinator. If the cache has records, the request needs one commit. */
+final class ShareAcquisition {
+  private ShareAcquisition() {
+  }
+
+  static CompletableFuture<QueueCall.Shared> run(QueueStore store, Receivers receivers, QueueCall.Share call) {
+    List<Boolean> applied = new ArrayList<>();
+    QueueCall.Acquire acquire = call.acquire();
+    if (acquire == null) {
+      return store.whenCommitted(store.run((state, now) -> {
+        state.expire(now);
+        settle(call, state, now, applied);
+        return new QueueCall.Shared(applied, List.of(), List.of());
+      }));
+    }
+    QueueCall.Receive receive = new QueueCall.Receive(call.queue(), acquire.holder(), acquire.maxRecords(),
+        acquire.maxBytes(), call.leaseMs(), acquire.waitMs(), acquire.server(), acquire.abandoned());
+    ShareScope scope = new ShareScope(acquire.partitions(), acquire.batchLimit(), acquire.minBytes(),
+        (number, copy) -> DeadLetter.position(store.definition(), number, copy).partition());
+    CompletableFuture<QueueCall.Shared> response = new CompletableFuture<>();
+    var _ = receivers.receive(receive, scope, (state, now) -> settle(call, state, now, applied))
+        .whenComplete((received, failure) -> {
+          if (received != null) {
+            response.complete(shared(applied, received.messages()));
+          } else if (applied.contains(true) && failure instanceof OttlaException e) {
+            // The end of the wait can fail as a rejection, although the settlements were appended at its start.
+            response.completeExceptionally(ErrorCode.INDETERMINATE.exception(e.getMessage()));
+          } else {
+            response.completeExceptionally(failure);
+          }
+        });
+    return response;
+  }
+
+  private static void settle(QueueCall.Share call, QueueState state, Now now, List<Boolean> applied) {
+    call.settlements().forEach(one -> applied.add(one.applyTo(state, call.leaseMs(), now)));
+  }
+
+  private static QueueCall.Shared shared(List<Boolean> applied, List<Message> messages) {
+    return !messages.isEmpty() && Copies.areIn(messages.getFirst().lease().partition())
+        ? new QueueCall.Shared(applied, List.of(), messages)
+        : new QueueCall.Shared(applied, Acquired.ranges(messages), List.of());
+  }
+}
