@@ -120,6 +120,14 @@ class BackupQueuesTest {
       assertThat(SERVER.getAllServeEvents()).anyMatch(event -> event.getRequest().getUrl().endsWith("ions?topic=t"));
     }
 
+    @Test
+    void groupSettingsAreRecorded() throws IOException {
+      String groups = "[{\"group_id\":\"g\",\"configs\":{\"share.auto.offset.reset\":\"earliest\"}}]";
+      SERVER.answer(C + "/group-configs", "{\"data\":" + groups + "}");
+      backup(ExitCode.OK);
+      assertThat(stored("group_configs").toString()).isEqualTo(groups);
+    }
+
     private void offsetsInState(String state, long end, long highWatermark, String nextState) {
       SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("transaction")
           .whenScenarioStateIs(state).willSetStateTo(nextState)
@@ -334,6 +342,22 @@ class BackupQueuesTest {
       restore(ExitCode.OK);
       assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl()).containsSubsequence(
           "/queues/q", "/queues/q/seek?topic=t", "/queues/q?share_group=true", "/queues/q/seek?topic=dead");
+    }
+
+    @Test
+    void groupSettingsAreRestoredBeforeTheQueuesAndNeverChangeAnExistingGroup() throws IOException {
+      edit("\"groups\":[]", """
+          "groups":[],"group_configs":[{"group_id":"q","configs":{"a":"1"}},{"group_id":"set","configs":{"a":"2"}},
+           {"group_id":"live","configs":{"a":"3"}},{"group_id":"bad","configs":{"a":"4"}}]""");
+      SERVER.answer(C + "/group-configs", "{\"data\":[{\"group_id\":\"set\"}]}");
+      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"live\"}]}");
+      String alter = C + "/consumer-groups/q/configs:alter";
+      SERVER.stubFor(post(alter).withRequestBody(equalToJson("{\"data\":[{\"name\":\"a\",\"value\":\"1\"}]}"))
+          .willReturn(noContent()));
+      assertThat(restore(ExitCode.PARTLY_DONE).err()).contains("restored the settings of group q",
+          "{\"a\":\"4\"} of group bad were not restored");
+      assertThat(changes()).containsSubsequence("POST " + alter, "PUT /queues/q")
+          .noneMatch(change -> change.matches(".*/(set|live)/.*"));
     }
 
     /** The dead-letter topic has the offsets 4 and 5. The unsettled record 8 was deleted during the backup. */

@@ -5,6 +5,7 @@ import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.BalanceAdmin;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
+import io.ottla.broker.admin.GroupConfigAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
@@ -22,6 +23,7 @@ import io.ottla.broker.http.api.admin.brokers.BrokersController;
 import io.ottla.broker.http.api.admin.brokers.ClustersController;
 import io.ottla.broker.http.api.admin.brokers.MaintenanceController;
 import io.ottla.broker.http.api.admin.configs.BrokerConfigsController;
+import io.ottla.broker.http.api.admin.configs.GroupConfigsController;
 import io.ottla.broker.http.api.admin.configs.TopicConfigsController;
 import io.ottla.broker.http.api.admin.partitions.BalanceController;
 import io.ottla.broker.http.api.admin.partitions.ElectionsController;
@@ -88,7 +90,8 @@ import org.springframework.web.util.UriTemplate;
 /** The controllers of the v3 admin API, and the per-request objects that their methods declare as arguments. */
 @Configuration(proxyBeanMethods = false)
 @Import({TopicsController.class, PartitionsController.class, ReassignmentsController.class, ElectionsController.class,
-    TopicConfigsController.class, BrokerConfigsController.class, ClustersController.class, BrokersController.class,
+    TopicConfigsController.class, BrokerConfigsController.class, GroupConfigsController.class,
+    ClustersController.class, BrokersController.class,
     MaintenanceController.class, ConsumerGroupsController.class, GroupConsumersController.class,
     ConsumerLagsController.class, UsersController.class, ApiKeysController.class, AclsController.class,
     ShortTopicsController.class, GroupsController.class, QuotasController.class, BalanceController.class})
@@ -107,6 +110,7 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     Function<HttpServletRequest, AuthorizedQueues> queues = context.andThen(queueFacade::forClient);
     arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
     arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
+    arguments.put(GroupConfigAdmin.class, admin.andThen(GroupConfigAdmin::new));
     arguments.put(SchemaAdmin.class, admin.andThen(SchemaAdmin::new));
     arguments.put(AuthorizedRegistry.class, context.andThen(registry::forClient));
     arguments.put(SubjectQueries.class, context.andThen(registry::queries));

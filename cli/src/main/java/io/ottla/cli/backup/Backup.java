@@ -77,6 +77,7 @@ public final class Backup {
     }
     int exitCode = addCredentials(cluster);
     cluster.set("groups", StoredGroups.read(client));
+    boolean groupConfigs = new StoredGroupConfigs(console, client).save(cluster);
     QueueBackup queues = QueueBackup.read(console, client);
     var described = cluster.putArray("topics");
     List<Summary> all = topics.list().stream().filter(topic -> !topic.internal()).toList();
@@ -116,7 +117,7 @@ public final class Backup {
     if (!registry.summary().isEmpty()) {
       console.print("the backup contains " + registry.summary());
     }
-    return queues.isComplete() && stable && registry.complete() ? exitCode : ExitCode.PARTLY_DONE;
+    return queues.isComplete() && groupConfigs && stable && registry.complete() ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   /**

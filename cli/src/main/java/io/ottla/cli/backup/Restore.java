@@ -126,6 +126,7 @@ public final class Restore {
       throw failure;
     }
     console.print("restored " + wanted.size() + " topics");
+    boolean groupConfigs = new StoredGroupConfigs(console, client).restore(cluster, queues, options);
     int exitCode = queues.isEmpty() ? ExitCode.OK
         : restoreQueues(queues, new TopicMatcher(client, queueTopics, contents.keySet(), topicRestore::isPaused),
             paused, options);
@@ -134,7 +135,7 @@ public final class Restore {
       // throttles the restore.
       restoreUsers(missing);
     }
-    return exitCode;
+    return groupConfigs ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   /**

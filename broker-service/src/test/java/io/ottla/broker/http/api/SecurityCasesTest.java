@@ -18,6 +18,8 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.security.AuditLines;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -141,6 +143,18 @@ class SecurityCasesTest {
 
   /** A new route fails this test until it checks an ACL or is added to the list. */
   @Test
+  void groupSettingsAreListedOnlyWithDescribeConfigsAndWithoutHiddenOnes() throws Exception {
+    server.reset();
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    server.cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.group("g"), "a", "1"),
+        new MetadataRecord.ConfigRecord(ConfigResource.group("g"), "ottla.dead.letter.owner", "2"),
+        new MetadataRecord.ConfigRecord(ConfigResource.group("h"), "a", "3"),
+        allow("bob", AclOperation.DESCRIBE_CONFIGS, GROUP, "g"), allow("bob", READ, GROUP, "h")));
+    assertThat(server.get("bob", "/v3/clusters/c1/group-configs").body())
+        .endsWith("\"data\":[{\"group_id\":\"g\",\"configs\":{\"a\":\"1\"}}]}");
+  }
+
+  @Test
   void aUserWithoutAclsIsDeniedEveryRouteExceptTheListedOnes() throws Exception {
     server.reset();
     server.cluster.change(List.of(new MetadataRecord.UserRecord(new User("mallory", ClosedServer.VERIFIER, true))));
@@ -169,6 +183,7 @@ class SecurityCasesTest {
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
         "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions", "listGroups", "consoleOverview",
         "consoleTopics", "consolePartitions", "listSubjects", "listRegisteredSchemas", "exportRegistry",
+        "listGroupConfigs",
         // The registry's global settings are public. RegistryAccessApiTest covers the ids, which do not exist here.
         "listSchemaTypes", "listSchemaContexts", "describeRegistryConfig", "describeRegistryMode",
         "describeRegisteredSchema", "registeredSchemaText", "describeSchemaByGuid", "listSchemaSubjects",

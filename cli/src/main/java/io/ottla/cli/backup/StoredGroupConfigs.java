@@ -1,0 +1,117 @@
+package io.ottla.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.QueueAddress;
+import io.ottla.cli.client.Reply;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The settings of consumer groups and share groups in a backup's {@code cluster.json}. Older backups have none. */
+final class StoredGroupConfigs {
+  private static final String FIELD = "group_configs";
+  private static final String GROUP = "group_id";
+  private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+  private final Console console;
+  private final ClusterClient client;
+
+  StoredGroupConfigs(Console console, ClusterClient client) {
+    this.console = console;
+    this.client = client;
+  }
+
+  /** Adds the settings that the user may describe to {@code cluster.json}, and returns false if the request fails. */
+  boolean save(ObjectNode cluster) {
+    try {
+      Reply reply = list();
+      if (reply.status() != 404) { // A broker of an earlier release has no group settings.
+        ClusterClient.checked(reply).json().path("data").forEach(group -> cluster.withArrayProperty(FIELD).add(group));
+      }
+      return true;
+    } catch (CommandFailure failure) {
+      console.printErr("the backup does not include the settings of groups: " + failure.text());
+      return false;
+    }
+  }
+
+  private Reply list() {
+    return client.read(client.cluster() + "/group-configs", ClusterClient.JSON);
+  }
+
+  /**
+   * Restores the settings of all groups or, if topics are selected, of the groups of their queues. This must happen
+   * before the queues are restored, because a group's settings replace those of its existing queues.
+   *
+   * @return false if the settings of a group could not be restored
+   */
+  boolean restore(JsonNode cluster, List<StoredQueue> queues, Restore.Options options) {
+    List<JsonNode> wanted = cluster.path(FIELD).valueStream().filter(group -> options.only().isEmpty()
+        || queues.stream().anyMatch(queue -> queue.name().equals(group.path(GROUP).asText()))).toList();
+    if (wanted.isEmpty()) {
+      return true;
+    }
+    Set<String> existing;
+    try {
+      existing = existing();
+    } catch (CommandFailure failure) {
+      wanted.forEach(group -> reportFailure(group, failure));
+      return false;
+    }
+    Set<String> blocked = Set.copyOf(StoredQueue.all(cluster).stream()
+        .filter(queue -> queue.wasBlocked() && !options.adoptBlocked()).map(StoredQueue::name).toList());
+    boolean complete = true;
+    for (JsonNode group : wanted) {
+      String id = group.path(GROUP).asText();
+      try {
+        if (existing.contains(id)) {
+          console.printErr(title(group) + " already has settings or queues, so its settings are left unchanged");
+        } else {
+          alter(group, blocked.contains(id));
+        }
+      } catch (CommandFailure failure) {
+        reportFailure(group, failure);
+        complete = false;
+      }
+    }
+    return complete;
+  }
+
+  private Set<String> existing() {
+    Set<String> ids = new HashSet<>();
+    ClusterClient.checked(list()).json().path("data").forEach(group -> ids.add(group.path(GROUP).asText()));
+    client.get("/queues").path("queues").forEach(queue -> ids.add(queue.path("name").asText()));
+    return ids;
+  }
+
+  /** The user who sets a group's dead-letter topic owns its later queues, so a blocked group needs consent. */
+  private void alter(JsonNode group, boolean blocked) {
+    JsonNode deadLetters = group.path("configs").path(DEAD_LETTER_TOPIC);
+    if (blocked && deadLetters.isTextual()) {
+      throw new CommandFailure(ExitCode.DENIED,
+          "its owner was not authorized at the time of the backup, so check its dead-letter topic");
+    }
+    ObjectNode body = Json.object();
+    Restore.configs(group.path("configs"))
+        .forEach((name, value) -> body.withArrayProperty("data").addObject().put("name", name).put("value", value));
+    client.change("POST", "/consumer-groups/" + ClusterClient.segment(group.path(GROUP).asText()) + "/configs:alter",
+        body);
+    console.printErr("restored the settings of " + title(group) + (deadLetters.isTextual()
+        ? "; its new queues copy dead letters to topic " + deadLetters.asText() + " with your permissions"
+        : ""));
+  }
+
+  private void reportFailure(JsonNode group, CommandFailure failure) {
+    console.printErr(
+        "the settings " + group.path("configs") + " of " + title(group) + " were not restored: " + failure.text());
+  }
+
+  private static String title(JsonNode group) {
+    return "group " + QueueAddress.printable(group.path(GROUP).asText());
+  }
+}
