@@ -34,12 +34,20 @@ public final class ReadAhead {
   private static final long MAX_CACHED_BYTES = 2L * MAX_READ_BYTES;
   /** Blocked records are cached only below this size, so that they alone never cause an eviction. */
   private static final long MAX_BLOCKED_BYTES = MAX_CACHED_BYTES * 3 / 4;
-  private static final int MIN_CACHED_PER_KEY = 16;
+  private static final int MIN_CACHED_PER_KEY = 4;
   /** At a limit, each settled record would otherwise cause a read that admits only one more blocked record. */
   private static final long STALL_MS = 200;
+  /**
+   * After a read that has found nothing to deliver, partitions with a backlog of blocked records are not read for this
+   * time, while other records can be delivered. With more workers than keys, each acknowledgement would cause a read.
+   */
+  private static final long POLL_MS = 50;
+  private static final int MIN_BACKLOG = 256;
 
   private final QueueState queue;
   private final Map<Entry, Record> records = new HashMap<>();
+  /** By the hash of a key, about how many of its cached records are blocked. */
+  private final Map<Long, Integer> blockedByKey = new HashMap<>();
   private long heapBytes;
   private long filledMs;
   private long bytesPerRecord = MAX_READ_BYTES;
@@ -49,6 +57,7 @@ public final class ReadAhead {
   private int firstToRead;
   private int lastServed = -1;
   private int lastReread = -1;
+  private long nextPollMs = Long.MIN_VALUE;
   /** The filter that the cached records have passed. */
   private @Nullable String filter;
   private boolean filtered;
@@ -81,18 +90,22 @@ public final class ReadAhead {
   /** Clears the cache if it is too old or too large. */
   public void evict(Now now) {
     if (now.monotonicMs() - filledMs > MAX_AGE_MS || heapBytes > MAX_CACHED_BYTES) {
-      records.clear();
-      heapBytes = 0;
+      clear();
     }
     followFilter();
+  }
+
+  private void clear() {
+    records.clear();
+    blockedByKey.clear();
+    heapBytes = 0;
   }
 
   /** Clears the cache if the filter has changed. */
   void followFilter() {
     if (!queue.rules().isCurrentFilter(filter, queue.definition().settings())) {
       filter = queue.definition().settings().filter();
-      records.clear();
-      heapBytes = 0;
+      clear();
     }
   }
 
@@ -163,6 +176,9 @@ public final class ReadAhead {
           return messages;
         }
         records.remove(entry);
+        if (!blockedByKey.isEmpty()) {
+          blockedByKey.computeIfPresent(entry.key(), (_, count) -> count == 1 ? null : count - 1);
+        }
         heapBytes -= heapBytes(record);
         messages.add(partition.lease(entry, record, holder, leaseMs, now));
         lastServed = partition.number();
@@ -211,20 +227,25 @@ public final class ReadAhead {
         Math.max(MIN_RECORDS, window >> Math.min(Integer.SIZE - 1, (now.monotonicMs() - readMs) / (MAX_AGE_MS / 4)));
     SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
     boolean blocked = false;
+    boolean skipsBacklogs = now.monotonicMs() < nextPollMs && canFill(1, Long.MAX_VALUE);
     for (int i = 0; i < partitions && queue.delivers(); i++) {
       int number = (firstToRead + i) % partitions;
       QueuePartition partition = queue.existing(number);
-      if (partition == null ? queue.mayGrow() : needsRecords(partition, demand, now)) {
+      if (partition == null ? queue.mayGrow() : needsRecords(partition, demand, skipsBacklogs, now)) {
         offsets.put(number, queue.next(number));
       } else {
         blocked = true;
       }
     }
+    if (queue.order().isEnabled() && !skipsBacklogs && !offsets.isEmpty()) {
+      nextPollMs = now.monotonicMs() + POLL_MS;
+    }
     return plan(offsets, Math.max(window, demand), true, blocked);
   }
 
-  private boolean needsRecords(QueuePartition partition, int demand, Now now) {
-    boolean stalled = partition.waitingForKey() > 0 && partition.stalledAtMs > now.monotonicMs() - STALL_MS;
+  private boolean needsRecords(QueuePartition partition, int demand, boolean skipsBacklogs, Now now) {
+    boolean stalled = (partition.waitingForKey() > 0 && partition.stalledAtMs > now.monotonicMs() - STALL_MS)
+        || (skipsBacklogs && partition.waitingForKey() >= MIN_BACKLOG);
     return !stalled && partition.canAdmit() && !queue.order().holdsBack(partition.number())
         && queue.rules().deliverable(partition) < Math.min(partition.freeLeases(), demand);
   }
@@ -258,7 +279,11 @@ public final class ReadAhead {
     }
     QueuePartition partition = queue.partition(number);
     if (plan.admits()) {
+      int available = partition.available().size();
       admit(partition, found, next, results, removed, now);
+      if (partition.available().size() > available) {
+        nextPollMs = Long.MIN_VALUE;
+      }
     } else {
       refill(partition, found, from, next, results, now);
     }
@@ -270,7 +295,6 @@ public final class ReadAhead {
     firstToRead = partition.number() + 1;
     widen(found.size(), now);
     int available = partition.available().size();
-    Map<Long, Integer> cachedByKey = new HashMap<>();
     int misses = 0;
     for (Record record : found) {
       if (!partition.canAdmit()) {
@@ -287,7 +311,7 @@ public final class ReadAhead {
         long key = queue.order().isEnabled() ? KeyOrder.hash(record.key()) : KeyOrder.UNKNOWN;
         Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), null, key, now);
         if (passes(partition, entry, results, now)) {
-          cache(entry, record, cachedByKey);
+          cache(entry, record);
         }
       }
     }
@@ -330,7 +354,6 @@ public final class ReadAhead {
       lastReread = partition.number();
       widen(found.size(), now);
     }
-    Map<Long, Integer> cachedByKey = new HashMap<>();
     long gap = from;
     for (Record record : found) {
       if (gap < record.offset()) {
@@ -343,30 +366,35 @@ public final class ReadAhead {
           partition.setKey(entry, KeyOrder.hash(record.key()));
         }
         if (passes(partition, entry, results, now)) {
-          cache(entry, record, cachedByKey);
+          cache(entry, record);
         }
       }
     }
     partition.forget(gap, next);
   }
 
-  /** @param cachedByKey the number of blocked records of each key that this read has cached */
-  private void cache(Entry entry, Record record, Map<Long, Integer> cachedByKey) {
-    if (entry.state == Entry.State.AVAILABLE && (!entry.isBlocked() || isNeededSoon(entry, cachedByKey))
+  private void cache(Entry entry, Record record) {
+    if (entry.state == Entry.State.AVAILABLE && (!entry.isBlocked() || isNeededSoon(entry))
         && records.putIfAbsent(entry, record) == null) {
       heapBytes += heapBytes(record);
+      if (entry.isBlocked()) {
+        blockedByKey.merge(entry.key(), 1, Integer::sum);
+      }
     }
   }
 
-  /** Returns whether a blocked record follows records that can be delivered, within its key's share of the cache. */
-  private boolean isNeededSoon(Entry blocked, Map<Long, Integer> cachedByKey) {
-    if (heapBytes >= MAX_BLOCKED_BYTES) {
+  /**
+   * Returns whether a blocked record follows records that can be delivered, within its key's share of the cache. Without
+   * equal shares, the keys that find the cache full would need a read for each delivery.
+   */
+  private boolean isNeededSoon(Entry blocked) {
+    long share = Math.max(MIN_CACHED_PER_KEY, MAX_READ_BYTES / bytesPerRecord / queue.order().keys());
+    if (heapBytes >= MAX_BLOCKED_BYTES || blockedByKey.getOrDefault(blocked.key(), 0) >= share
+        || records.containsKey(blocked)) {
       return false;
     }
     Entry previous = queue.order().previous(blocked);
-    long share = Math.max(MIN_CACHED_PER_KEY, MAX_BLOCKED_BYTES / bytesPerRecord / queue.order().keys());
-    return (previous.state == Entry.State.LEASED || records.containsKey(previous))
-        && cachedByKey.merge(blocked.key(), 1, Integer::sum) <= share;
+    return previous.state == Entry.State.LEASED || records.containsKey(previous);
   }
 
   /** Returns the estimated heap size of a record. */

@@ -170,7 +170,7 @@ class KeyOrderTest {
 
   /** Workers hold {@code batches} batches of 100 records at a time, and the queue handles 50,000 records a second. */
   @ParameterizedTest
-  @CsvSource({"rotating,4", "random,4", "runs,4"})
+  @CsvSource({"rotating,4", "random,16", "runs,4"})
   void aThousandKeysNeedFewReads(String keys, int batches) {
     int records = 30_000;
     queue = new QueueFixture(6, ORDERED);
