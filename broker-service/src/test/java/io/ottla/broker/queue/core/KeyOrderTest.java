@@ -168,6 +168,20 @@ class KeyOrderTest {
     assertThat(acknowledged).isEqualTo(1_000);
   }
 
+  @Test
+  void aBacklogAtTheEndOfTheLogIsPolledOnlyAtIntervalsOrWhenNothingCanBeDelivered() {
+    IntStream.range(0, 1_000).forEach(_ -> produce("hot"));
+    Message hot = receive(0L).getFirst();
+    receive();
+    queue.settle(hot, ACK);
+    assertThat(queue.cache.planAdmission(1, 100, queue.now()).offsets()).isEmpty();
+    queue.timeMs += 50;
+    produce("second");
+    receive(1L, 1_000L);
+    produce("third");
+    receive(1_001L);
+  }
+
   /** Workers hold {@code batches} batches of 100 records at a time, and the queue handles 50,000 records a second. */
   @ParameterizedTest
   @CsvSource({"rotating,4", "random,16", "runs,4"})
@@ -188,6 +202,6 @@ class KeyOrderTest {
         left -= oldest.size();
       }
     }
-    assertThat(queue.reads).isLessThan(records / 100);
+    assertThat(queue.fullReads).isLessThan(records / 100);
   }
 }

@@ -37,6 +37,8 @@ final class QueueFixture {
   /** The lead of the current coordinator's wall clock. */
   long skewMs;
   int reads;
+  /** The reads that have returned records. */
+  int fullReads;
   int level = MetadataLevel.RELEASE_0_3;
   private long monotonicOriginMs;
   private long holders;
@@ -101,6 +103,7 @@ final class QueueFixture {
       progress |= cache.apply(plan, from.getKey(), found, omitted == null ? ends[from.getKey()] : omitted,
           FilterResults.UNFILTERED, (first, end) -> end - first, now());
     }
+    fullReads += left < plan.maxRecords() ? 1 : 0;
     return progress;
   }
 
