@@ -384,8 +384,8 @@ public final class ReadAhead {
   }
 
   /**
-   * Returns whether a blocked record follows records that can be delivered, within its key's share of the cache. Without
-   * equal shares, the keys that find the cache full would need a read for each delivery.
+   * Returns whether a blocked record follows records that can be delivered, within its key's share of the cache.
+   * Without equal shares, the keys that find the cache full would need a read for each delivery.
    */
   private boolean isNeededSoon(Entry blocked) {
     long share = Math.max(MIN_CACHED_PER_KEY, MAX_READ_BYTES / bytesPerRecord / queue.order().keys());
