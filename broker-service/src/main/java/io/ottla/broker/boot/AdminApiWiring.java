@@ -35,6 +35,7 @@ import io.ottla.broker.http.api.admin.security.QuotasController;
 import io.ottla.broker.http.api.admin.security.UsersController;
 import io.ottla.broker.http.api.admin.topics.ShortTopicsController;
 import io.ottla.broker.http.api.admin.topics.TopicsController;
+import io.ottla.broker.http.api.docs.QueueTopic;
 import io.ottla.broker.http.api.group.ConsumerBody;
 import io.ottla.broker.http.api.group.GroupsController;
 import io.ottla.broker.http.api.group.v3.ConsumerGroupsController;
@@ -60,6 +61,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.swagger.v3.oas.models.media.StringSchema;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import io.swagger.v3.oas.models.parameters.PathParameter;
+import io.swagger.v3.oas.models.parameters.QueryParameter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -82,6 +84,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.support.WebDataBinderFactory;
 import org.springframework.web.context.request.NativeWebRequest;
+import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.servlet.HandlerMapping;
@@ -125,8 +128,9 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(GroupAdmin.class,
         request -> new GroupAdmin(admin.apply(request), groups.apply(request), records.apply(request),
             ApiFilter.memory(request)));
-    arguments.put(AuthorizedQueues.class, queues);
-    arguments.put(QueueAdmin.class, context.andThen(queueAdmins::forClient));
+    arguments.put(AuthorizedQueues.class, request -> queues.apply(request).onTopic(queueTopic(request)));
+    arguments.put(QueueAdmin.class,
+        request -> queueAdmins.forClient(context.apply(request)).onTopic(queueTopic(request)));
     arguments.put(TopicChangeWarnings.class, request -> new TopicChangeWarnings(queues.apply(request),
         admin.apply(request), records.apply(request), view::recordTimeMs));
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
@@ -139,6 +143,13 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(BaseUrl.class, BaseUrl::of);
     SpringDocUtils.getConfig().addRequestWrapperToIgnore(ConsumerBody.class);
     arguments.keySet().forEach(SpringDocUtils.getConfig()::addRequestWrapperToIgnore);
+  }
+
+  /** See {@link QueueTopic}. */
+  private static @Nullable String queueTopic(HttpServletRequest request) {
+    return request.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE) instanceof HandlerMethod handler
+        && request.getQueryString() != null && QueueTopic.appliesTo(handler.getMethod())
+            ? request.getParameter(QueueTopic.PARAMETER) : null;
   }
 
   private static String user(HttpServletRequest request) {
@@ -159,9 +170,12 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     return argument == null ? ConsumerBody.read(bodies, request) : argument.apply(request);
   }
 
-  /** Documents the path variables that a method does not declare, such as {@code cluster}, in the order of the path. */
+  /**
+   * Documents the path variables that a method does not declare, such as {@code cluster}, in the order of the path, and
+   * the parameter {@link QueueTopic}.
+   */
   @Bean
-  static OperationCustomizer undeclaredPathVariables() {
+  static OperationCustomizer undeclaredParameters() {
     return (operation, handler) -> {
       String path = Stream.of(handler.getBeanType(), handler.getMethod())
           .map(element -> AnnotatedElementUtils.findMergedAnnotation(element, RequestMapping.class))
@@ -173,6 +187,10 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
         if (parameters.stream().noneMatch(known -> known.getName().equals(name))) {
           parameters.add(names.indexOf(name), new PathParameter().name(name).schema(new StringSchema()));
         }
+      }
+      if (QueueTopic.appliesTo(handler.getMethod())) {
+        parameters.add(new QueryParameter().name(QueueTopic.PARAMETER).description(QueueTopic.DESCRIPTION)
+            .schema(new StringSchema()));
       }
       return parameters.isEmpty() ? operation : operation.parameters(parameters);
     };

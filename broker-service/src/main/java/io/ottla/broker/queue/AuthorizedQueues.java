@@ -70,7 +70,7 @@ public final class AuthorizedQueues {
     MetadataImage image = cluster.image();
     QueueDefinition queue = select(image, name);
     if (queue == null && selectedTopic == null && kind == QueueKind.QUEUE && image.queues().containsKey(name)) {
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("The share group " + name
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("The share group " + name
           + " has a queue for each of several topics. Select one with the query parameter 'topic'.");
     }
     if (queue == null || queue.kind() != kind) {

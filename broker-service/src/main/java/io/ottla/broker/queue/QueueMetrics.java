@@ -13,9 +13,14 @@ import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.security.access.Audit;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
@@ -40,7 +45,7 @@ public final class QueueMetrics {
 
   private record Sample(QueueDefinition queue, QueueCounts counts, long ageMs, boolean held) {}
 
-  /** @param combine merges the queues that exceed the limit on time series */
+  /** @param combine merges the queues of a share group, and those that exceed the limit on time series */
   private record Metric(MultiGauge gauge, ToDoubleFunction<Sample> value, DoubleBinaryOperator combine) {}
 
   public QueueMetrics(MeterRegistry registry, QueueCoordinators coordinators) {
@@ -98,11 +103,12 @@ public final class QueueMetrics {
         combine));
   }
 
-  /** Refreshes the values once. A queue that cannot be measured is omitted until the next refresh. */
+  /** Refreshes the values once. If a queue cannot be measured, its name is omitted until the next refresh. */
   public void refresh() {
     ownerLog.newWarnings(coordinators.queues().stream().map(RunningQueue::definition).toList(),
         coordinators.services().view().image()).forEach(warning -> LOG.warn("{}", warning));
     List<Sample> samples = new ArrayList<>();
+    Set<String> incomplete = new HashSet<>();
     for (RunningQueue queue : coordinators.queues()) {
       try {
         QueueCall.Status status = queue.status();
@@ -110,20 +116,30 @@ public final class QueueMetrics {
         samples.add(new Sample(queue.definition(), counts,
             counts.available() + counts.leased() == 0 ? 0 : queue.oldestAgeMs(), status.held()));
       } catch (OttlaException e) {
-        LOG.debug("event=queue_not_measured queue={} reason=\"{}\"", queue.definition().name(), e.getMessage());
+        incomplete.add(queue.definition().name());
+        LOG.debug("event=queue_not_measured queue={} reason=\"{}\"", QueueNames.logged(queue.definition()),
+            Audit.whole(String.valueOf(e.getMessage())));
       }
     }
+    samples.removeIf(one -> incomplete.contains(one.queue().name())); // a partial sum would look like a decrease
     publish(samples);
   }
 
-  /** The {@code _other} row is always included, so that each metric exists without queues. */
+  /**
+   * The queues of a share group are combined into one row. The {@code _other} row is always included, so that each
+   * metric exists without queues.
+   */
   private void publish(List<Sample> samples) {
     for (Metric metric : metrics) {
+      Map<String, Double> values = new LinkedHashMap<>();
+      for (Sample sample : samples) {
+        String name = sample.queue().name();
+        values.merge(values.size() < MAX_SERIES || values.containsKey(name) ? name : OTHER,
+            metric.value().applyAsDouble(sample), metric.combine()::applyAsDouble);
+      }
+      values.putIfAbsent(OTHER, 0.0);
       List<Row<Number>> rows = new ArrayList<>();
-      samples.stream().limit(MAX_SERIES)
-          .forEach(one -> rows.add(Row.of(Tags.of("queue", one.queue().name()), metric.value().applyAsDouble(one))));
-      rows.add(Row.of(Tags.of("queue", OTHER),
-          samples.stream().skip(MAX_SERIES).mapToDouble(metric.value()).reduce(0, metric.combine())));
+      values.forEach((name, value) -> rows.add(Row.of(Tags.of("queue", name), value)));
       metric.gauge().register(rows, true);
     }
   }

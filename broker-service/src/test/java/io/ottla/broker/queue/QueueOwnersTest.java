@@ -271,6 +271,15 @@ class QueueOwnersTest {
   }
 
   @Test
+  void theQueuesOfAShareGroupHaveOneTimeSeries() {
+    create(null, null);
+    broker.put(new QueueDefinition("jobs", new UUID(9, -1), 1, broker.image().topic(SimTopics.DEAD).orElseThrow().id(),
+        0, "earliest", 0, List.of(), new QueueSettings(10_000, 1, List.of(0L), null, 100), null).forShareGroup());
+    run();
+    assertThat(gauge("ottla.queue.ownerless")).isEqualTo(2);
+  }
+
+  @Test
   void oneOwnerGetsHalfOfTheClustersQueuesAndStartOffsets() {
     QueueDefinition amys = broker.define("jobs", SETTINGS, null).ownedBy(owner(AMY));
     QueueImage others = QueueImage.EMPTY;

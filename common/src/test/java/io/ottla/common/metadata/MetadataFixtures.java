@@ -22,6 +22,7 @@ import io.ottla.common.metadata.registry.CompatibilityPolicy;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -127,6 +128,10 @@ public final class MetadataFixtures {
     records.addAll(oneOfEachOfRegistry());
     records.add(new AclRecord(new Acl(ResourceType.SUBJECT, "shop/", PatternType.PREFIXED, "User:amy", Acl.ANY,
         AclOperation.WRITE, Permission.ALLOW)));
+    records.add(new MetadataRecord.QueueRecord(queue.forShareGroup()));
+    records.add(new MetadataRecord.RemoveQueue("jobs", TOPIC));
+    records.add(new MetadataRecord.ConfigRecord(ConfigResource.group("jobs"), ShareGroupConfigs.OWNER,
+        new QueueOwner("User:a b", List.of("Group:a"), "10.0.0.1", QueueOwner.Account.USER).text()));
     return records;
   }
 

@@ -121,7 +121,7 @@ public final class ApiFilter implements Filter {
     }
     if (ApiPath.hasForbiddenSlash(path)) {
       ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer names, consumer "
-          + "group names, transactional ids and subjects may contain a slash (%2F)."));
+          + "and share group names, transactional ids and subjects may contain a slash (%2F)."));
       return;
     }
     String normal = ApiPath.normalise(path);

@@ -10,7 +10,7 @@ final class ApiPath {
   private static final String MOUNT = "/kafka";
 
   private static final Pattern FREE_NAME_PATHS =
-      Pattern.compile("/(consumers|transactions|subjects|compatibility|config|mode|associations)/"
+      Pattern.compile("/(consumers|queues|transactions|subjects|compatibility|config|mode|associations)/"
           + "|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
   /** Confluent's serializers also request {@code /associations}, and expect the registry's 404. */
   private static final List<String> REGISTRY =
@@ -63,7 +63,7 @@ final class ApiPath {
 
   /**
    * Returns whether the path has an encoded slash or backslash, which could be a path traversal. Paths of consumers,
-   * consumer groups, transactional ids and subjects are exempt, because their names may contain slashes.
+   * consumer groups, queues, transactional ids and subjects are exempt, because their names may contain slashes.
    */
   static boolean hasForbiddenSlash(String path) {
     return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !FREE_NAME_PATHS.matcher(path).lookingAt();

@@ -14,10 +14,16 @@ import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.ProducerCounts;
+import io.ottla.broker.queue.QueueAdmin;
+import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.queue.QueueFacade;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.security.Access;
+import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.ClientTransport;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.RequestUsage;
 import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.Dialect;
@@ -26,6 +32,7 @@ import io.ottla.common.config.NodeSettings;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import java.io.IOException;
@@ -44,6 +51,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.mockito.Mockito;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -200,6 +208,12 @@ final class ApiServer {
   }
 
   /** What requests may hold. */
+  static QueueAdmin anonymousQueueAdmin() {
+    return CONTEXT.getBean(QueueAdmins.class)
+        .forClient(new RequestContext(new Authentication(Caller.anonymous("127.0.0.1"), true, () -> true), "CLIENT",
+            Mockito.mock(ClientTransport.class), Mockito.mock(RequestUsage.class)));
+  }
+
   static MemoryBudget memory() {
     return CONTEXT.getBean(MemoryBudget.class);
   }

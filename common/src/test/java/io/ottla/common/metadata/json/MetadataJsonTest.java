@@ -104,10 +104,10 @@ class MetadataJsonTest {
         EndSessions.userKey PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
         PartitionChange.removing PartitionChange.replicas Queue.deadLetterSecret Queue.generations Queue.owner \
-        Queue.paused Queue.webhook Quota.clientId Quota.ip \
+        Queue.paused Queue.shareGroup Queue.webhook Quota.clientId Quota.ip \
         Quota.user Quota.value RegisterBroker.rack RegisteredSchema.metadata \
         RegistrySettings.compatibility RegistrySettings.mode RegistrySettings.normalize RegistrySettings.policy \
-        Schema.document ScramCredential.keyId""");
+        RemoveQueue.topicId Schema.document ScramCredential.keyId""");
   }
 
   private static List<String> goldenEntries() throws IOException {

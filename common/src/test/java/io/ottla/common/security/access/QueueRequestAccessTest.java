@@ -1,10 +1,12 @@
 package io.ottla.common.security.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataFixtures;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -13,6 +15,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
@@ -21,6 +24,8 @@ import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How the active controller authorizes a queue's definition, and how the request is audited. */
 class QueueRequestAccessTest {
   private static final Caller AMY = new Caller("User:amy", Set.of("Group:shop"), "10.0.0.1");
-  private static final AclEnforcer ACLS = new AclEnforcer(
+  private final AclEnforcer acls = new AclEnforcer(
       NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
           "127.0.0.1:1", "authentication.mechanisms", "basic", "authorizer", "acl", "super.users",
           "User:admin;Group:admins", "listener.security.protocol.map", "CLIENT:PLAINTEXT")).security(),
@@ -58,7 +63,7 @@ class QueueRequestAccessTest {
 
   private @Nullable ErrorCode errorForOwner(@Nullable Caller owner) {
     try {
-      ACLS.require(image, AMY, put(owner, null));
+      acls.require(image, AMY, put(owner, null));
       return null;
     } catch (OttlaException e) {
       return e.code();
@@ -84,6 +89,49 @@ class QueueRequestAccessTest {
     assertThat(errorForOwner(null)).isEqualTo(ErrorCode.NOT_AUTHORIZED);
     image = MetadataFixtures.next(image, allow(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC));
     assertThat(errorForOwner(null)).isNull();
+  }
+
+  private static AlterResourceConfigsRequest deadLetters(Caller owner) {
+    return new AlterResourceConfigsRequest(ConfigResource.Type.GROUP, "jobs",
+        List.of(new Change(ShareGroupConfigs.DEAD_LETTER_TOPIC.name(), " dead")), false,
+        QueueOwner.of(owner, SecurityImage.EMPTY));
+  }
+
+  private static MetadataRecord deny(AclOperation operation, String topic) {
+    return new MetadataRecord.AclRecord(
+        new Acl(ResourceType.TOPIC, topic, PatternType.LITERAL, "User:amy", Acl.ANY, operation, Permission.DENY));
+  }
+
+  @Test
+  void aGroupsDeadLetterTopicNeedsThePermissionsToCopyTheRecordsOfEachQueue() {
+    image = MetadataFixtures.next(image, allow(AclOperation.ALTER_CONFIGS, ResourceType.GROUP),
+        new MetadataRecord.QueueRecord(new QueueDefinition("jobs", new UUID(1, 1), 1, MetadataFixtures.TOPIC, 0,
+            "earliest", 0, List.of(), new QueueSettings(30_000, 5, List.of(0L), null, 10), null)));
+    acls.require(image, AMY, deadLetters(AMY));
+
+    assertThatThrownBy(() -> acls.require(image, AMY, deadLetters(Caller.user("admin", AMY.host()))))
+        .hasMessageContaining("another principal");
+    image = MetadataFixtures.next(image, deny(AclOperation.READ, "orders"));
+    assertThatThrownBy(() -> acls.require(image, AMY, deadLetters(AMY))).hasMessageContaining("READ on each topic")
+        .hasMessageNotContaining("orders");
+    image = MetadataFixtures.next(image, deny(AclOperation.WRITE, "dead"));
+    assertThatThrownBy(() -> acls.require(image, AMY, deadLetters(AMY))).hasMessageContaining("WRITE on topic dead");
+  }
+
+  @Test
+  void aShareConsumerNeedsOnlyReadAndCanNameOnlyTheGroupsOwner() {
+    Caller admin = Caller.user("admin", "10.0.0.9");
+    AlterQueueRequest join =
+        new AlterQueueRequest(AlterQueueRequest.Action.JOIN, "work", put(admin, null).definition());
+    image = MetadataFixtures.next(image, deny(AclOperation.WRITE, "orders"),
+        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    assertThatThrownBy(() -> acls.require(image, AMY, join)).hasMessageContaining("settings have changed");
+
+    image = MetadataFixtures.next(image, new MetadataRecord.ConfigRecord(ConfigResource.group("jobs"),
+        ShareGroupConfigs.OWNER, QueueOwner.of(admin, SecurityImage.EMPTY).text()));
+    acls.require(image, AMY, join);
+    assertThatThrownBy(() -> acls.require(MetadataFixtures.next(image, deny(AclOperation.READ, "work")), AMY, join))
+        .hasMessageContaining("READ on topic work");
   }
 
   @ParameterizedTest

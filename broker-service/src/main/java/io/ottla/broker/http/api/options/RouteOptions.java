@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.GuardDocs;
 import io.ottla.broker.http.api.docs.QueryOrBody;
+import io.ottla.broker.http.api.docs.QueueTopic;
 import io.ottla.broker.http.api.docs.RecordSchemas;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -59,6 +60,9 @@ final class RouteOptions {
           addScalarFieldsToQuery(argument.getType());
         }
       }
+    }
+    if (QueueTopic.appliesTo(handler)) {
+      query.put(QueueTopic.PARAMETER, Option.of(String.class, null));
     }
   }
 

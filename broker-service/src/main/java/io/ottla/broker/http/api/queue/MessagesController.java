@@ -11,6 +11,7 @@ import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.QueryOrBody;
+import io.ottla.broker.http.api.docs.QueueTopic;
 import io.ottla.broker.http.api.docs.RecordSchemas;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
@@ -151,7 +152,9 @@ public final class MessagesController {
   @PostMapping("/receive")
   void receive(AuthorizedQueues queues, @PathVariable String queue, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    AuthorizedQueues.Found found = queues.readable(QueueKind.QUEUE, queue);
+    // The parameters of this request include the fields of its body.
+    AuthorizedQueues.Found found =
+        queues.onTopic(QueryParameters.text(request, QueueTopic.PARAMETER)).readable(QueueKind.QUEUE, queue);
     EmbeddedFormat format = Objects.requireNonNullElse(QueryParameters.format(request), EmbeddedFormat.AUTO);
     ReceiveCommand command = new ReceiveCommand(
         QueryParameters.number(request, "max_records", 1, 1, MAX_RECORDS),

@@ -19,6 +19,7 @@ import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.security.AclOperation;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -34,6 +35,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Creates, describes, repositions and deletes queues. */
@@ -44,6 +46,7 @@ public final class QueuesController {
   @Required("topic")
   // A client may send a description back without removing the fields that it does not know.
   @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs",
+      "share_group",
       "members"})
   record QueueRequest(String topic,
       @Schema(types = {
@@ -94,6 +97,8 @@ public final class QueuesController {
       @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
       @Schema(description = QueueFields.FILTER) @Nullable String filter,
       @Schema(description = "True while the queue leases no records.") boolean paused,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
+          description = "True if the queue was created for a share group.") boolean shareGroup,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
@@ -121,7 +126,7 @@ public final class QueuesController {
           settings.maxDeliveries(), settings.retryDelayMs(1),
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
           settings.maxInFlight(), QueueFields.ordering(settings), settings.filter(), queue.pausedNow(),
-          described.owner(), described.needsOwner(), described.blockedReason(),
+          queue.ofShareGroup(), described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           status == null ? List.of() : status.unavailable(),
           status != null && status.restoring(),
@@ -146,13 +151,17 @@ public final class QueuesController {
   @ApiDoc(example = "{'topic':'orders','lease_ms':30000,'retry_ms':[1000,10000,60000,600000]}",
       headers = ResponseHeader.WARNING, errors = ErrorResponse.QUEUE_CONFLICT)
   @PutMapping("/{queue}")
-  ResponseEntity<QueueResource> put(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueRequest body) {
+  ResponseEntity<QueueResource> put(QueueAdmin queues, @PathVariable String queue, @RequestBody QueueRequest body,
+      @Parameter(description = "If true, a new queue is that of a share group: its name can be any group id, and can "
+          + "have queues for other topics.") @RequestParam(name = "share_group",
+              defaultValue = "false") boolean shareGroup) {
     String topic = QueueFields.required("topic", body.topic());
     List<String> warnings = new ArrayList<>();
     List<Long> waits =
         RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue, topic),
             warnings::add);
-    QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null);
+    QueueAdmin.Put put =
+        queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null, shareGroup);
     if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
       warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
     }

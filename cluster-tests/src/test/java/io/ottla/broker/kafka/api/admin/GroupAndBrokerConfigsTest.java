@@ -12,8 +12,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.ThrottleRate;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.Acl;
@@ -23,6 +27,7 @@ import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
@@ -68,6 +73,28 @@ class GroupAndBrokerConfigsTest {
     assertThat(cluster.image().configs(ConfigResource.group("g"))).isEqualTo(Map.of(HEARTBEAT, "15000"));
     assertThat(cluster.errors(Requests.alterConfig(GROUP, "g", DELETE, HEARTBEAT, null))).isEmpty();
     assertThat(listedGroups()).isEmpty();
+  }
+
+  @Test
+  void theSettingsOfAShareGroupShowAndChangeItsQueue() {
+    cluster.createTopic("dead", List.of(List.of(1)));
+    cluster.append(new MetadataRecord.QueueRecord(
+        new QueueDefinition("g", new UUID(1, 1), 1, cluster.image().topic("orders").orElseThrow().id(), 0, "latest", 0,
+            List.of(), new QueueSettings(9_000, 5, List.of(0L), "dead", 2_000), null)));
+    assertThat(listedGroups()).containsExactly("g");
+    assertThat(set(GROUP, "g", "share.delivery.count.limit", "3")).isEmpty();
+    assertThat(cluster.image().queues().named("g").getFirst().settings().maxDeliveries()).isEqualTo(3);
+
+    cluster.asAliceWith(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, "g");
+    assertThat(describe(GROUP, "g")).filteredOn(one -> one.configSource() == ConfigSource.GROUP_CONFIG.id())
+        .extracting(one -> one.name() + "=" + one.value()).containsExactly("errors.deadletterqueue.topic.name=(hidden)",
+            "share.delivery.count.limit=3", "share.record.lock.duration.ms=9000");
+
+    cluster.user = "admin";
+    assertThat(set(GROUP, "g", "errors.deadletterqueue.topic.name", "dead")).isEmpty();
+    assertThat(cluster.image().queues().named("g").getFirst().owner()).extracting(QueueOwner::principal)
+        .isEqualTo("User:admin");
+    assertThat(describe(GROUP, "g")).noneMatch(one -> one.name().startsWith("ottla."));
   }
 
   @Test
