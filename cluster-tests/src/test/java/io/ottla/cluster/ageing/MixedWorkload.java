@@ -117,7 +117,8 @@ final class MixedWorkload implements AutoCloseable {
 
   /** Returns the groups and transactional ids that have not expired yet. */
   List<String> expiringClients() throws Exception {
-    return Stream.concat(admin.listGroups().all().get().stream().map(group -> group.groupId()),
+    return Stream.concat(admin.listGroups().all().get().stream()
+        .filter(group -> !group.protocol().equals("share")).map(group -> group.groupId()), // queues never expire
         admin.listTransactions().all().get().stream().map(transaction -> transaction.transactionalId())).toList();
   }
 

@@ -24,7 +24,8 @@ class OldTransactionProtocolIT {
   @Test
   void theBrokerDoesNotReportTransactionVersion2() throws Exception {
     assumeTrue(TARGET.isOttla());
-    assertThat(cluster.admin().describeFeatures().featureMetadata().get().finalizedFeatures()).isEmpty();
+    assertThat(cluster.admin().describeFeatures().featureMetadata().get().finalizedFeatures())
+        .doesNotContainKey("transaction.version");
     assertThat(TransactionEdgeCases.epochAfterTwoTransactions(cluster)).isZero();
   }
 
