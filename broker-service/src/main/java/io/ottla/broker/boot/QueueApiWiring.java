@@ -6,6 +6,7 @@ import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.GroupGatewayFactory;
 import io.ottla.broker.http.api.queue.CheckpointsController;
 import io.ottla.broker.http.api.queue.MessagesController;
+import io.ottla.broker.http.api.queue.QueueRecordsController;
 import io.ottla.broker.http.api.queue.QueuesController;
 import io.ottla.broker.http.api.queue.SubscriptionsController;
 import io.ottla.broker.queue.QueueAdmin;
@@ -32,7 +33,8 @@ import org.springframework.context.annotation.Import;
 
 /** Spring configuration of the REST API of queues and subscriptions. Requires a {@link QueueFacade} bean. */
 @Configuration(proxyBeanMethods = false)
-@Import({QueuesController.class, MessagesController.class, SubscriptionsController.class, CheckpointsController.class})
+@Import({QueuesController.class, MessagesController.class, SubscriptionsController.class, CheckpointsController.class,
+    QueueRecordsController.class})
 class QueueApiWiring {
   @Bean
   Destinations webhookDestinations(NodeConfig config, BrokerView view) {

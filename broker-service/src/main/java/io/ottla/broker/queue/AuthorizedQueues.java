@@ -2,9 +2,12 @@ package io.ottla.broker.queue;
 
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.LetterSigner;
+import io.ottla.broker.queue.core.ListedRecord;
 import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessCheck;
@@ -225,6 +228,51 @@ public final class AuthorizedQueues {
     cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
     return AuditedChanges.run(context.caller(), List.of("restore " + kind.label() + " " + name),
         () -> queues.restore(found.queue(), page));
+  }
+
+  /** Returns a page of a queue's records. Like a checkpoint, it has positions and times, but no content. */
+  public QueueCall.Listed records(QueueKind kind, String name, List<ListedRecord.State> states,
+      @Nullable Integer partition, QueueCall.RecordPosition from, int maxRecords) {
+    Found found = find(kind, name, AclOperation.DESCRIBE);
+    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A list of a " + kind.label() + "'s records");
+    if (partition != null) {
+      requirePartition(found, partition);
+    }
+    context.usage().admit(Quotas.CONSUME);
+    return queues.records(found.queue(), states, partition, from, maxRecords);
+  }
+
+  /**
+   * Cancels a record or makes it due. A seek can also discard or deliver a record, and needs the same permissions.
+   *
+   * @param copy whether the position is that of a redriven copy in the dead-letter topic
+   */
+  public void change(QueueKind kind, String name, RecordAction action, int partition, long offset, boolean copy) {
+    Found found = readable(kind, name);
+    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Cancelling a record or making it due");
+    if (offset < 0 || partition < 0 || Copies.areIn(partition)) {
+      throw ErrorCode.RECORD_NOT_FOUND.exception("There is no offset " + offset + " in partition " + partition + ".");
+    }
+    if (!copy) {
+      requirePartition(found, partition);
+    }
+    QueueCall.RecordPosition position =
+        new QueueCall.RecordPosition(copy ? Copies.partitionOf(partition) : partition, offset);
+    String change = (action == RecordAction.CANCEL ? "cancel " : "end the delay of ")
+        + RecordErrors.describe(found.queue(), position);
+    AuditedChanges.run(context.caller(), List.of(change), () -> {
+      queues.change(found.queue(), action, position);
+      return true;
+    });
+  }
+
+  private void requirePartition(Found found, int partition) {
+    if (cluster.topic(found.topic()).partition(partition).isEmpty()) {
+      cluster.catchUp(); // another broker may just have added the partition
+      if (cluster.topic(found.topic()).partition(partition).isEmpty()) {
+        throw ErrorCode.UNKNOWN_PARTITION.exception("Topic " + found.topic() + " has no partition " + partition + ".");
+      }
+    }
   }
 
   public QueueCall.Redriven redrive(QueueKind kind, String name, int maxRecords) {

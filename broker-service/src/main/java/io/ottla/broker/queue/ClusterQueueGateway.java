@@ -4,8 +4,10 @@ import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.RetryPolicy;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.ListedRecord;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.ReadAhead;
+import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.AccessCheck;
@@ -140,6 +142,22 @@ final class ClusterQueueGateway {
   QueueCall.Redriven redrive(QueueDefinition queue, int maxRecords) {
     long requestId = newId(random);
     return call(queue, () -> {}, target -> new QueueCall.Redrive(target, requestId, maxRecords));
+  }
+
+  QueueCall.Listed records(QueueDefinition queue, List<ListedRecord.State> states, @Nullable Integer partition,
+      QueueCall.RecordPosition from, int maxRecords) {
+    return call(queue, () -> {}, target -> new QueueCall.ListRecords(target, states, partition, from, maxRecords));
+  }
+
+  void change(QueueDefinition queue, RecordAction action, QueueCall.RecordPosition position) {
+    boolean[] repeated = {false};
+    RecordAction.Result result = router.<RecordAction.Result>call(queue.name(), RetryPolicy.DEFAULT, () -> {},
+        (coordinator, image, timeoutMs, afterUnknown) -> {
+          repeated[0] = afterUnknown;
+          return coordinator.call(new QueueCall.ChangeRecord(target(queue, image), action, position), timeoutMs,
+              HeldMemory.unlimited());
+        });
+    RecordErrors.requireDone(result, repeated[0], RecordErrors.describe(queue, position));
   }
 
   Checkpoint.Page checkpoint(QueueDefinition queue, Checkpoint.@Nullable Cursor from) {

@@ -7,9 +7,11 @@ import io.ottla.broker.queue.core.Acquired;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.ListedRecord;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
 import io.ottla.broker.queue.core.QueueCounts;
+import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.core.ShareSettlements;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = QueueCall.DescribeBacklogs.class, name = "backlogs"),
     @JsonSubTypes.Type(value = QueueCall.Backup.class, name = "backup"),
     @JsonSubTypes.Type(value = QueueCall.Restore.class, name = "restore"),
+    @JsonSubTypes.Type(value = QueueCall.ListRecords.class, name = "list"),
+    @JsonSubTypes.Type(value = QueueCall.ChangeRecord.class, name = "change"),
     @JsonSubTypes.Type(value = QueueCall.Positions.class, name = "positions"),
     @JsonSubTypes.Type(value = QueueCall.Redrive.class, name = "redrive")})
 public sealed interface QueueCall<A> {
@@ -161,6 +165,27 @@ public sealed interface QueueCall<A> {
     static final String HELD_REASON = "Records are not delivered, because a quorum recovery found no stored progress. "
         + "If the queue or subscription had been deleted, delete it again. To keep it, seek it.";
   }
+
+  /** @param partition a partition of the topic, or of the {@link io.ottla.broker.queue.core.Copies} */
+  record RecordPosition(int partition, long offset) {}
+
+  /**
+   * Reads a page of the queue's records in these states. Requires metadata level 4.
+   *
+   * @param partition the only partition to list, or null
+   */
+  record ListRecords(Target queue, List<ListedRecord.State> states, @Nullable Integer partition, RecordPosition from,
+      int maxRecords) implements QueueCall<Listed> {}
+
+  /**
+   * @param next null for the last page
+   * @param unavailable the partitions whose unread records could not be examined
+   */
+  record Listed(List<ListedRecord> records, @Nullable RecordPosition next, List<Integer> unavailable) {}
+
+  /** Cancels a record or makes it due. Requires metadata level 4. */
+  record ChangeRecord(Target queue, RecordAction action,
+      RecordPosition position) implements QueueCall<RecordAction.Result> {}
 
   /** @param requestId a random number that identifies the retries of this request */
   record Redrive(Target queue, long requestId, int maxRecords) implements QueueCall<Redriven> {}

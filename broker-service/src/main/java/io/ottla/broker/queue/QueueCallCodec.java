@@ -12,6 +12,7 @@ import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.LeaseRange;
 import io.ottla.broker.queue.core.Message;
+import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.security.Action;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
@@ -94,7 +95,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.Cancel _ -> List.of(); // a revoked request must still clean up
       case QueueCall.Share share when isCleanup(share) -> List.of();
       case QueueCall.Positions _ -> List.of(); // the sender decides what a client may learn
-      case QueueCall.Describe _,QueueCall.DescribeBacklogs _,QueueCall.Backup _ ->
+      case QueueCall.Describe _,QueueCall.DescribeBacklogs _,QueueCall.Backup _,QueueCall.ListRecords _ ->
           List.of(new Action(AclOperation.DESCRIBE, ResourceType.GROUP, name));
       default -> {
         QueueDefinition queue = image.queues().named(name).stream()
@@ -183,6 +184,8 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.DescribeBacklogs _ -> WireJson.read(body, QueueCall.Backlogs.class);
       case QueueCall.Backup _ -> WireJson.read(body, Checkpoint.Page.class);
       case QueueCall.Restore _ -> WireJson.read(body, Integer.class);
+      case QueueCall.ListRecords _ -> WireJson.read(body, QueueCall.Listed.class);
+      case QueueCall.ChangeRecord _ -> WireJson.read(body, RecordAction.Result.class);
       case QueueCall.Redrive _ -> WireJson.read(body, QueueCall.Redriven.class);
     };
   }

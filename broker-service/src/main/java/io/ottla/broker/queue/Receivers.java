@@ -336,6 +336,16 @@ final class Receivers {
         topic.id(), AccessCheck.NONE, 2L * plan.maxBytes());
   }
 
+  /** Reads new records of a partition once, up to an offset. Blocks, and returns false if the read must be retried. */
+  boolean admit(TopicImage topic, int partition, long lastOffset) {
+    Round round = new Round();
+    read(topic, null, round, QueueStore.uncommitted(store.run((_, now) -> {
+      cache.evict(now);
+      return cache.planAdmissionUpTo(partition, lastOffset);
+    })));
+    return !round.unavailable;
+  }
+
   private void readCopies(Round round) {
     ReadAhead.Plan plan = QueueStore.uncommitted(store.run((_, _) -> cache.planCopies(demand(round))));
     if (plan.offsets().isEmpty()) {

@@ -94,6 +94,12 @@ final class RunningQueue {
           .supplyAsync(() -> new Checkpoints(store, services).read(backup.from()), services.scheduler());
       case QueueCall.Restore restore ->
           CompletableFuture.supplyAsync(() -> new Checkpoints(store, services).restore(restore), services.scheduler());
+      case QueueCall.ListRecords list ->
+          CompletableFuture.supplyAsync(() -> new RecordListing(store, services, list).run(), services.scheduler())
+              .thenCompose(store::whenCommitted);
+      case QueueCall.ChangeRecord change -> CompletableFuture
+          .supplyAsync(() -> new RecordChange(store, receivers, services, change).run(), services.scheduler())
+          .thenCompose(committed -> committed);
       case QueueCall.Redrive redrive -> CompletableFuture.supplyAsync(() -> redrive(redrive), services.scheduler());
     };
   }

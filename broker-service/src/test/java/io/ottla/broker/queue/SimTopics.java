@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A queue's topic and its dead-letter topic in memory, with the operations that a queue coordinator uses. */
 public final class SimTopics implements RecordGateway {
-  static final String WORK = "work";
+  public static final String WORK = "work";
   public static final String DEAD = "dead";
 
   /** Executes the produce requests for dead letters. */

@@ -134,6 +134,12 @@ public enum ErrorCode {
   QUEUE_NAME_IN_USE(Outcome.REFUSED, false),
   /** The record of a receipt was released or delivered again, or its queue was repositioned. */
   LEASE_LOST(Outcome.REFUSED, false),
+  /** A queue's record cannot be cancelled or made due, because it is leased. */
+  RECORD_LEASED(Outcome.REFUSED, false),
+  /** A queue's record cannot be cancelled or made due, because it is settled or dead. */
+  RECORD_SETTLED(Outcome.REFUSED, false),
+  /** A queue's record cannot be cancelled or made due, because the queue cannot read that far at present. */
+  RECORD_NOT_REACHED(Outcome.REFUSED, false),
   /** The node setting {@code webhook.allowed.destinations} does not allow the URL. */
   DESTINATION_NOT_ALLOWED(Outcome.REFUSED, false),
   /** A newer producer has taken over the transactional id, or the coordinator has aborted the transaction. */

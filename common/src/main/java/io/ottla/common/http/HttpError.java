@@ -51,6 +51,9 @@ public record HttpError(int status, int errorCode) {
       case LEASE_LOST -> new HttpError(409, 40912);
       case PRODUCER_FENCED, INVALID_TXN_STATE, INVALID_PRODUCER_ID_MAPPING, CONCURRENT_TRANSACTIONS,
           UNSTABLE_OFFSET_COMMIT -> new HttpError(409, 40913);
+      case RECORD_LEASED -> new HttpError(409, 40914);
+      case RECORD_SETTLED -> new HttpError(409, 40915);
+      case RECORD_NOT_REACHED -> new HttpError(409, 40916);
       case OFFSET_TRIMMED -> new HttpError(410, 41001);
       case OFFSET_MISMATCH -> new HttpError(412, 41201);
       case RECORD_TOO_LARGE, REQUEST_TOO_LARGE -> new HttpError(413, 413);

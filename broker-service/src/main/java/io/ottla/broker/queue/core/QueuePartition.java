@@ -376,6 +376,19 @@ public final class QueuePartition {
         .forEach(entry -> settle(entry.offset, holder, Settlement.RETURN, now));
   }
 
+  /** Settles a waiting record without a delivery. */
+  void cancel(Entry entry) {
+    unlink(entry);
+    stored.addDiscarded(0, 1);
+  }
+
+  void endDelay(Entry entry, Now now) {
+    if (entry.state == Entry.State.DELAYED) {
+      unlink(entry);
+      retry(entry, entry.holder, 0, now);
+    }
+  }
+
   /** Ends the delays that follow failed attempts. The delays that producers have set stay. */
   void endRetryDelays() {
     for (Entry entry : entries.delayed().stream().filter(Entry::isRetry).toList()) {

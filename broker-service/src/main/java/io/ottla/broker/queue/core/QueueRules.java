@@ -66,6 +66,11 @@ public class QueueRules {
     return partition.available().size();
   }
 
+  /** Returns whether a worker may be processing a record, so that no other client may cancel or reschedule it. */
+  boolean isInUse(Entry entry) {
+    return entry.state == Entry.State.LEASED;
+  }
+
   boolean isPaused(QueueDefinition queue) {
     return queue.pausedNow();
   }

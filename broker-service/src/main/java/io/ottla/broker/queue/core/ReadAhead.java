@@ -243,6 +243,13 @@ public final class ReadAhead {
     return plan(offsets, Math.max(window, demand), true, blocked);
   }
 
+  /** Plans a read of a partition's new records up to an offset, regardless of the demand and of a pause. */
+  public Plan planAdmissionUpTo(int number, long lastOffset) {
+    long next = queue.next(number);
+    return plan(new LinkedHashMap<>(Map.of(number, next)), Math.clamp(lastOffset - next + 1, 1, MAX_RECORDS), true,
+        false);
+  }
+
   private boolean needsRecords(QueuePartition partition, int demand, boolean skipsBacklogs, Now now) {
     boolean stalled = (partition.waitingForKey() > 0 && partition.stalledAtMs > now.monotonicMs() - STALL_MS)
         || (skipsBacklogs && partition.waitingForKey() >= MIN_BACKLOG);

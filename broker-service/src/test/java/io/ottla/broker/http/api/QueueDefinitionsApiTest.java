@@ -182,16 +182,22 @@ class QueueDefinitionsApiTest {
       append(cluster, 2);
       String receipt = json(send("POST", "/queues/jobs/receive", "")).at("/0/receipt").asText();
       if (operation.node().path("operationId").asText().startsWith("restore")) {
-        String path = operation.example().replace("/checkpoint", "");
-        send("DELETE", path, "");
-        send("PUT", path, (path.startsWith("/queues") ? "{'topic':'orders'" : HOOK.replace("work", "orders"))
+        String queue = operation.example().replace("/checkpoint", "");
+        send("DELETE", queue, "");
+        send("PUT", queue, (queue.startsWith("/queues") ? "{'topic':'orders'" : HOOK.replace("work", "orders"))
             + ",'start':'restore'}");
       }
+      String path = operation.example();
+      if (operation.path().contains("{offset}")) { // the record must not be leased or settled
+        send("POST", path.replaceAll("/records/.*", "/pause"), "");
+        append(cluster, 1);
+        path = path.replace("/0/0/", "/0/" + (cluster.log.size() - 1) + "/");
+      }
       String body = operation.bodies().isEmpty() ? "" : operation.bodies().getFirst().getValue();
-      HttpResponse<String> response = send(operation.method(), operation.example(), body.replace("RECEIPT", receipt));
+      HttpResponse<String> response = send(operation.method(), path, body.replace("RECEIPT", receipt));
       assertThat(response.statusCode()).as(operation + " " + response.body()).isBetween(200, 299);
     }
-    assertThat(operations).hasSize(28);
+    assertThat(operations).hasSize(34);
   }
 
   static boolean isAboutQueues(ApiDocument.Operation operation) {

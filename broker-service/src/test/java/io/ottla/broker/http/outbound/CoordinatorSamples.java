@@ -25,10 +25,12 @@ import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
+import io.ottla.broker.queue.core.ListedRecord;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueuePartition;
+import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.transaction.MarkerCalls;
@@ -144,6 +146,21 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Lowest(List.of(List.of(new QueueCall.Position("jobs", 41), new QueueCall.Position("jobs", -1)))));
     exchanges.queue("redrive", new QueueCall.Redrive(queue, 9, 100), new QueueCall.Redriven(98, 2, true, 0));
     checkpoints(queue);
+    exchanges.queue("describe with discarded records", new QueueCall.Describe(queue), new QueueCall.Status(
+        new QueueCounts(1, 2, 3, 4, 5, 6, 7, 8, 0), List.of(6L), List.of(), null, null, false, null, false,
+        List.of()));
+    exchanges.queue("list",
+        new QueueCall.ListRecords(queue, List.of(ListedRecord.State.values()), 1, new QueueCall.RecordPosition(1, 2),
+            3),
+        new QueueCall.Listed(List.of(new ListedRecord(1, 4, ListedRecord.State.RETRYING, 5, TIME_MS)),
+            new QueueCall.RecordPosition(1, 6), List.of(7)));
+    exchanges.queue("cancel a record",
+        new QueueCall.ChangeRecord(queue, RecordAction.CANCEL, new QueueCall.RecordPosition(1, 2)),
+        RecordAction.Result.DONE);
+    for (RecordAction.Result result : RecordAction.Result.values()) {
+      exchanges.queue("make a record due with result " + result,
+          new QueueCall.ChangeRecord(queue, RecordAction.DUE, new QueueCall.RecordPosition(1, 2)), result);
+    }
   }
 
   private void checkpoints(QueueCall.Target queue) {

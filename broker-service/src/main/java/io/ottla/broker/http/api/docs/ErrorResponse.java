@@ -117,6 +117,12 @@ public enum ErrorResponse {
       ErrorCode.QUEUE_NAME_IN_USE, "The name jobs belongs to a consumer group."),
   QUEUE_HAS_MEMBERS("The queue has share consumers (40903).", ErrorCode.NON_EMPTY_GROUP,
       "The queue jobs has share consumers, which would create it again. Stop them first."),
+  NO_QUEUE_RECORD("The queue or subscription (40410), the partition (40402) or the offset (40412) does not exist.",
+      ErrorCode.QUEUE_NOT_FOUND, "The queue jobs does not exist."),
+  RECORD_NOT_WAITING(
+      "The record is leased (40914), is settled or dead (40915), or cannot be read yet (40916). Or a restore is not "
+          + "complete (40903), or the cluster's metadata level is below 4 (40901).",
+      ErrorCode.RECORD_LEASED, "The record at offset 42 of partition 0 in queue jobs is leased."),
   LEASE_LOST("No receipt was accepted, and the first one no longer holds its record (40912).", ErrorCode.LEASE_LOST,
       "The lease is lost: the record was released, settled or delivered again, or the queue was repositioned."),
   DESTINATION_DENIED("A value is missing or invalid (422), or the broker does not allow the URL (42212).",
