@@ -25,6 +25,7 @@ import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.Record;
+import io.ottla.common.security.access.Audit;
 import io.ottla.common.wire.admin.AlterQueueRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,8 +127,9 @@ final class DeadLetterWriter {
           ? "The dead-letter topic does not exist. Create it, or change 'dead_letter_topic'." : e.getMessage();
       if (nowMs >= nextLogMs && !store.isClosed()) {
         nextLogMs = nowMs + LOG_INTERVAL_MS;
-        LOG.warn("event=dead_letter_not_written queue={} topic={} reason=\"{}\"", store.definition().name(),
-            store.definition().settings().deadLetterTopic(), e.getMessage());
+        LOG.warn("event=dead_letter_not_written queue={} topic={} reason=\"{}\"",
+            QueueNames.logged(store.definition()), store.definition().settings().deadLetterTopic(),
+            Audit.whole(String.valueOf(e.getMessage())));
       }
     }
     finished.run();
@@ -173,7 +175,8 @@ final class DeadLetterWriter {
           .administer(new AlterQueueRequest(AlterQueueRequest.Action.ADD_SECRET, services.topicOf(queue).name(), next));
     } catch (OttlaException e) {
       addSecretAtMs = services.time().get().monotonicMs() + SECRET_RETRY_MS;
-      LOG.warn("event=dead_letters_unsigned queue={} reason=\"{}\"", queue.name(), e.getMessage());
+      LOG.warn("event=dead_letters_unsigned queue={} reason=\"{}\"", QueueNames.logged(queue),
+          Audit.whole(String.valueOf(e.getMessage())));
       return;
     }
     store.change((state, _) -> state.update(next));

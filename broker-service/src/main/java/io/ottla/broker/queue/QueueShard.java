@@ -142,14 +142,15 @@ final class QueueShard implements Coordinator {
     try {
       state.restore(records, services.time().get());
       if (state.isHeld()) {
-        LOG.warn("event=queue_blocked queue={} reason=\"{}\"", definition.name(), QueueCall.Status.HELD_REASON);
+        LOG.warn("event=queue_blocked queue={} reason=\"{}\"", QueueNames.logged(definition),
+            QueueCall.Status.HELD_REASON);
       }
       queues.put(definition.queueId(), new RunningQueue(state, partition, services, () -> closed = true));
     } catch (RuntimeException e) {
       state.close();
       unreadable.add(definition.queueId());
       LOG.error("event=queue_unreadable queue={} remedy=\"upgrade this broker, or delete the queue\"",
-          definition.name(), e);
+          QueueNames.logged(definition), e);
     }
   }
 

@@ -56,7 +56,7 @@ final class QueueStore {
 
           @Override
           public void onFailure(RuntimeException failure) {
-            LOG.error("event=queue_failed queue={}", definition.name(), failure);
+            LOG.error("event=queue_failed queue={}", QueueNames.logged(definition), failure);
           }
         });
   }

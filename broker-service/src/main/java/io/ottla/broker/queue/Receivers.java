@@ -22,6 +22,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.Record;
+import io.ottla.common.security.access.Audit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -284,7 +285,8 @@ final class Receivers {
       read(topic, null, round, admission);
       finish(topic, round, admission);
     } catch (OttlaException e) {
-      LOG.debug("event=queue_round_ended queue={} reason=\"{}\"", store.definition().name(), e.getMessage());
+      LOG.debug("event=queue_round_ended queue={} reason=\"{}\"", QueueNames.logged(store.definition()),
+          Audit.whole(String.valueOf(e.getMessage())));
     }
   }
 
