@@ -127,6 +127,22 @@ class QueueControlTest {
     cluster.append(List.of(new MetadataRecord.UserRecord(new User("amy", "hash", true))));
   }
 
+  private QueueDefinition subscription(int number, int headerCharacters) {
+    Webhook webhook = new Webhook("https://example.com/", 1000, Webhook.State.ACTIVE, "s", null, 0)
+        .sending(List.of(new Webhook.Header("A", "v".repeat(headerCharacters - 1))));
+    return new QueueDefinition("s" + number, new UUID(5, number), 1, topicId, 0, "earliest", 0, List.of(), SETTINGS,
+        webhook);
+  }
+
+  @Test
+  void onlyAPutChangesHeadersAndAllHeadersTogetherAreBounded() {
+    assertThat(put(subscription(1, QueueControl.MAX_HEADER_CHARACTERS - 10))).isEmpty();
+    assertThat(put(subscription(2, 11))).contains(ErrorCode.INCOMPLETE_REQUEST);
+    assertThat(put(subscription(2, 10))).isEmpty();
+    assertThat(alter(AlterQueueRequest.Action.PAUSE, stored("s2").with(SETTINGS, subscription(2, 9).webhook())))
+        .contains(ErrorCode.INVALID_REQUEST);
+  }
+
   @Test
   void onlyAPutChangesTheOwnerOrTheSettings() {
     put(ownedByAmy("a"));

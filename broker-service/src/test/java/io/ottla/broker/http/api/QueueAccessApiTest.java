@@ -121,6 +121,36 @@ class QueueAccessApiTest {
     assertThat(outcome(as("bob", request, body))).isEqualTo(allowed);
   }
 
+  Stream<Arguments> controlRequests() {
+    String worker = "READ:GROUP:jobs READ:TOPIC:work";
+    String reader = "READ:GROUP:hook READ:TOPIC:work";
+    return Stream.of(arguments("POST /queues/jobs/pause", worker, "204"),
+        arguments("POST /queues/jobs/resume", worker, "204"),
+        arguments("GET /queues/jobs/records", "DESCRIBE:GROUP:jobs DESCRIBE:TOPIC:work", "200"),
+        arguments("POST /queues/jobs/records/0/9/cancel", worker, "404/40412"),
+        arguments("POST /queues/jobs/records/0/9/due", worker, "404/40412"),
+        arguments("GET /subscriptions/hook/records", "DESCRIBE:GROUP:hook DESCRIBE:TOPIC:work", "200"),
+        arguments("POST /subscriptions/hook/records/0/9/cancel", reader, "404/40412"),
+        arguments("POST /subscriptions/hook/records/0/9/due", reader, "404/40412"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("controlRequests")
+  void aControlRequestNeedsEachOfItsPermissions(String request, String acls, String allowed) throws Exception {
+    List<String> needed = List.of(acls.split(" "));
+    for (String missing : needed) {
+      createQueues();
+      server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+      grant(needed.stream().filter(acl -> !acl.equals(missing)));
+      if (missing.startsWith("READ")) {
+        grant(Stream.of(missing.replace("READ", "DESCRIBE")));
+      }
+      assertThat(outcome(as("bob", request, ""))).as("without " + missing).isEqualTo("403/40301");
+    }
+    grant(Stream.of(needed.getLast()));
+    assertThat(outcome(as("bob", request, ""))).isEqualTo(allowed);
+  }
+
   @Test
   void onlyAProducerOfTheTopicRestoresWhatTurnsDeadLettersIntoJobs() throws Exception {
     createQueues();

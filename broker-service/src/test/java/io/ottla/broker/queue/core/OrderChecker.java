@@ -133,12 +133,6 @@ final class OrderChecker {
     leasesOf(message).removeIf(one -> one.message.lease().equals(message.lease()));
   }
 
-  /** A request that may end any lease of a record was sent. */
-  void cancelled(int partition, long offset) {
-    Position position = new Position(partition, offset);
-    leases.values().forEach(all -> all.removeIf(one -> position(one.message).equals(position)));
-  }
-
   void removed(int partition, long offset) {
     removed.add(new Position(partition, offset));
   }

@@ -62,6 +62,13 @@ class QueueRecordGoldenTest {
     losing.partition(NUMBER).trim(40);
     assertThat(restore(stored(golden, "lost ", losing.takeChanges()), MetadataLevel.RELEASE_0_3).counts(NUMBER, 40))
         .isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 7));
+    QueueState discarding = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    discarding.partition(NUMBER).admit(33, 0, NOW);
+    discarding.takeChanges();
+    discarding.partition(NUMBER).countFiltered(5);
+    RecordAction.CANCEL.apply(discarding, NUMBER, 33, NOW);
+    assertThat(restore(stored(golden, "discarded ", discarding.takeChanges()), MetadataLevel.RELEASE_0_3)
+        .counts(NUMBER, 34)).isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 0, 5, 1, 0));
     QueueState restarted = restarted(List.of());
     assertThat(restarted(stored(golden, "restarted ", restarted.takeChanges())).takeChanges()).isEmpty();
     stored(golden, "restarted tombstone ", restarted.tombstones());

@@ -11,6 +11,7 @@ import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * dead-letter topic. The faults are failovers that lose any uncommitted suffix of the log, appends and commits with an
  * unknown outcome, clock skew, tasks that run late and in any order, lost responses, workers that stall or crash,
  * and an owner whose permissions are revoked. Retention and compaction run on the queue's topic meanwhile. In
- * half of the runs the queue is ordered by key; {@link OrderSim} adds redrives and seeks.
+ * half of the runs the queue is ordered by key; {@link OrderSim} adds redrives and seeks. {@link SimControl}
+ * pauses the queue and cancels records.
  */
 final class QueueSim {
   private static final int STEPS = 1_500;
@@ -52,7 +54,10 @@ final class QueueSim {
     OWNER_CHECKED_ONCE,
     UNKNOWN_POSITION_RELEASES,
     POSITION_BEFORE_COMMIT,
-    SETTLED_BEFORE_COPY
+    SETTLED_BEFORE_COPY,
+    PAUSE_IGNORED,
+    LEASED_RECORD_IS_CANCELLED,
+    CANCELLATION_BEFORE_COMMIT
   }
 
   /** What the workers and the dead-letter topic have seen of one record. */
@@ -81,6 +86,7 @@ final class QueueSim {
   private final SimOwner owner;
   private final SimRetention retention;
   private final SimKeys keys;
+  private final SimControl control;
   private final OrderChecker order = new OrderChecker(description -> check(false, description));
   private final QueueCall.Target queue;
   private final Map<Position, History> histories = new LinkedHashMap<>();
@@ -121,6 +127,16 @@ final class QueueSim {
       }
 
       @Override
+      boolean isPaused(QueueDefinition definition) {
+        return bug != Bug.PAUSE_IGNORED && super.isPaused(definition);
+      }
+
+      @Override
+      boolean isInUse(Entry entry) {
+        return bug != Bug.LEASED_RECORD_IS_CANCELLED && super.isInUse(entry);
+      }
+
+      @Override
       boolean isDue(long deliverAtMs, Now now) {
         return bug == Bug.DELAY_IGNORED || super.isDue(deliverAtMs, now);
       }
@@ -130,9 +146,11 @@ final class QueueSim {
     this.owner = new SimOwner(broker, queue.name(), seed);
     this.retention = new SimRetention(broker, seed, bug == Bug.UNKNOWN_POSITION_RELEASES);
     this.keys = new SimKeys(broker, queue.name(), order, seed);
+    this.control = new SimControl(broker, queue.name(), seed, this::isHeld, description -> check(false, description));
     this.log = broker.log;
     log.order = batch -> bug == Bug.HEADER_BEFORE_PAGES ? batch.reversed() : batch;
     log.skipsWait = () -> (bug == Bug.RESPONSE_BEFORE_COMMIT && !isCopying())
+        || (bug == Bug.CANCELLATION_BEFORE_COMMIT && isIn("RecordChange"))
         || (bug == Bug.COPY_BEFORE_COMMIT && isCopying())
         || (bug == Bug.POSITION_BEFORE_COMMIT && isInCall("lowerToPositions"));
     broker.topics.producer = this::produceDeadLetter;
@@ -140,8 +158,11 @@ final class QueueSim {
 
   /** Returns whether the caller is the dead-letter writer, which waits at the same port as the responses. */
   private static boolean isCopying() {
-    return StackWalker.getInstance()
-        .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".DeadLetterWriter")));
+    return isIn("DeadLetterWriter");
+  }
+
+  private static boolean isIn(String type) {
+    return StackWalker.getInstance().walk(all -> all.anyMatch(frame -> frame.getClassName().endsWith("." + type)));
   }
 
   private static boolean isInCall(String method) {
@@ -156,6 +177,7 @@ final class QueueSim {
     for (int step = 0; step < STEPS; step++) {
       owner.step();
       keys.step();
+      onResponse(control.step(), _ -> {});
       retention.step().forEach(this::removed);
       int choice = random.nextInt(100);
       if (choice < 8) {
@@ -182,10 +204,11 @@ final class QueueSim {
     }
     drain();
     histories.forEach((position, history) -> {
-      check(history.ackSent || history.deadLetter != null || history.expired, position, "is lost");
+      check(mayBeSettled(position, history) || history.deadLetter != null || history.expired, position, "is lost");
       check(!history.rejected || history.deadLetter != null || history.expired, position,
           "was rejected but has no dead letter");
     });
+    control.requireCounted(broker.counts().getFirst().cancelled());
     requireNoViolation();
     return new Summary(histories.values().stream().filter(history -> history.acknowledged).count(),
         histories.values().stream().filter(history -> history.deadLetter != null).count(), owner.revocations(),
@@ -202,15 +225,24 @@ final class QueueSim {
     }
     history.expired = removal.expired();
     removedEarly += removal.expired() ? 0 : 1;
-    check(history.expired || history.ackSent || history.deadLetter != null, position,
+    check(history.expired || mayBeSettled(position, history) || history.deadLetter != null, position,
         "is removed within its grace period");
+  }
+
+  private boolean mayBeSettled(Position position, History history) {
+    return history.ackSent || control.mayBeCancelled(position.partition(), position.offset());
+  }
+
+  private boolean isHeld(QueueCall.RecordPosition record) {
+    History history = histories.get(new Position(record.partition(), record.offset()));
+    return history != null && history.heldUntilMs > broker.timeMs;
   }
 
   /** Checks the queue's count. If a response was lost, only the queue knows whether the record was settled. */
   private long countedAsLost() {
     long counted = broker.counts().getFirst().lost();
-    long least = histories.values().stream()
-        .filter(history -> history.deadLetter == null && (history.rejected || !history.ackSent)).count();
+    long least = histories.entrySet().stream().filter(one -> one.getValue().deadLetter == null
+        && (one.getValue().rejected || !mayBeSettled(one.getKey(), one.getValue()))).count();
     long most =
         expiredMarkers
             + histories.values().stream().filter(history -> history.expired && !history.acknowledged).count();
@@ -294,13 +326,15 @@ final class QueueSim {
     long holder = ++holders;
     long coordinatorSkewMs = skewMs;
     int period = order.period();
+    int pause = control.pause();
     QueueCall.Target current = QueueCall.Target.of(Objects.requireNonNull(broker.image().queues().get(queue.name())));
     onResponse(broker.call(new QueueCall.Receive(current, holder, 1 + random.nextInt(5), Integer.MAX_VALUE, 0,
         random.nextLong(2) * 500, broker.brokerId(), List.of())), received -> {
           for (Message message : received.messages()) {
             long leasedMs = message.leaseExpiresAtMs() - coordinatorSkewMs - LEASE_MS;
-            check(history(message.lease()).deliverAtMs <= leasedMs + MAX_SKEW_MS, position(message.lease()),
-                "is delivered too early");
+            check(history(message.lease()).deliverAtMs <= leasedMs + MAX_SKEW_MS || control.mayBeDue(message.lease()),
+                position(message.lease()), "is delivered too early");
+            control.leased(message.lease(), pause);
             if (arrives) {
               deliver(message, leasedMs);
               order.delivered(message, period, leasedMs, leasedMs + LEASE_MS);
@@ -388,6 +422,7 @@ final class QueueSim {
   private void copy(ProduceCommand command) {
     Position position = origin(command);
     History history = Objects.requireNonNull(histories.get(position));
+    control.requireNotCancelled(position.partition(), position.offset(), "has a dead letter");
     ProduceGuard guard = Objects.requireNonNull(command.guard());
     if (bug == Bug.COPY_WITHOUT_KEY || !guard.equals(history.deadLetter)) {
       check(history.deadLetter == null, position, "has two dead letters");
@@ -410,6 +445,7 @@ final class QueueSim {
   private void drain() {
     faults = false;
     owner.restore();
+    control.resume();
     log.failsNextAppend = false;
     for (int round = 0; !isEmpty(); round++) {
       if (round == 10_000) {

@@ -214,6 +214,16 @@ class WebhookClientTest {
   }
 
   @Test
+  void customHeadersAreSentAndCanReplaceTheUserAgent() throws Exception {
+    Request request = delivered(webhook(url("/"), NO_TIMEOUT_MS).sending(
+        List.of(new Webhook.Header("Authorization", "Bearer t"), new Webhook.Header("user-agent", "shop"))),
+        record("{}"), 0, 1);
+    assertThat(List.of(request.header("authorization"), request.header("user-agent")))
+        .containsExactly("Bearer t", "shop");
+    verify(SECRET, request);
+  }
+
+  @Test
   void theOldSecretAlsoSignsUntilTheRotationEnds() throws Exception {
     String old = WebhookSignature.newSecret(new SecureRandomSource());
     Request during = delivered(new Webhook(url("/"), NO_TIMEOUT_MS, Webhook.State.ACTIVE, SECRET, old, nowMs + 1),
