@@ -86,9 +86,11 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup
       tailGroup
       listQueues putQueue receive extend release ack reject queuePositions redriveQueue seekQueue
+      pauseQueue resumeQueue listQueueRecords cancelQueueRecord makeQueueRecordDue
       queueCheckpoint restoreQueueCheckpoint
       listSubscriptions putSubscription pauseSubscription resumeSubscription subscriptionPositions redriveSubscription
       seekSubscription rotateSubscriptionSecret subscriptionCheckpoint restoreSubscriptionCheckpoint
+      listSubscriptionRecords cancelSubscriptionRecord makeSubscriptionRecordDue
       writeAtomically listTransactions describeTransaction abortTransaction
       registerSchema listSubjects listRegisteredSchemas describeRegisteredSchema registeredSchemaText
       describeSchemaByGuid listSchemaSubjects listSchemaVersions checkSchema checkSchemaWithVersion subjectVersionText
