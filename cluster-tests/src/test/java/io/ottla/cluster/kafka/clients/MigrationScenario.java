@@ -49,7 +49,7 @@ final class MigrationScenario {
     FreePorts ports = new FreePorts();
     String port = Integer.toString(ports.next());
     var command = new ProcessBuilder("bash", ClientPackage.PROGRAMS.resolve("apache-kafka.sh").toString(), port,
-        Integer.toString(ports.next()));
+        Integer.toString(ports.next()), Integer.toString(ports.next()));
     command.environment().put("JAVA_HOME", System.getProperty("java.home"));
     try (var _ = new ClientProcess("apache-kafka", command); var source = new Observer("127.0.0.1:" + port)) {
       eventually().until(() -> !source.brokers().isEmpty());

@@ -1,6 +1,7 @@
 package io.ottla.cluster.kafka.clients;
 
 import static io.ottla.cluster.kafka.clients.Observer.eventually;
+import static io.ottla.cluster.kafka.clients.TestShareGroup.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ProducerFencedException;
 
 /** An operator's session with Kafka's command-line tools. The cluster must have ACLs enabled. */
@@ -17,6 +19,7 @@ final class ToolsScenario {
   private static final String TOPICS = "TopicCommand";
   private static final String CONFIGS = "ConfigCommand";
   private static final String GROUPS = "consumer.group.ConsumerGroupCommand";
+  private static final String SHARE_GROUPS = "consumer.group.ShareGroupCommand";
   private static final String TRANSACTIONS = "TransactionsCommand";
   private static final String REASSIGN = "reassign.ReassignPartitionsCommand";
 
@@ -46,6 +49,48 @@ final class ToolsScenario {
       scenario.acls();
       scenario.deletion();
     }
+  }
+
+  static void runWithShareGroups(Observer cluster, Path directory) throws Exception {
+    try (var tools = new ClientProcess("share-tools", ClientPackage.KAFKA.compile("Tools").java("Tools"))) {
+      var scenario = new ToolsScenario(tools, cluster, directory);
+      scenario.consoleShareConsumer();
+      scenario.shareGroups();
+    }
+  }
+
+  private void consoleShareConsumer() throws Exception {
+    cluster.create(topic, 1);
+    cluster.produce(Stream.of("one", "two").map(value -> new ProducerRecord<String, String>(topic, value)).toList());
+    tool(CONFIGS, "--alter --add-config share.auto.offset.reset=earliest --group " + group);
+    soon().untilAsserted(
+        () -> assertThat(tool(CONFIGS, "--describe --group " + group)).contains("share.auto.offset.reset=earliest"));
+    assertThat(consumeShared("--max-messages 2")).isEqualTo("one two");
+  }
+
+  private String consumeShared(String arguments) throws IOException {
+    return tool("consumer.ConsoleShareConsumer", "--topic %s --group %s %s".formatted(topic, group, arguments));
+  }
+
+  /** The last two numbers of a description are the start offset, which Kafka stores late, and the lag. */
+  private void shareGroups() throws Exception {
+    String describe = "--describe --group " + group;
+    assertThat(tool(SHARE_GROUPS, "--list")).contains(group);
+    soon().untilAsserted(() -> assertThat(tool(SHARE_GROUPS, describe)).containsPattern(topic + " 0 [0-2] 0"));
+    soon().untilAsserted(() -> assertThat(tool(SHARE_GROUPS, describe + " --state")).contains("Empty 0"));
+    assertThat(tool(SHARE_GROUPS, "--list --state empty")).contains(group + " Empty");
+
+    tool(SHARE_GROUPS, "--reset-offsets --to-earliest --execute --group %s --topic %s".formatted(group, topic));
+    soon().untilAsserted(() -> assertThat(tool(SHARE_GROUPS, describe)).contains(topic + " 0 0 "));
+    assertThat(consumeShared("--max-messages 2 --reject --formatter-property print.delivery=true"))
+        .isEqualTo("Delivery:1 one Delivery:1 two");
+    soon().untilAsserted(() -> assertThat(tool(SHARE_GROUPS, describe)).containsPattern(topic + " 0 [0-2] 0"));
+
+    soon().untilAsserted(() -> assertThat(tool(SHARE_GROUPS, describe + " --state")).contains("Empty 0"));
+    assertThat(tool(SHARE_GROUPS, "--delete-offsets --group %s --topic %s".formatted(group, topic)))
+        .contains(topic + " Successful");
+    assertThat(tool(SHARE_GROUPS, "--delete --group " + group)).contains("was successful");
+    soon().untilAsserted(() -> assertThat(tool(SHARE_GROUPS, "--list")).doesNotContain(group));
   }
 
   private void topics() throws IOException {
