@@ -36,6 +36,7 @@ final class RollingRestart {
       if (run.options().upgradeFrom != null) {
         CheckedRun.log("metadata level " + run.administrator().post("/features:upgrade", Map.of()).path("level"));
         run.configure("replica.balance.mode", "auto");
+        run.startAfterUpgrade();
       }
     });
     assertThatNodesRun(ClusterHarness.projectRoot());

@@ -18,6 +18,9 @@ public interface Workload extends AutoCloseable {
 
     /** Whether the brokers need a Kafka listener. */
     boolean kafka() default false;
+
+    /** Whether the workload needs the latest metadata level. It then starts only after a rolling upgrade. */
+    boolean latestLevel() default false;
   }
 
   /** Starts the clients. Every broker knows the topics and ACLs that the constructor has created. */
