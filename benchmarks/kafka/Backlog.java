@@ -1,3 +1,5 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -17,12 +19,19 @@ final class Backlog {
   private final Cluster cluster;
   private final String topic;
   private final byte[] value;
+  private final int keys;
   private final List<BitSet> acknowledgedOffsets;
   private final int[] endOffsets;
   private int produced;
   private volatile int acknowledged;
 
   Backlog(Cluster cluster, int partitions, int size) throws Exception {
+    this(cluster, partitions, size, 0);
+  }
+
+  /** @param keys the number of keys that the messages use in rotation, or 0 for messages without keys */
+  Backlog(Cluster cluster, int partitions, int size, int keys) throws Exception {
+    this.keys = keys;
     this.cluster = cluster;
     this.topic = cluster.createTopic(partitions, Map.of());
     this.value = new byte[size];
@@ -50,8 +59,7 @@ final class Backlog {
         Map.of("bootstrap.servers", cluster.bootstrapServers(), "batch.size", batchBytes, "linger.ms", 1_000),
         new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < count; i++) {
-        producer.send(new ProducerRecord<>(topic, nextPartition(), null, value),
-            (_, error) -> failure.compareAndSet(null, error));
+        producer.send(nextRecord(), (_, error) -> failure.compareAndSet(null, error));
       }
     }
     if (failure.get() != null) {
@@ -59,10 +67,11 @@ final class Backlog {
     }
   }
 
-  private synchronized int nextPartition() {
-    int partition = produced++ % endOffsets.length;
+  private synchronized ProducerRecord<byte[], byte[]> nextRecord() {
+    int number = keys == 0 ? produced++ : produced++ % keys;
+    int partition = number % endOffsets.length;
     endOffsets[partition]++;
-    return partition;
+    return new ProducerRecord<>(topic, partition, keys == 0 ? null : ("key-" + number).getBytes(UTF_8), value);
   }
 
   void checkValue(byte[] received) {

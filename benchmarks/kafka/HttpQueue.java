@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
-/** An Ottla queue with default settings. Its workers connect to the brokers in turn, regardless of the coordinator. */
+/** An Ottla queue. Its workers connect to the brokers in turn, regardless of the coordinator. */
 final class HttpQueue implements WorkQueue {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int WAIT_MS = 100;
@@ -25,11 +26,15 @@ final class HttpQueue implements WorkQueue {
   private final String path;
 
   HttpQueue(List<URI> urls, Backlog backlog) throws IOException {
+    this(urls, backlog, "none");
+  }
+
+  HttpQueue(List<URI> urls, Backlog backlog, String ordering) throws IOException {
     this.urls = urls;
     this.backlog = backlog;
     this.path = "/queues/" + backlog.topic();
     try (HttpConnection connection = connect(0)) {
-      connection.request("PUT", path, "{\"topic\":\"" + backlog.topic() + "\"}");
+      connection.request("PUT", path, JSON.writeValueAsString(Map.of("topic", backlog.topic(), "ordering", ordering)));
     }
   }
 

@@ -13,6 +13,12 @@ import picocli.CommandLine.Option;
 /** The load generator of queues.sh, which describes the options. It runs from source, like KafkaBench. */
 @Command(name = "queues.sh")
 public final class QueueBench implements Callable<Integer> {
+  enum Part {
+    HTTP,
+    SHARE,
+    ORDERED
+  }
+
   @Option(names = "--bootstrap", required = true)
   private String kafkaBootstrap;
   @Option(names = "--version-of-kafka", required = true)
@@ -23,6 +29,10 @@ public final class QueueBench implements Callable<Integer> {
   private Path launcher;
   @Option(names = "--url", required = true, split = ",")
   private List<URI> urls;
+  @Option(names = "--parts", split = ",")
+  private List<Part> parts = List.of(Part.values());
+  @Option(names = "--keys")
+  private int keys = 1_000;
   @Option(names = "--size")
   private int size = 100;
   @Option(names = "--partitions")
@@ -45,13 +55,13 @@ public final class QueueBench implements Callable<Integer> {
   private int waiting = 2_000;
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new QueueBench()).execute(arguments));
+    System.exit(new CommandLine(new QueueBench()).setCaseInsensitiveEnumValuesAllowed(true).execute(arguments));
   }
 
   @Override
   public Integer call() throws Exception {
-    if (rounds < 1 || workers < 1 || waiting < 1 || !(seconds > 0)) {
-      throw new IllegalArgumentException("--rounds, --workers, --waiting and --seconds must be positive");
+    if (rounds < 1 || workers < 1 || waiting < 1 || keys < 1 || !(seconds > 0)) {
+      throw new IllegalArgumentException("--rounds, --workers, --waiting, --keys and --seconds must be positive");
     }
     Map<String, String> setting = Machine.described();
     setting.put("fsync", Machine.flushMicros(data) + " µs (4 KiB, median)");
@@ -74,15 +84,43 @@ public final class QueueBench implements Callable<Integer> {
   private void compare(Cluster ottla) throws Exception {
     Cluster kafka = Cluster.kafka(kafkaBootstrap, data);
     kafka.awaitBrokers();
-    SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
-    queues.put(new Plan.Target("Ottla", ottla, Map.of()), new HttpQueue(urls, new Backlog(ottla, partitions, size)));
-    queues.put(new Plan.Target("Kafka, commitSync", kafka, Map.of()),
-        new ShareGroup(kafka, new Backlog(kafka, partitions, size), ShareGroup.Commit.SYNC));
-    queues.put(new Plan.Target("Kafka, next poll", kafka, Map.of()),
-        new ShareGroup(kafka, new Backlog(kafka, partitions, size), ShareGroup.Commit.NEXT_POLL));
+    if (parts.contains(Part.HTTP)) {
+      SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
+      queues.put(target("Ottla", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size)));
+      queues.put(target("Kafka, commitSync", kafka), shareGroup(kafka, ShareGroup.Commit.SYNC, true));
+      queues.put(target("Kafka, next poll", kafka), shareGroup(kafka, ShareGroup.Commit.NEXT_POLL, true));
+      measure("HTTP workers", queues, warmup);
+    }
+    if (parts.contains(Part.SHARE)) {
+      for (ShareGroup.Commit commit : ShareGroup.Commit.values()) {
+        SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
+        queues.put(target("Ottla", ottla), shareGroup(ottla, commit, false));
+        queues.put(target("Kafka", kafka), shareGroup(kafka, commit, true));
+        // The first comparison also warms the clusters up for the second.
+        boolean sync = commit == ShareGroup.Commit.SYNC;
+        measure("Share consumers, " + (sync ? "commitSync" : "next poll"), queues, sync ? warmup : 0);
+      }
+    }
+    if (parts.contains(Part.ORDERED)) {
+      SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
+      queues.put(target("Ordered", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size, keys), "key"));
+      queues.put(target("Unordered", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size, keys), "none"));
+      measure("HTTP workers with " + keys + " keys", queues, warmup);
+    }
+  }
+
+  private static Plan.Target target(String name, Cluster cluster) {
+    return new Plan.Target(name, cluster, Map.of());
+  }
+
+  private ShareGroup shareGroup(Cluster cluster, ShareGroup.Commit commit, boolean rebalances) throws Exception {
+    return new ShareGroup(cluster, new Backlog(cluster, partitions, size), commit, rebalances);
+  }
+
+  private void measure(String title, SequencedMap<Plan.Target, WorkQueue> queues, int warmupSeconds) throws Exception {
     Plan plan = new Plan(List.copyOf(queues.keySet()), partitions, seconds, rounds);
     QueueThroughput throughput = new QueueThroughput(plan, queues, batches, workers);
-    throughput.warmUp(warmup);
-    throughput.measure();
+    throughput.warmUp(warmupSeconds);
+    throughput.measure(title);
   }
 }

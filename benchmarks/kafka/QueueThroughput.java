@@ -57,8 +57,8 @@ final class QueueThroughput {
     }
   }
 
-  void measure() throws Exception {
-    Results throughput = new Results("Messages per second", plan.targets());
+  void measure(String title) throws Exception {
+    Results throughput = new Results(title + ", messages per second", plan.targets());
     Results cpu = new Results("CPU time", plan.targets());
     for (int round = 0; round < plan.rounds(); round++) {
       for (int batch : batches) {
@@ -67,7 +67,9 @@ final class QueueThroughput {
           throughput.add("Batches of " + batch, target, run.rate());
           cpu.add("Cluster, µs per message in batches of " + batch, target, run.clusterCpu());
           cpu.add("Workers, µs per message in batches of " + batch, target, run.workerCpu());
-          cpu.add("The idle cluster, % of one core", target, run.otherClusterPercent());
+          if (plan.clusters().size() > 1) {
+            cpu.add("The idle cluster, % of one core", target, run.otherClusterPercent());
+          }
         }
       }
     }
@@ -140,8 +142,9 @@ final class QueueThroughput {
       }
       Thread.sleep(10);
     }
-    Cluster other = plan.clusters().stream().filter(one -> one != target.cluster()).findFirst().orElseThrow();
+    long otherCpuNanos = plan.clusters().stream().filter(one -> one != target.cluster())
+        .mapToLong(other -> other.cpuTime().toNanos()).sum();
     return new Sample(System.nanoTime(), backlog.acknowledged(), target.cluster().cpuTime().toNanos(),
-        ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos(), other.cpuTime().toNanos());
+        ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos(), otherCpuNanos);
   }
 }

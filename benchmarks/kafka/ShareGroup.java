@@ -17,14 +17,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A share group of Apache Kafka, whose workers are share consumers with a strict limit for the records of a poll. */
+/** A share group, whose workers are share consumers with a strict limit for the records of a poll. */
 final class ShareGroup implements WorkQueue {
   private static final Duration WAIT = Duration.ofMillis(100);
   private static final String HEARTBEAT_INTERVAL = "share.heartbeat.interval.ms";
 
   /** How a worker sends its acknowledgements. */
   enum Commit {
-    /** In a request of their own, whose response the worker waits for, as a worker of Ottla does. */
+    /** In a request of their own, whose response the worker waits for, as an HTTP worker does. */
     SYNC,
     /** With the next fetch request, which saves a round trip. */
     NEXT_POLL
@@ -34,8 +34,11 @@ final class ShareGroup implements WorkQueue {
   private final Backlog backlog;
   private final Commit commit;
   private final String group;
+  private final boolean rebalances;
 
-  ShareGroup(Cluster cluster, Backlog backlog, Commit commit) throws Exception {
+  /** @param rebalances whether the cluster divides the partitions among the members, as Kafka does */
+  ShareGroup(Cluster cluster, Backlog backlog, Commit commit, boolean rebalances) throws Exception {
+    this.rebalances = rebalances;
     this.cluster = cluster;
     this.backlog = backlog;
     this.commit = commit;
@@ -51,7 +54,9 @@ final class ShareGroup implements WorkQueue {
   /** Members learn of assignments through heartbeats, so the interval is short until the group is balanced. */
   @Override
   public List<Worker> join(int workers, int batch) throws Exception {
-    configure(HEARTBEAT_INTERVAL, "200", AlterConfigOp.OpType.SET);
+    if (rebalances) {
+      configure(HEARTBEAT_INTERVAL, "200", AlterConfigOp.OpType.SET);
+    }
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < workers; i++) {
       members.add(new Member(batch));
@@ -60,7 +65,9 @@ final class ShareGroup implements WorkQueue {
       members.forEach(member -> member.poll(Duration.ZERO));
       return isBalanced(workers);
     });
-    configure(HEARTBEAT_INTERVAL, null, AlterConfigOp.OpType.DELETE);
+    if (rebalances) {
+      configure(HEARTBEAT_INTERVAL, null, AlterConfigOp.OpType.DELETE);
+    }
     members.forEach(member -> member.poll(Duration.ZERO));
     return List.copyOf(members);
   }
@@ -77,7 +84,7 @@ final class ShareGroup implements WorkQueue {
     }
     Collection<ShareMemberDescription> members = description.members();
     return members.size() == workers && description.targetAssignmentEpoch() == description.groupEpoch()
-        && members.stream().allMatch(member -> member.memberEpoch() == description.groupEpoch()
+        && members.stream().allMatch(member -> (!rebalances || member.memberEpoch() == description.groupEpoch())
             && !member.assignment().topicPartitions().isEmpty());
   }
 

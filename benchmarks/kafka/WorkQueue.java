@@ -1,7 +1,7 @@
 import java.io.IOException;
 import java.util.List;
 
-/** A queue of Ottla or a share group of Apache Kafka. */
+/** A queue with HTTP workers, or a share group of Ottla or Apache Kafka. */
 interface WorkQueue {
   /** One client with its own connections. It may be used by one thread at a time. */
   interface Worker extends AutoCloseable {
