@@ -8,16 +8,22 @@ import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ShareScope;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Executes a share session's request at the coordinator. If the cache has records, the request needs one commit. */
 final class ShareAcquisition {
+  /** Kafka has no negative offsets, so the copies from a restored backup get offsets that no log reaches. */
+  private static final long FIRST_RESTORED_OFFSET = 1L << 62;
+
   private ShareAcquisition() {
   }
 
-  static CompletableFuture<QueueCall.Shared> run(QueueStore store, Receivers receivers, QueueCall.Share call) {
+  /** @param partitions the partition count of the topic, which can be lower than that of the dead-letter topic */
+  static CompletableFuture<QueueCall.Shared> run(QueueStore store, Receivers receivers, int partitions,
+      QueueCall.Share call) {
     List<Boolean> applied = new ArrayList<>();
     QueueCall.Acquire acquire = call.acquire();
     if (acquire == null) {
@@ -30,12 +36,12 @@ final class ShareAcquisition {
     QueueCall.Receive receive = new QueueCall.Receive(call.queue(), acquire.holder(), acquire.maxRecords(),
         acquire.maxBytes(), call.leaseMs(), acquire.waitMs(), acquire.server(), acquire.abandoned());
     ShareScope scope = new ShareScope(acquire.partitions(), acquire.batchLimit(), acquire.minBytes(),
-        (number, copy) -> DeadLetter.position(store.definition(), number, copy).partition());
+        (number, copy) -> DeadLetter.position(store.definition(), number, copy).partition() % partitions);
     CompletableFuture<QueueCall.Shared> response = new CompletableFuture<>();
     var _ = receivers.receive(receive, scope, (state, now) -> settle(call, state, now, applied))
         .whenComplete((received, failure) -> {
           if (received != null) {
-            response.complete(shared(applied, received.messages()));
+            response.complete(shared(applied, received.messages(), partitions));
           } else if (applied.contains(true) && failure instanceof OttlaException e) {
             // The end of the wait can fail as a rejection, although the settlements were appended at its start.
             response.completeExceptionally(ErrorCode.INDETERMINATE.exception(e.getMessage()));
@@ -50,9 +56,18 @@ final class ShareAcquisition {
     call.settlements().forEach(one -> applied.add(one.applyTo(state, call.leaseMs(), now)));
   }
 
-  private static QueueCall.Shared shared(List<Boolean> applied, List<Message> messages) {
+  private static QueueCall.Shared shared(List<Boolean> applied, List<Message> messages, int partitions) {
     return !messages.isEmpty() && Copies.areIn(messages.getFirst().lease().partition())
-        ? new QueueCall.Shared(applied, List.of(), messages)
+        ? new QueueCall.Shared(applied, List.of(), messages.stream().map(copy -> place(copy, partitions)).toList())
         : new QueueCall.Shared(applied, Acquired.ranges(messages), List.of());
+  }
+
+  /** Gives a copy a position that a Kafka client accepts. */
+  static Message place(Message copy, int partitions) {
+    Record record = copy.record();
+    long offset = record.offset() < 0 ? FIRST_RESTORED_OFFSET - 1 - record.offset() : record.offset();
+    return new Message(copy.lease(), copy.partition() % partitions,
+        new Record(offset, record.timestamp(), record.key(), record.value(), record.headers()), copy.deliveryCount(),
+        copy.leaseExpiresAtMs());
   }
 }
