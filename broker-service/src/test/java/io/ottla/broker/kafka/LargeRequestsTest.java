@@ -7,6 +7,7 @@ import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Caller;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -81,5 +83,21 @@ class LargeRequestsTest {
     assertThatThrownBy(
         () -> RequestDecoder.decode(ApiKeys.CREATE_TOPICS, (short) 7, body, 1 << 20, () -> nowMs.addAndGet(10)))
         .hasMessageContaining("too many elements");
+  }
+
+  @Test
+  void aShareFetchHasADeadlineOnlyForItsKeysAndItsWaitIsNotIsolated() throws Exception {
+    ShareFetchRequestData.FetchTopic topic = new ShareFetchRequestData.FetchTopic();
+    topic.partitions().add(new ShareFetchRequestData.FetchPartition().setAcknowledgementBatches(List
+        .of(new ShareFetchRequestData.AcknowledgementBatch().setAcknowledgeTypes(Collections.nCopies(MANY, (byte) 1)))));
+    ShareFetchRequestData request = new ShareFetchRequestData();
+    request.topics().add(topic);
+    assertThat(RequestDecoder.decodeIfSmall(ApiKeys.SHARE_FETCH, (short) 2, body(request, 2), 1 << 20)).isNotNull();
+
+    IntStream.range(1, MANY)
+        .forEach(i -> topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(i)));
+    byte[] body = body(request, 2);
+    assertThat(RequestDecoder.decodeIfSmall(ApiKeys.SHARE_FETCH, (short) 2, body, 1 << 20)).isNull();
+    assertThat(RequestDecoder.decode(ApiKeys.SHARE_FETCH, (short) 2, body, 1 << 20, () -> 0).large()).isFalse();
   }
 }

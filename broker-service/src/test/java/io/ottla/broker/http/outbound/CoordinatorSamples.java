@@ -19,10 +19,12 @@ import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.ShareMessages;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.queue.QueueCall;
+import io.ottla.broker.queue.core.Acquired;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.queue.core.LeaseRange;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.ListedRecord;
@@ -30,9 +32,12 @@ import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.PushFailure;
 import io.ottla.broker.queue.core.QueueCounts;
 import io.ottla.broker.queue.core.QueuePartition;
+import io.ottla.broker.queue.core.RangeSettlement;
 import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.queue.core.ShareAction;
+import io.ottla.broker.queue.core.ShareSettlements;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.core.AtomicWrite;
@@ -46,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The golden samples of the requests to the group, queue and transaction coordinators, each with a response. */
 record CoordinatorSamples(CoordinatorExchanges exchanges) {
@@ -161,6 +167,23 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
       exchanges.queue("make a record due with result " + result,
           new QueueCall.ChangeRecord(queue, RecordAction.DUE, new QueueCall.RecordPosition(1, 2)), result);
     }
+    shares(queue);
+  }
+
+  private void shares(QueueCall.Target queue) {
+    LeaseRange leases = new LeaseRange(2, 3, 41, 45, 77);
+    exchanges.queue("share",
+        new QueueCall.Share(queue, 30_000,
+            List.of(new ShareSettlements(
+                Stream.of(ShareAction.values()).map(action -> new RangeSettlement(leases, action)).toList(), true)),
+            new QueueCall.Acquire(78, List.of(3, 1), 10, 20, 4_096, 1, 500, 101, List.of(75L))),
+        new QueueCall.Shared(List.of(true, false), List.of(new Acquired(3, 41, leases, 4)),
+            List.of(new Message(new Lease(2, Copies.partitionOf(1), 41, 78), 3,
+                new Record(42, TIME_MS, null, null, List.of()), 5, TIME_MS + 2))));
+    exchanges.queue("share without acquiring",
+        new QueueCall.Share(queue, 30_000,
+            List.of(new ShareSettlements(List.of(new RangeSettlement(leases, ShareAction.CLOSE)), false)), null),
+        new QueueCall.Shared(List.of(true), List.of(), List.of()));
   }
 
   private void checkpoints(QueueCall.Target queue) {
