@@ -89,7 +89,8 @@ class LargeRequestsTest {
   void aShareFetchHasADeadlineOnlyForItsKeysAndItsWaitIsNotIsolated() throws Exception {
     ShareFetchRequestData.FetchTopic topic = new ShareFetchRequestData.FetchTopic();
     topic.partitions().add(new ShareFetchRequestData.FetchPartition().setAcknowledgementBatches(List
-        .of(new ShareFetchRequestData.AcknowledgementBatch().setAcknowledgeTypes(Collections.nCopies(MANY, (byte) 1)))));
+        .of(new ShareFetchRequestData.AcknowledgementBatch()
+            .setAcknowledgeTypes(Collections.nCopies(MANY, (byte) 1)))));
     ShareFetchRequestData request = new ShareFetchRequestData();
     request.topics().add(topic);
     assertThat(RequestDecoder.decodeIfSmall(ApiKeys.SHARE_FETCH, (short) 2, body(request, 2), 1 << 20)).isNotNull();

@@ -333,7 +333,8 @@ class ShareFetchTest {
 
   @Test
   void aRestoredCopyGetsAPositionThatExistsOnTheWire() {
-    Message copy = new Message(new Lease(0, Copies.partitionOf(5), 41, 1), 5, new Record(-42, 0, null, null, List.of()), 1, 0);
+    Message copy =
+        new Message(new Lease(0, Copies.partitionOf(5), 41, 1), 5, new Record(-42, 0, null, null, List.of()), 1, 0);
     Message placed = ShareAcquisition.place(copy, 2);
     assertThat(placed.partition()).isOne();
     assertThat(placed.record().offset()).isEqualTo((1L << 62) + 41);

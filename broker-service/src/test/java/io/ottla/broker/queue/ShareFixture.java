@@ -220,7 +220,8 @@ public final class ShareFixture {
 
     /** Returns the next fetch from these partitions, which does not wait. */
     public ShareFetchRequestData request(int maxRecords, List<Integer> partitions, List<Item> acknowledged) {
-      ShareFetchRequestData.FetchTopic topic = new ShareFetchRequestData.FetchTopic().setTopicId(uuid(SimQueueBroker.WORK));
+      ShareFetchRequestData.FetchTopic topic =
+          new ShareFetchRequestData.FetchTopic().setTopicId(uuid(SimQueueBroker.WORK));
       partitions.forEach(number -> topic.partitions().add(new ShareFetchRequestData.FetchPartition()
           .setPartitionIndex(number).setAcknowledgementBatches(acknowledged.stream()
               .filter(one -> one.partition() == number).map(one -> new ShareFetchRequestData.AcknowledgementBatch()
@@ -265,7 +266,8 @@ public final class ShareFixture {
       topic.partitions().add(new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(partition)
           .setAcknowledgementBatches(batches));
       ShareAcknowledgeRequestData request = new ShareAcknowledgeRequestData().setGroupId(GROUP).setMemberId("member")
-          .setShareSessionEpoch(at).setIsRenewAck(batches.stream().anyMatch(one -> one.acknowledgeTypes().contains(RENEW)));
+          .setShareSessionEpoch(at)
+          .setIsRenewAck(batches.stream().anyMatch(one -> one.acknowledgeTypes().contains(RENEW)));
       request.topics().add(topic);
       ShareAcknowledgeResponseData response = (ShareAcknowledgeResponseData) exchange(request);
       return Errors.forCode(response.errorCode() != 0 ? response.errorCode()
@@ -278,7 +280,8 @@ public final class ShareFixture {
       AbstractRequest request =
           AbstractRequest.parseRequest(key, version, MessageUtil.toByteBufferAccessor(data, version)).request;
       RequestContext context =
-          new RequestContext(new Authentication(Caller.user(user, "127.0.0.1"), true, () -> true), "KAFKA", this, USAGE);
+          new RequestContext(new Authentication(Caller.user(user, "127.0.0.1"), true, () -> true), "KAFKA", this,
+              USAGE);
       AbstractResponse response;
       try {
         response = apis.stream().filter(api -> api.key() == key).findFirst().orElseThrow().handler()
