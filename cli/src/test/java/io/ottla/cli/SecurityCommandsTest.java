@@ -108,6 +108,15 @@ class SecurityCommandsTest {
   }
 
   @Test
+  void aMetadataDumpOmitsTheValuesOfCustomHeaders() {
+    SERVER.answer("/cluster/v1/metadata", """
+        {"commitIndex":1,"entries":[{"index":1,"records":[{"type":"Queue","webhook":{"secret":"hidden",
+        "headers":[{"name":"Authorization","secret":"hidden"},{"name":"X-Key","secret":"hidden"}]}}]}]}""");
+    assertThat(new Cli(home).run("metadata", "dump", "--controller", SERVER.baseUrl()).out())
+        .contains("Authorization").doesNotContain("hidden");
+  }
+
+  @Test
   void anAdministratorIsMadeByTheNodesSecret() throws IOException {
     String denial = "{\"type\":\"CLUSTER\",\"name\":\"kafka-cluster\",\"pattern\":\"LITERAL\",\"principal\":\"User:*\","
         + "\"host\":\"*\",\"operation\":\"ALTER\",\"permission\":\"DENY\"}";
