@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import static io.ottla.broker.queue.core.Settlement.Action.ACK;
 import static io.ottla.broker.queue.core.Settlement.Action.REJECT;
 import static io.ottla.broker.queue.core.Settlement.Action.RELEASE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.queue.core.Message;
@@ -14,6 +15,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -21,11 +23,14 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Filtered queues and subscriptions on the production coordinator. */
 class QueueFilterTest {
@@ -136,6 +141,56 @@ class QueueFilterTest {
     setFilter(null);
     assertThat(queue.redrive().redriven()).isEqualTo(1);
     assertThat(receiveOffsets()).containsExactly(0L);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      value.id = 7     | 00000000010e020278   | has a schema id
+      not value.id = 1 | 00000186a10e020278   | has a schema id
+      value = "x"      | 00000000010278       | has a schema id
+      x                | 00000000010e020278   | match
+      y                | 00000000010e020278   | miss
+      value != null    | 00000000010e020278   | match
+      value.a = 1      | efbbbf7b2261223a317d | byte order mark
+      a                | fffe7b0022006100     | UTF-16
+      value.a = 1      | 007b00220061         | UTF-16
+      a                | 1f8b0800000000       | compressed
+      value.a = 1      | 28b52ffd2007         | compressed
+      value = null     | 28b52ffd2007         | miss
+      value.a = 1      | 68656c6c6f           | miss
+      value.a = 1      | 000102030405         | miss
+      value.a = 1      | 0000000000000007     | miss
+      value.a = 1      | 1f                   | miss
+      """)
+  void anEncodedValueOfAnUntypedTopicIsNoNonMatch(String filter, String hex, String outcome) {
+    setFilter(filter);
+    broker.topics.append(SimTopics.WORK, 0, new Record(0, 0, null, HexFormat.of().parseHex(hex), List.of()));
+    assertThat(queue.drain(ACK)).hasSize(outcome.equals("match") ? 1 : 0);
+    IntStream.range(0, 3).forEach(_ -> pass(10_000));
+    assertThat(queue.counts().filtered()).isEqualTo(outcome.equals("miss") ? 1 : 0);
+    assertThat(IntStream.range(0, 2).mapToObj(number -> broker.topics.records(SimTopics.DEAD, number))
+        .flatMap(List::stream).flatMap(letter -> letter.headers().stream())
+        .anyMatch(header -> RedriveFixture.text(header.value()).contains(outcome)))
+        .isEqualTo(!List.of("match", "miss").contains(outcome));
+  }
+
+  @Test
+  void aSchemaIdInAHeaderHidesOnlyAValueThatIsNotJson() {
+    setFilter("value.id = 7");
+    List<Header> schema = List.of(new Header("__value_schema_id", DecodeFixtures.framed(DecodeFixtures.ORDER_ID)));
+    for (String value : List.of("\016\0", "{\"id\":7}", "{\"id\":1}")) {
+      broker.topics.append(SimTopics.WORK, 0, new Record(0, 0, null, value.getBytes(UTF_8), schema));
+    }
+    assertThat(receiveOffsets()).containsExactly(1L);
+    assertThat(List.of(queue.counts().filtered(), queue.counts().delayed())).containsOnly(1L);
+  }
+
+  @Test
+  void deepAndLargeJsonIsEvaluated() {
+    setFilter("value.id = 7");
+    produce("{\"a\":" + "[".repeat(10_000) + "]".repeat(10_000) + ",\"id\":7}",
+        "{\"a\":\"" + "x".repeat(500_000) + "\",\"id\":7.0e0}");
+    assertThat(queue.drain(ACK)).hasSize(2);
   }
 
   @Test

@@ -51,6 +51,10 @@ public final class Decoding {
     return new RecordDecoder(this, new WriterSchemas(this, schemas, mayRead), memory);
   }
 
+  boolean isRegistered(int schemaId) {
+    return schemas.image().schema(schemaId).isPresent();
+  }
+
   DecodeMode mode() {
     return mode;
   }

@@ -5,14 +5,16 @@ import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.filter.Truth;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.settings.RecordPart;
+import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.formats.json.JsonSyntax;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a filter on the records of one read, and decodes a record only if the result depends on it. Unlike a
- * search, it never tests the stored bytes of a field that fails to decode, because a caller that discards non-matching
- * records would then lose a record that matches. Not thread-safe.
+ * search, it never compares the stored bytes of a field that fails to decode or has a {@link StoredEncoding}, because a
+ * caller that discards non-matching records would then lose a record that matches. Not thread-safe.
  */
 public final class RecordMatcher implements AutoCloseable {
   private final RecordFilter filter;
@@ -20,9 +22,13 @@ public final class RecordMatcher implements AutoCloseable {
   private final HeldMemory memory;
   private @Nullable RecordDecoder decoder;
   private String topic = "";
-  private Operand undecodedKey = Operand.STORED;
-  private Operand undecodedValue = Operand.STORED;
+  private boolean decodesKeys;
+  private boolean decodesValues;
   private String problem = "";
+
+  /** The stored key or value of a record. */
+  @SuppressWarnings("ArrayRecordComponent") // never modified, and never compared with equals
+  private record Field(boolean isKey, byte[] bytes, int at, int size, List<Header> headers) {}
 
   public RecordMatcher(RecordFilter filter, Decoding decoding, HeldMemory memory) {
     this.filter = filter;
@@ -39,36 +45,53 @@ public final class RecordMatcher implements AutoCloseable {
   public @Nullable Truth test(String topicName, PackedRecords records, int index) {
     if (!topic.equals(topicName)) {
       topic = topicName;
-      undecodedKey = decoding.appliesTo(topic, RecordPart.KEY) ? Operand.UNKNOWN : Operand.STORED;
-      undecodedValue = decoding.appliesTo(topic, RecordPart.VALUE) ? Operand.UNKNOWN : Operand.STORED;
+      decodesKeys = decoding.appliesTo(topic, RecordPart.KEY);
+      decodesValues = decoding.appliesTo(topic, RecordPart.VALUE);
     }
-    Truth undecoded = filter.test(records, index, undecodedKey, undecodedValue);
+    byte[] bytes = records.bytes(index);
+    List<Header> headers = records.headers(index);
+    Field key = new Field(true, bytes, records.keyAt(index), records.keySize(index), headers);
+    Field value = new Field(false, bytes, records.valueAt(index), records.valueSize(index), headers);
+    Truth undecoded = filter.test(records, index, decodesKeys ? Operand.UNKNOWN : encoding(key).operand,
+        decodesValues ? Operand.UNKNOWN : encoding(value).operand);
     if (undecoded != Truth.UNKNOWN) {
       return undecoded;
     }
-    decoder = decoder == null ? decoding.decoder(memory) : decoder;
-    decoder.discardResults();
-    DecodedRecord decoded = decoder.decode(topic, records, index);
+    DecodedRecord decoded = decodesKeys || decodesValues ? decode(records, index) : DecodedRecord.UNCHANGED;
     if (decoded == null) {
       return null;
     }
     problem = "";
-    byte[] stored = records.bytes(index);
-    return filter.test(records, index, operand("key", decoded.key(), stored, records.keyAt(index),
-        records.keySize(index)),
-        operand("value", decoded.value(), stored, records.valueAt(index),
-            records.valueSize(index)));
+    return filter.test(records, index, operand(key, decoded.key()), operand(value, decoded.value()));
   }
 
-  private Operand operand(String name, @Nullable DecodedField field, byte[] stored, int at, int size) {
-    if (!(field instanceof DecodedField.Failed failed)) {
-      return Operand.of(DecodedField.jsonOf(field));
+  private @Nullable DecodedRecord decode(PackedRecords records, int index) {
+    decoder = decoder == null ? decoding.decoder(memory) : decoder;
+    decoder.discardResults();
+    return decoder.decode(topic, records, index);
+  }
+
+  private StoredEncoding encoding(Field field) {
+    return StoredEncoding.of(field.bytes(), field.at(), field.size(), field.headers(), field.isKey(),
+        decoding::isRegistered);
+  }
+
+  private Operand operand(Field field, @Nullable DecodedField decoded) {
+    String subject = field.isKey() ? " The key " : " The value ";
+    if (decoded == null) {
+      StoredEncoding encoding = encoding(field);
+      problem += encoding == StoredEncoding.PLAIN ? "" : subject + encoding.problem;
+      return encoding.operand;
+    }
+    if (!(decoded instanceof DecodedField.Failed failed)) {
+      return Operand.of(DecodedField.jsonOf(decoded));
     }
     // A topic that has become typed can still have plain JSON, which needs no schema.
-    if (failed.equals(RecordDecoder.NO_SCHEMA_ID) && JsonSyntax.of(stored, at, at + size) != JsonSyntax.OTHER) {
+    if (failed.equals(RecordDecoder.NO_SCHEMA_ID)
+        && JsonSyntax.of(field.bytes(), field.at(), field.at() + field.size()) != JsonSyntax.OTHER) {
       return Operand.STORED;
     }
-    problem += " The " + name + " cannot be decoded. " + failed.message();
+    problem += subject + "cannot be decoded. " + failed.message();
     return Operand.UNKNOWN;
   }
 

@@ -40,6 +40,14 @@ final class Condition {
     return json.at(0) == '-' || (json.at(0) >= '0' && json.at(0) <= '9');
   }
 
+  boolean isTextSearch() {
+    return path.isEmpty() && operator == Operator.CONTAINS;
+  }
+
+  boolean isNullTest() {
+    return path.isEmpty() && !isString && text.compare(NULL) == 0;
+  }
+
   /** @param stored the bytes, or null for a null key, value or header value */
   boolean test(@Nullable Bytes stored) {
     if (stored == null) {

@@ -7,6 +7,10 @@ public final class Operand {
   public static final Operand STORED = new Operand(null);
   /** The key or value has not been decoded yet, or cannot be decoded. */
   public static final Operand UNKNOWN = new Operand(null);
+  /** The key or value has an encoding that keeps its text, so only a search for text or a test for null is reliable. */
+  public static final Operand ENCODED = new Operand(null);
+  /** The key or value has an encoding that also hides its text, so only a test for null is reliable. */
+  public static final Operand OPAQUE = new Operand(null);
 
   private final @Nullable Bytes json;
 
@@ -27,6 +31,8 @@ public final class Operand {
     if (size < 0) {
       return Truth.of(condition.test(null));
     }
-    return equals(UNKNOWN) ? Truth.UNKNOWN : Truth.of(condition.test(new Bytes(stored, at, at + size)));
+    boolean reliable = equals(STORED) || (equals(ENCODED) && condition.isTextSearch())
+        || (!equals(UNKNOWN) && condition.isNullTest());
+    return reliable ? Truth.of(condition.test(new Bytes(stored, at, at + size))) : Truth.UNKNOWN;
   }
 }

@@ -25,7 +25,12 @@ public final class WireFormat {
 
   /** Returns whether a key or value claims to have a schema. {@link #read} may still reject its header. */
   public static boolean isFramed(ByteBuffer data, List<Header> headers, boolean key) {
-    return lastHeader(headers, key) != null || startsWithId(data);
+    return hasHeader(headers, key) || startsWithId(data);
+  }
+
+  /** Returns whether a header identifies the schema of the key or the value. */
+  public static boolean hasHeader(List<Header> headers, boolean key) {
+    return lastHeader(headers, key) != null;
   }
 
   /**
