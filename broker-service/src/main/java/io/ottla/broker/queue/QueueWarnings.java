@@ -1,6 +1,5 @@
 package io.ottla.broker.queue;
 
-import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -9,7 +8,6 @@ import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The warnings for a queue or a subscription whose settings are valid, but probably not what the client wants. */
 final class QueueWarnings {
@@ -28,7 +26,6 @@ final class QueueWarnings {
       warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + settings.maxDeliveries()
           + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
     }
-    Optional.ofNullable(settings.filter()).map(filter -> RecordFilter.parse(filter).warning()).ifPresent(warnings::add);
     Map<String, String> ofGroup = image.configs(ConfigResource.group(queue.name()));
     List<String> overridden = ShareGroupConfigs.valuesOf(queue).entrySet().stream()
         .filter(own -> !own.getValue().equals(ofGroup.getOrDefault(own.getKey(), own.getValue())))

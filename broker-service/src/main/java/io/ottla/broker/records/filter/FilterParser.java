@@ -42,38 +42,39 @@ final class FilterParser {
   private final boolean plain;
   private int at;
   private int terms;
-  private boolean grouped;
+  /** In the plain form, the position of the first parenthesis that would start a group in the other form, or -1. */
+  private int ambiguousAt = -1;
 
   private FilterParser(String text, boolean plain) {
     this.text = text;
     this.plain = plain;
   }
 
-  static RecordFilter parse(String text) {
+  /** @param strict whether to reject a filter in the plain form whose parentheses look like grouping */
+  static RecordFilter parse(String text, boolean strict) {
     if (text.length() > MAX_LENGTH) {
       throw error(MAX_LENGTH, "a filter has at most " + MAX_LENGTH + " characters");
     }
+    FilterParser parser = new FilterParser(text, true);
+    Expression root;
     try {
-      return new RecordFilter(new FilterParser(text, true).plainFilter(), warning(text));
+      root = parser.plainFilter();
     } catch (OttlaException notPlain) {
       try {
-        return new RecordFilter(new FilterParser(text, false).booleanFilter(), null);
+        return new RecordFilter(text, new FilterParser(text, false).booleanFilter(), null);
       } catch (OttlaException e) {
         throw position(notPlain) > position(e) ? notPlain : e; // the form that got further is the intended one
       }
     }
-  }
-
-  /** Returns a warning if a filter in the plain form would have a group in the other form. */
-  private static @Nullable String warning(String text) {
-    FilterParser parser = new FilterParser(text, false);
-    try {
-      parser.booleanFilter();
-    } catch (OttlaException e) {
-      return null;
+    if (parser.ambiguousAt < 0) {
+      return new RecordFilter(text, root, null);
     }
-    return !parser.grouped ? null : "The filter searches for its parentheses as text, because it consists only of "
-        + "terms joined by 'and'. To group terms, put a space after each opening parenthesis.";
+    if (strict) {
+      throw error(parser.ambiguousAt, "the parenthesis can start a group or be text. To group terms, put a space after "
+          + "it, as in ( a and b ) or not ( a ). To search for it, put the text in double quotes");
+    }
+    return new RecordFilter(text, root, "The filter searches for its parentheses as text, because it consists only of "
+        + "terms joined by 'and'. To group terms, put a space after each opening parenthesis.");
   }
 
   private Expression plainFilter() {
@@ -81,6 +82,10 @@ final class FilterParser {
     while (skipSpaces()) {
       if (!operands.isEmpty() && !keyword("and")) {
         throw expectedConnective();
+      }
+      skipSpaces();
+      if (ambiguousAt < 0 && (isAt('(') || text.regionMatches(true, at, "not(", 0, "not(".length()))) {
+        ambiguousAt = text.indexOf('(', at);
       }
       operands.add(term());
     }
@@ -132,7 +137,6 @@ final class FilterParser {
       return new RecordFilter.Not(factor(depth + 1));
     }
     at++;
-    grouped = true;
     Expression group = or(depth + 1);
     if (!isAt(')')) {
       throw error(at, "expected 'and', 'or' or the end of the group that starts at position " + start);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * takes time linear in the size of a record. Immutable.
  */
 public final class RecordFilter {
+  private final String text;
   private final Expression root;
   private final @Nullable String warning;
 
@@ -28,7 +29,8 @@ public final class RecordFilter {
 
   record Or(List<Expression> operands) implements Expression {}
 
-  RecordFilter(Expression root, @Nullable String warning) {
+  RecordFilter(String text, Expression root, @Nullable String warning) {
+    this.text = text;
     this.root = root;
     this.warning = warning;
   }
@@ -39,7 +41,19 @@ public final class RecordFilter {
    * @throws io.ottla.common.error.OttlaException INVALID_QUERY_PARAMETER, with the detail {@code position}
    */
   public static RecordFilter parse(String text) {
-    return FilterParser.parse(text);
+    return FilterParser.parse(text, false);
+  }
+
+  /**
+   * Like {@link #parse}, but rejects a filter that would have a {@link #warning}. A reader that moves past non-matching
+   * records would lose records if it misread a filter.
+   */
+  public static RecordFilter parseStrictly(String text) {
+    return FilterParser.parse(text, true);
+  }
+
+  public String text() {
+    return text;
   }
 
   /** Returns a warning if the filter searches for parentheses that look like grouping, and otherwise null. */

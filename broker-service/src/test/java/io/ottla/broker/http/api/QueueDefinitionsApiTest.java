@@ -57,9 +57,13 @@ class QueueDefinitionsApiTest {
       assertThat(outcome(invalid)).isEqualTo("400/400");
       assertThat(invalid.body()).contains("at position 4", "\"position\":4");
     }
+    for (var ambiguous : List.of(send("PUT", "/queues/jobs", "{'topic':'work','filter':'not(a)'}"),
+        send("PUT", "/subscriptions/hook", HOOK + ",'filter':'not(a)'}"))) {
+      assertThat(outcome(ambiguous)).isEqualTo("400/400");
+      assertThat(ambiguous.body()).contains("not ( a )", "\"position\":3");
+    }
     append(cluster, 2);
-    assertThat(send("PUT", "/queues/jobs", "{'topic':'work','filter':'(absent)'}").headers().allValues("Warning"))
-        .anyMatch(warning -> warning.contains("parentheses as text"));
+    assertThat(send("PUT", "/queues/jobs", "{'topic':'work','filter':'( absent )'}").statusCode()).isEqualTo(201);
     assertThat(json(send("POST", "/queues/jobs/receive", ""))).isEmpty();
     assertThat(json(ApiServer.get("/queues/jobs")).at("/counts/filtered").asInt()).isEqualTo(2);
   }

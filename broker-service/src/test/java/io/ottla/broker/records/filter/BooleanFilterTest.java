@@ -2,6 +2,7 @@ package io.ottla.broker.records.filter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.OttlaException;
@@ -48,7 +49,8 @@ class BooleanFilterTest {
       String text = join(random, tokens, 6);
       List<RecordFilter> released;
       try {
-        released = new ReleasedFilterParser(text).terms().stream().map(term -> new RecordFilter(term, null)).toList();
+        released = new ReleasedFilterParser(text).terms().stream().map(term -> new RecordFilter("", term, null))
+            .toList();
       } catch (OttlaException e) {
         continue;
       }
@@ -58,7 +60,7 @@ class BooleanFilterTest {
       ambiguous += current.warning() == null ? 0 : 1;
       hits += expected.size();
     }
-    assertThat(ambiguous).as("filters that are also valid with groups").isGreaterThan(10);
+    assertThat(ambiguous).as("filters whose parentheses look like groups").isGreaterThan(10);
     assertThat(hits).isGreaterThan(10_000);
   }
 
@@ -75,6 +77,8 @@ class BooleanFilterTest {
       (a and b)               | a b      | false | true
       ( a and b)              | a b      | true  | false
       not(a)                  | b        | false | true
+      NOT(a)                  | b        | false | true
+      a and (b                | a (b     | true  | true
       not (a)                 | b        | true  | false
       not(key = "x")          | b        | true  | false
       "(a)"                   | (a)      | true  | false
@@ -85,6 +89,7 @@ class BooleanFilterTest {
   void parenthesesAndKeywordsAreTextOnlyInThePlainForm(String filter, String value, boolean matches, boolean warns) {
     assertThat(matches(filter, value)).isEqualTo(matches);
     assertThat(RecordFilter.parse(filter).warning() != null).isEqualTo(warns);
+    assertThat(catchThrowable(() -> RecordFilter.parseStrictly(filter)) != null).isEqualTo(warns);
   }
 
   /** @param precedence 0 for or, 1 for and, 2 for anything else */

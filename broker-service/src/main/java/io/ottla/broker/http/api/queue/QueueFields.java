@@ -66,7 +66,7 @@ final class QueueFields {
     if (query == null || query.isBlank()) {
       return null;
     }
-    var _ = RecordFilter.parse(query);
+    var _ = RecordFilter.parseStrictly(query);
     return query;
   }
 

@@ -93,7 +93,7 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
             maxRecords == Integer.MAX_VALUE ? TailOptions.UNLIMITED : maxRecords,
             QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000), QueryParameters.isolation(request),
             QueryParameters.replica(request)),
-        filter == null ? null : RecordFilter.parse(filter),
+        filter == null ? null : RecordFilter.parseStrictly(filter),
         shown == DecodeMode.NEVER ? DecodeMode.of(DecodeParameter.of(request)) : shown);
   }
 

@@ -6,7 +6,6 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
-import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.records.read.PaginationHeaders;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TailOpener;
@@ -35,7 +34,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -187,7 +185,6 @@ public final class TailRequests implements TailOpener {
       return null;
     }
     response.setHeader("Filter-Applied", "true"); // a broker of an earlier version ignores the parameter
-    Optional.ofNullable(filter.warning()).ifPresent(warning -> Warnings.add(response, warning));
     // The scanned bytes count as part of the response, so that the quota also limits a tail without matches.
     return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), body::addExtraBytes);
   }
