@@ -81,8 +81,12 @@ public final class GroupTail {
     this.recordsLeft = session.options().maxRecords();
   }
 
-  /** Joins the group and fixes the start positions, so that the tail receives every record that is produced later. */
-  public void join() {
+  /**
+   * Joins the group and fixes the start positions, so that the tail receives every record that is produced later.
+   *
+   * @param filter the text of the tail's filter, or an empty string
+   */
+  public void join(String filter) {
     session.requireServing();
     holdIdleMemory();
     for (TopicImage topic : session.options().follow() ? List.<TopicImage>of() : session.topics()) {
@@ -91,7 +95,8 @@ public final class GroupTail {
     }
     findEnds();
     try {
-      groups.call(new GroupCall.CreateMember(group, member, settings.toStored()));
+      groups.call(new GroupCall.CreateMember(group, member,
+          filter.isEmpty() ? settings.toStored() : settings.toStored().withFilter(filter)));
     } catch (OttlaException e) {
       if (e.code() != ErrorCode.MEMBER_EXISTS) { // the name is random, so an earlier attempt has created the member
         throw e;

@@ -271,8 +271,11 @@ class CoordinatorContext {
     if (group != null && !store.groups().containsKey(group) && !store.unreadable().containsKey(group)) {
       requireUnusedName(group);
     }
-    markSettled(entries);
     Group known = group == null ? null : store.groups().get(group);
+    if (known != null) {
+      MemberFilters.requireSame(known, entries);
+    }
+    markSettled(entries);
     List<? extends GroupEntry> all =
         known != null && known.hasAbandonedOffsets() ? AbandonedOffsets.withReclaimed(known, entries, topics())
             : entries;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param autoCommit whether each poll commits the records that the previous poll delivered
  * @param properties settings that any broker needs to serve the member's requests, such as its record format. The
- *     coordinator stores them, and interprets only the session timeout, the principal and its own
+ *     coordinator stores them, and interprets only the session timeout, the principal, the filter and its own
  *     {@link SubscriptionBaseline}, {@link AssignedTopics} and {@link StalePositions}
  */
 public record MemberSettings(boolean autoCommit, SortedMap<String, String> properties) {
@@ -19,6 +19,9 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
 
   /** The property with the address from which an HTTP consumer was created. */
   private static final String HOST = "client.host";
+
+  /** The property with the filter of a group's tail. */
+  private static final String FILTER = "filter";
 
   public MemberSettings {
     properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
@@ -33,6 +36,16 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
   /** Returns these settings with the address of the client that creates the member. */
   public MemberSettings withHost(String host) {
     return with(HOST, host);
+  }
+
+  /** Returns these settings for a member that skips the records that do not match a filter. */
+  public MemberSettings withFilter(String filter) {
+    return with(FILTER, filter);
+  }
+
+  /** Returns the member's filter, or an empty string if it consumes every record. */
+  String filter() {
+    return properties.getOrDefault(FILTER, "");
   }
 
   MemberSettings with(String property, String value) {

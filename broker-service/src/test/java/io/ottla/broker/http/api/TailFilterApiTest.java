@@ -96,6 +96,24 @@ class TailFilterApiTest {
     assertThat(ApiServer.get("/consumers/g/offsets").body()).contains("\"offset\":6");
   }
 
+  @Test
+  void allMembersOfAGroupNeedTheSameFilter() throws Exception {
+    try (OpenTail first = OpenTail.sse(GROUP + filter("a")); OpenTail same = OpenTail.sse(GROUP + filter("a"))) {
+      assertThat(List.of(first.status(), same.status())).containsOnly(200);
+      for (String other : List.of(filter("b"), "")) {
+        OpenTail rejected = OpenTail.sse(GROUP + other);
+        assertThat(rejected.status()).isEqualTo(409);
+        assertThat(rejected.rest()).singleElement().asString().contains("members with a different filter");
+      }
+    }
+    String unfiltered = "/consumers/h/records?topics=one";
+    try (OpenTail first = OpenTail.sse(unfiltered)) {
+      assertThat(first.status()).isEqualTo(200);
+      assertThat(OpenTail.sse(unfiltered + filter("a")).rest()).singleElement().asString()
+          .contains("members without a filter");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {TOPIC, GROUP, PARTITION + "&format=binary"})
   void aTypedTopicIsTestedDecodedAndAnUndecodableRecordIsSent(String url) throws Exception {
@@ -116,14 +134,14 @@ class TailFilterApiTest {
     OpenTail response = OpenTail.sse(url + filter("a or (b"));
     assertThat(response.status()).isEqualTo(400);
     assertThat(response.rest()).singleElement().asString().contains("at position 7", "\"position\":7");
+    OpenTail ambiguous = OpenTail.sse(url + filter("a and (b and c)"));
+    assertThat(ambiguous.status()).isEqualTo(400);
+    assertThat(ambiguous.rest()).singleElement().asString().contains("put a space after it", "\"position\":6");
   }
 
   @Test
-  void anOrdinaryReadAndLiteralParenthesesCauseWarnings() throws Exception {
+  void anOrdinaryReadWarnsThatItIgnoresTheFilter() throws Exception {
     assertThat(ApiServer.get(TOPIC + filter("a")).headers().allValues("Warning")).singleElement().asString()
         .contains("filter");
-    OpenTail tail = OpenTail.ndjson(TOPIC + "&follow=false" + filter("not(a)"));
-    assertThat(tail.header("Warning")).contains("parentheses as text");
-    assertThat(tail.rest()).isEmpty();
   }
 }

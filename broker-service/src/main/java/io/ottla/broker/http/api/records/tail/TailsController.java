@@ -142,7 +142,7 @@ public final class TailsController {
     topics.forEach(topic -> tails.awaitMetadata(request, topic, 0));
     tails.open(topics, group, query, request, response, session -> {
       GroupTail tail = new GroupTail(groups, session, group, query.format().name(), offset, autoCommit);
-      tail.join();
+      tail.join(query.filter() == null ? "" : query.filter().text().strip());
       return new TailRequests.Prepared(null, tail::start);
     });
   }
