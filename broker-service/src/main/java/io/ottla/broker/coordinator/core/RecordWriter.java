@@ -1,9 +1,9 @@
 package io.ottla.broker.coordinator.core;
 
 import io.ottla.common.id.TopicIdPartition;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,20 +18,22 @@ import org.jspecify.annotations.Nullable;
  * Strings and lists are prefixed with their length.
  */
 public final class RecordWriter {
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream(64);
+  /** A ByteArrayOutputStream would take a lock for each byte. */
+  private byte[] out = new byte[64];
+  private int size;
 
   public RecordWriter(int type) {
-    out.write(type);
+    write(type);
   }
 
   /** Writes {@code value + 1} as a varint, so that -1 is short. Values below -1 take the maximum length. */
   public RecordWriter number(long value) {
     long rest = value + 1;
     while ((rest & ~0x7FL) != 0) {
-      out.write((int) (rest & 0x7F) | 0x80);
+      write((int) (rest & 0x7F) | 0x80);
       rest >>>= 7;
     }
-    out.write((int) rest);
+    write((int) rest);
     return this;
   }
 
@@ -45,7 +47,9 @@ public final class RecordWriter {
 
   public RecordWriter opaque(Opaque value) {
     number(value.size());
-    out.writeBytes(value.bytes());
+    reserve(value.size());
+    System.arraycopy(value.bytes(), 0, out, size, value.size());
+    size += value.size();
     return this;
   }
 
@@ -64,16 +68,16 @@ public final class RecordWriter {
 
   public RecordWriter id(UUID value) {
     for (int shift = 56; shift >= 0; shift -= 8) {
-      out.write((int) (value.getMostSignificantBits() >>> shift));
+      write((int) (value.getMostSignificantBits() >>> shift));
     }
     for (int shift = 56; shift >= 0; shift -= 8) {
-      out.write((int) (value.getLeastSignificantBits() >>> shift));
+      write((int) (value.getLeastSignificantBits() >>> shift));
     }
     return this;
   }
 
   public RecordWriter flag(boolean value) {
-    out.write(value ? 1 : 0);
+    write(value ? 1 : 0);
     return this;
   }
 
@@ -84,6 +88,17 @@ public final class RecordWriter {
   }
 
   public byte[] bytes() {
-    return out.toByteArray();
+    return Arrays.copyOf(out, size);
+  }
+
+  private void write(int value) {
+    reserve(1);
+    out[size++] = (byte) value;
+  }
+
+  private void reserve(int more) {
+    if (more > out.length - size) {
+      out = Arrays.copyOf(out, Math.max(Math.addExact(size, more), 2 * out.length));
+    }
   }
 }

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  * changes the entry, and must not modify the returned collections.
  */
 final class EntryIndex {
-  private static final Comparator<Entry> BY_OFFSET = Comparator.comparingLong(entry -> entry.offset);
+  // The factory methods of Comparator would add several virtual calls to each of a record's many comparisons.
+  private static final Comparator<Entry> BY_OFFSET = (a, b) -> Long.compare(a.offset, b.offset);
   private static final Comparator<Entry> BY_END =
-      Comparator.<Entry>comparingLong(entry -> entry.untilMs).thenComparing(BY_OFFSET);
+      (a, b) -> a.untilMs == b.untilMs ? Long.compare(a.offset, b.offset) : Long.compare(a.untilMs, b.untilMs);
   private static final Comparator<Entry> BY_EXPIRY =
-      Comparator.<Entry>comparingLong(entry -> entry.expiryMs).thenComparing(BY_OFFSET);
+      (a, b) -> a.expiryMs == b.expiryMs ? Long.compare(a.offset, b.offset) : Long.compare(a.expiryMs, b.expiryMs);
 
   private final NavigableMap<Long, Entry> entries = new TreeMap<>();
   private final NavigableSet<Entry> available = new TreeSet<>(BY_OFFSET);

@@ -25,6 +25,8 @@ final class Pages {
   private final Map<Long, Integer> slotsByFirstOffset = new HashMap<>();
   private final BitSet occupied = new BitSet();
   private final SortedSet<Long> changed = new TreeSet<>();
+  /** The page that was last added to the changed pages. Consecutive changes are usually in the same page. */
+  private long lastChanged;
   /** The number of slots that have a stored record. */
   private int slots;
 
@@ -34,7 +36,11 @@ final class Pages {
   }
 
   void markChanged(long offset) {
-    changed.add(offset - offset % OFFSETS);
+    long first = offset - offset % OFFSETS;
+    if (first != lastChanged || changed.isEmpty()) {
+      changed.add(first);
+      lastChanged = first;
+    }
   }
 
   void restore(int slot, long firstOffset, boolean hasEntries) {
