@@ -25,7 +25,7 @@ public record KeyBacklog(int partition, long offset, int waiting) {
   public static List<KeyBacklog> of(QueueState queue, Now now) {
     return queue.active().headMap(Copies.FIRST_PARTITION).values().stream()
         .filter(partition -> 2 * partition.waitingForKey() >= partition.unsettled() && partition.waitingForKey() > 0)
-        .filter(partition -> !partition.canAdmit() || partition.stalledAtMs > now.monotonicMs() - STOPPED_MS)
+        .filter(partition -> !partition.canAdmit() || partition.pacing().hasStalledWithin(STOPPED_MS, now))
         .flatMap(partition -> largest(partition).stream()).toList();
   }
 

@@ -80,6 +80,14 @@ public final class QueueMemory {
     return used() < limit && isBelowHalf(owner, limit);
   }
 
+  /**
+   * Returns whether a queue may read past a backlog of blocked records. This is a dynamic threshold: the queue may use
+   * as much as remains free, so one such queue takes half of the budget, and two take a third each.
+   */
+  boolean allowsBacklog(@Nullable QueueOwner owner, long queueBytes) {
+    return used() + queueBytes < limit() && isBelowHalf(owner, limitsOwners ? limit() - 2 * queueBytes : limit());
+  }
+
   /** Returns whether an owner's half of the account, including the reserve, is used. */
   boolean isExhaustedFor(@Nullable QueueOwner owner) {
     return !isBelowHalf(owner, account.limit());

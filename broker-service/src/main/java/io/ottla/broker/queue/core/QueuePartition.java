@@ -41,6 +41,7 @@ public final class QueuePartition {
   private final int number;
   private final StoredPartition stored;
   private final EntryIndex entries = new EntryIndex();
+  private final KeyPacing pacing = new KeyPacing(entries);
   private long next;
   private long dead;
   /**
@@ -48,8 +49,6 @@ public final class QueuePartition {
    * has no {@link StoredSeeks}. That seek's state stays valid, because it has overwritten a part of the earlier state.
    */
   private int storedGeneration;
-  /** The monotonic time of the last read that reached a limit and found only records that wait for their keys. */
-  long stalledAtMs = Long.MIN_VALUE;
 
   QueuePartition(QueueState queue, int number) {
     this.queue = queue;
@@ -98,7 +97,11 @@ public final class QueuePartition {
   }
 
   boolean canAdmit() {
-    return entries.waiting() < MAX_WAITING && queue.mayGrow();
+    return entries.waiting() < MAX_WAITING && queue.mayGrow() && (!pacing.hasBacklog() || queue.mayGrowBacklog());
+  }
+
+  KeyPacing pacing() {
+    return pacing;
   }
 
   boolean hasEntries() {

@@ -433,6 +433,10 @@ public final class QueueState {
     return memory.allowsGrowth(definition.owner(), heapBytes);
   }
 
+  boolean mayGrowBacklog() {
+    return memory.allowsBacklog(definition.owner(), heapBytes);
+  }
+
   /** Returns the reason to keep for a dead record. Long reasons must not take an owner beyond its share of memory. */
   String affordable(String reason) {
     return reason.length() > OMITTED_REASON.length() && isOwnerExhausted() ? OMITTED_REASON : reason;

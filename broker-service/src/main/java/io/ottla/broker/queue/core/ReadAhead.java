@@ -35,14 +35,11 @@ public final class ReadAhead {
   /** Blocked records are cached only below this size, so that they alone never cause an eviction. */
   private static final long MAX_BLOCKED_BYTES = MAX_CACHED_BYTES * 3 / 4;
   private static final int MIN_CACHED_PER_KEY = 4;
-  /** At a limit, each settled record would otherwise cause a read that admits only one more blocked record. */
-  private static final long STALL_MS = 200;
   /**
    * After a read that has found nothing to deliver, partitions with a backlog of blocked records are not read for this
    * time, while other records can be delivered. With more workers than keys, each acknowledgement would cause a read.
    */
   private static final long POLL_MS = 50;
-  private static final int MIN_BACKLOG = 256;
 
   private final QueueState queue;
   private final Map<Entry, Record> records = new HashMap<>();
@@ -124,6 +121,9 @@ public final class ReadAhead {
   void remove(Entry entry) {
     Record record = records.remove(entry);
     heapBytes -= record == null ? 0 : heapBytes(record);
+    if (!blockedByKey.isEmpty()) {
+      blockedByKey.computeIfPresent(entry.key(), (_, count) -> count == 1 ? null : count - 1);
+    }
   }
 
   /** Returns whether {@link #take} would reach one of these limits. */
@@ -175,11 +175,7 @@ public final class ReadAhead {
         if (messages.size() == maxRecords || (bytes > maxBytes && !messages.isEmpty())) {
           return messages;
         }
-        records.remove(entry);
-        if (!blockedByKey.isEmpty()) {
-          blockedByKey.computeIfPresent(entry.key(), (_, count) -> count == 1 ? null : count - 1);
-        }
-        heapBytes -= heapBytes(record);
+        remove(entry);
         messages.add(partition.lease(entry, record, holder, leaseMs, now));
         lastServed = partition.number();
       }
@@ -227,12 +223,14 @@ public final class ReadAhead {
         Math.max(MIN_RECORDS, window >> Math.min(Integer.SIZE - 1, (now.monotonicMs() - readMs) / (MAX_AGE_MS / 4)));
     SequencedMap<Integer, Long> offsets = new LinkedHashMap<>();
     boolean blocked = false;
+    int limit = Math.max(window, demand);
     boolean skipsBacklogs = now.monotonicMs() < nextPollMs && canFill(1, Long.MAX_VALUE);
     for (int i = 0; i < partitions && queue.delivers(); i++) {
       int number = (firstToRead + i) % partitions;
       QueuePartition partition = queue.existing(number);
       if (partition == null ? queue.mayGrow() : needsRecords(partition, demand, skipsBacklogs, now)) {
         offsets.put(number, queue.next(number));
+        limit = partition == null ? limit : partition.pacing().limitRead(limit, now);
       } else {
         blocked = true;
       }
@@ -240,7 +238,7 @@ public final class ReadAhead {
     if (queue.order().isEnabled() && !skipsBacklogs && !offsets.isEmpty()) {
       nextPollMs = now.monotonicMs() + POLL_MS;
     }
-    return plan(offsets, Math.max(window, demand), true, blocked);
+    return plan(offsets, limit, true, blocked);
   }
 
   /** Plans a read of a partition's new records up to an offset, regardless of the demand and of a pause. */
@@ -251,9 +249,8 @@ public final class ReadAhead {
   }
 
   private boolean needsRecords(QueuePartition partition, int demand, boolean skipsBacklogs, Now now) {
-    boolean stalled = (partition.waitingForKey() > 0 && partition.stalledAtMs > now.monotonicMs() - STALL_MS)
-        || (skipsBacklogs && partition.waitingForKey() >= MIN_BACKLOG);
-    return !stalled && partition.canAdmit() && !queue.order().holdsBack(partition.number())
+    return partition.pacing().allowsRead(now) && !(skipsBacklogs && partition.pacing().hasBacklog())
+        && partition.canAdmit() && !queue.order().holdsBack(partition.number())
         && queue.rules().deliverable(partition) < Math.min(partition.freeLeases(), demand);
   }
 
@@ -287,8 +284,14 @@ public final class ReadAhead {
     QueuePartition partition = queue.partition(number);
     if (plan.admits()) {
       int available = partition.available().size();
-      admit(partition, found, next, results, removed, now);
-      if (partition.available().size() > available) {
+      int backlog = partition.waitingForKey();
+      boolean complete = admit(partition, found, next, results, removed, now);
+      boolean deliverable = partition.available().size() > available;
+      partition.pacing().onRead(!deliverable && partition.waitingForKey() > backlog && hasManyKeys(partition, from));
+      if (!deliverable && !complete) {
+        partition.pacing().onStalled(now);
+      }
+      if (deliverable) {
         nextPollMs = Long.MIN_VALUE;
       }
     } else {
@@ -297,18 +300,20 @@ public final class ReadAhead {
     return true;
   }
 
-  private void admit(QueuePartition partition, List<Record> found, long next, FilterResults results,
+  private static boolean hasManyKeys(QueuePartition partition, long from) {
+    return partition.entriesFrom(from).stream().map(Entry::key).distinct().limit(KeyPacing.MANY_KEYS)
+        .count() == KeyPacing.MANY_KEYS;
+  }
+
+  /** Returns false if the partition has reached a limit before the last record. */
+  private boolean admit(QueuePartition partition, List<Record> found, long next, FilterResults results,
       LongBinaryOperator removed, Now now) {
     firstToRead = partition.number() + 1;
     widen(found.size(), now);
-    int available = partition.available().size();
     int misses = 0;
     for (Record record : found) {
       if (!partition.canAdmit()) {
-        if (partition.available().size() == available) {
-          partition.stalledAtMs = now.monotonicMs();
-        }
-        return;
+        return false;
       }
       if (record.offset() >= partition.next() && queue.rules().isFilteredOut(results, record.offset())) {
         misses++;
@@ -324,6 +329,7 @@ public final class ReadAhead {
     }
     countPassed(partition, next, false, misses, removed);
     partition.advanceTo(next);
+    return true;
   }
 
   /** Counts the non-matching and the lost records below an offset. They get no entries. */

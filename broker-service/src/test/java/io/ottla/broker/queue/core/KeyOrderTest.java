@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyOrderTest {
   private static final QueueSettings ORDERED = QueueFixture.SETTINGS.withOrdering(true);
@@ -180,6 +181,67 @@ class KeyOrderTest {
     receive(1L, 1_000L);
     produce("third");
     receive(1_001L);
+  }
+
+  private void produceRotating(int keys, int records) {
+    IntStream.range(0, records).forEach(i -> produce("key" + i % keys));
+  }
+
+  /** Receives until the queue has nothing to deliver, as more workers than keys do. */
+  private List<Message> receiveAll() {
+    return Stream.generate(() -> queue.receive(100)).takeWhile(batch -> !batch.isEmpty()).flatMap(List::stream)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void flowingKeysKeepTheReadAheadSmallAlsoWithSlowWorkersAndAStuckKey(boolean stuck) {
+    produce("stuck");
+    receive(0L);
+    Random random = new Random(1);
+    IntStream.range(0, 20_000).forEach(i -> produce(stuck && i % 20 == 0 ? "stuck" : "key" + random.nextInt(100)));
+    int acknowledged = 0;
+    for (List<Message> leased = receiveAll(); !leased.isEmpty(); leased = receiveAll()) {
+      assertThat(queue.counts().waitingForKey()).isLessThan(5_000);
+      queue.timeMs += stuck ? 10 : 2_000;
+      leased.forEach(message -> queue.settle(message, ACK));
+      acknowledged += leased.size();
+    }
+    assertThat(acknowledged).isEqualTo(stuck ? 19_000 : 20_001);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void manyKeysThatDoNotProgressHoldBackANewKeyOnlyBriefly(boolean failover) {
+    produceRotating(50, 5_000);
+    produce("new");
+    assertThat(receiveAll()).hasSize(50);
+    if (failover) {
+      queue.failOver();
+      receive();
+    }
+    queue.timeMs += KeyPacing.STUCK_MS;
+    receive(5_000L);
+  }
+
+  @Test
+  void manyKeysThatWaitForRetriesDoNotHoldBackANewKey() {
+    produceRotating(50, 5_000);
+    produce("new");
+    receiveAll().forEach(message -> queue.state.settle(message.lease(), new Settlement(RELEASE, 60_000, ""),
+        queue.now()));
+    receive(5_000L);
+  }
+
+  @Test
+  void aBacklogLeavesHalfOfTheMemoryToOtherQueues() {
+    queue = new QueueFixture(2, ORDERED, new QueueMemory(1_000_000));
+    produceRotating(1, 5_000);
+    assertThat(receiveAll()).hasSize(1);
+    assertThat(queue.memory.used()).isBetween(499_000L, 501_000L);
+    assertThat(KeyBacklog.of(queue.state, queue.now())).hasSize(1);
+    queue.produceKeyed(1, "other");
+    assertThat(queue.receive(1)).hasSize(1);
   }
 
   /** Workers hold {@code batches} batches of 100 records at a time, and the queue handles 50,000 records a second. */
