@@ -2,7 +2,7 @@ package io.ottla.broker.queue.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** The state of one unsettled record. Only its {@link QueuePartition} changes it. */
+/** The state of one unsettled record. Only its {@link QueuePartition} and {@link Deliveries} change it. */
 final class Entry {
   static final long NO_HOLDER = 0;
   /** The holder of a subscription's record that waits after an attempt which did not count. No lease has it. */

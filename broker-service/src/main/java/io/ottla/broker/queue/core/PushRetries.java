@@ -33,7 +33,7 @@ public final class PushRetries {
     probe = null;
     if (waiting) {
       waiting = false;
-      state.active().values().stream().toList().forEach(QueuePartition::endOutageDelays);
+      state.active().values().stream().toList().forEach(partition -> partition.deliveries().endOutageDelays());
     }
   }
 

@@ -3,8 +3,6 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
-import io.ottla.common.metadata.queue.QueueSettings;
-import io.ottla.common.record.Record;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -14,34 +12,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one partition of a queue. The queue has not yet looked at the offsets from {@link #next} on.
- * Below that offset, each unsettled record has an {@link Entry}, and every other offset is settled.
- *
- * <pre>
- *  admit --> DELAYED --due--> AVAILABLE --lease--> LEASED --ack--> settled
- *               ^                 ^                 |  |
- *               +-----------------+-release, expiry-+  +--reject, last delivery--> DYING --copied--> settled
- * </pre>
- *
- * <p>A record whose delivery time is too far ahead dies without a delivery. In an ordered queue, an AVAILABLE record
- * can be leased only if the {@link KeyOrder} does not block it.
+ * The state of one partition of a queue. The queue has not yet looked at the offsets from {@link #next} on. Below that
+ * offset, each unsettled record has an {@link Entry}, and every other offset is settled. This class follows the topic
+ * and stores the entries, and {@link Deliveries} moves them between their states.
  */
 public final class QueuePartition {
-  /** The result of {@link #settle} for a holder that no longer holds the record. */
+  /** The result of {@link QueueState#settle} for a holder that no longer holds the record. */
   public static final long LOST = -1;
   /** With this many waiting records, the partition stops admitting more. */
   public static final int MAX_WAITING = 100_000;
-
-  /** Limits the size of one change of the state. */
-  private static final int MAX_DEATHS_AT_ONCE = 4096;
-  /** No worker paces the retries of a record whose filter cannot be evaluated. */
-  private static final long MIN_FILTER_RETRY_MS = 1_000;
 
   private final QueueState queue;
   private final int number;
   private final StoredPartition stored;
   private final EntryIndex entries = new EntryIndex();
   private final KeyPacing pacing = new KeyPacing(entries);
+  private final Deliveries deliveries;
   private long next;
   private long dead;
   /**
@@ -54,6 +40,7 @@ public final class QueuePartition {
     this.queue = queue;
     this.number = number;
     this.stored = new StoredPartition(queue.definition().queueId(), number);
+    this.deliveries = new Deliveries(queue, this, entries);
     this.next = queue.definition().startOffset(number);
     this.storedGeneration = Lease.generationOf(queue.definition(), number);
   }
@@ -98,6 +85,10 @@ public final class QueuePartition {
 
   boolean canAdmit() {
     return entries.waiting() < MAX_WAITING && queue.mayGrow() && (!pacing.hasBacklog() || queue.mayGrowBacklog());
+  }
+
+  Deliveries deliveries() {
+    return deliveries;
   }
 
   KeyPacing pacing() {
@@ -161,7 +152,7 @@ public final class QueuePartition {
         : Math.max(0, entry.untilMs - entry.timestampMs);
   }
 
-  private Lease leaseOf(Entry entry) {
+  Lease leaseOf(Entry entry) {
     return new Lease(generation(), number, entry.offset, entry.holder);
   }
 
@@ -183,7 +174,7 @@ public final class QueuePartition {
     entry.letter = letter;
     queue.order().placeLast(entry, number, key);
     if (deliverAtMs > DeliverAt.latest(queue.definition().settings(), now.epochMs())) {
-      dieUndelivered(entry, now);
+      deliveries.dieUndelivered(entry, now);
     } else {
       link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
     }
@@ -222,7 +213,16 @@ public final class QueuePartition {
     queue.changed(this);
   }
 
-  private void lose(long position, long count) {
+  void countCancelled() {
+    stored.addDiscarded(0, 1);
+  }
+
+  void countDead() {
+    dead++;
+    stored.markHeaderChanged();
+  }
+
+  void lose(long position, long count) {
     if (count > 0) {
       stored.addLost(position, count);
       queue.countLost(count);
@@ -304,190 +304,9 @@ public final class QueuePartition {
     }
   }
 
-  // ---- deliveries
-
-  Message lease(Entry entry, Record record, long holder, int leaseMs, Now now) {
-    if (entry.state != Entry.State.AVAILABLE || entry.isBlocked() || entry.offset != record.offset()) {
-      throw new IllegalStateException("offset " + record.offset() + " cannot be leased in the state " + entry.state);
-    }
-    unlink(entry);
-    entry.deliveries++;
-    entry.holder = holder;
-    entry.timestampMs = record.timestamp();
-    startLease(entry, leaseMs, now);
-    return new Message(leaseOf(entry), record, entry.deliveries, entry.untilMs);
-  }
-
-  private void startLease(Entry entry, int leaseMs, Now now) {
-    entry.leaseMs = leaseMs;
-    entry.untilMs = now.epochMs() + leaseMs;
-    entry.expiryMs = now.monotonicMs() + leaseMs;
-    link(entry, Entry.State.LEASED);
-  }
-
-  /** Returns the new end of the lease for an extension, 0 for any other success, or {@link #LOST}. */
-  long settle(long offset, long holder, Settlement how, Now now) {
-    Entry entry = entries.get(offset);
-    if (entry == null || entry.state == Entry.State.DYING) {
-      boolean repeatable = how.action() == Settlement.Action.ACK || how.action() == Settlement.Action.REJECT;
-      return repeatable && offset < next ? 0 : LOST;
-    }
-    if (!queue.rules().isHolder(entry, holder) || (how.action() == Settlement.Action.EXTEND
-        && !queue.rules().mayExtend(entry, entry.isBlocked() || queue.order().holdsBack(number)))) {
-      return LOST;
-    }
-    unlink(entry);
-    switch (how.action()) {
-      case ACK -> {
-        // A record without an entry is settled.
-      }
-      case EXTEND -> {
-        startLease(entry,
-            how.millis() == Settlement.DEFAULT ? queue.definition().settings().leaseMs() : (int) how.millis(), now);
-        return entry.untilMs;
-      }
-      case REJECT -> die(entry, true, how.reason());
-      case RELEASE -> fail(entry, Entry.NO_HOLDER, how.millis(), how.reason(), now);
-      case RETURN -> {
-        entry.deliveries--;
-        boolean waits = how.millis() > 0 && queue.definition().webhook() != null;
-        retry(entry, waits ? Entry.RETURNED : Entry.NO_HOLDER, Math.max(0, how.millis()), now);
-      }
-    }
-    return 0;
-  }
-
-  /** Settles an available record that does not match the filter. */
-  void settleFiltered(Entry entry) {
-    unlink(entry);
-    countFiltered(1);
-    queue.markDeliverable(); // the partition's next record may be cached
-  }
-
-  /** Counts a failed delivery of an available record whose filter cannot be evaluated. */
-  void failFilter(Entry entry, String reason, Now now) {
-    unlink(entry);
-    entry.deliveries++;
-    entry.holder = -now.epochMs(); // no lease has it, so it identifies a death and stores its cause
-    long delayMs = Math.max(MIN_FILTER_RETRY_MS, queue.definition().settings().retryDelayMs(entry.deliveries));
-    fail(entry, Entry.NO_HOLDER, delayMs, reason, now);
-  }
-
-  /** Returns all records of a holder that never received them. */
-  void abandon(long holder, Now now) {
-    entries.leased().stream().filter(entry -> entry.holder == holder).toList()
-        .forEach(entry -> settle(entry.offset, holder, Settlement.RETURN, now));
-  }
-
-  /** Settles a waiting record without a delivery. */
-  void cancel(Entry entry) {
-    unlink(entry);
-    stored.addDiscarded(0, 1);
-  }
-
-  void endDelay(Entry entry, Now now) {
-    if (entry.state == Entry.State.DELAYED) {
-      unlink(entry);
-      retry(entry, entry.holder, 0, now);
-    }
-  }
-
-  /** Ends the delays that follow failed attempts. The delays that producers have set stay. */
-  void endRetryDelays() {
-    for (Entry entry : entries.delayed().stream().filter(Entry::isRetry).toList()) {
-      unlink(entry);
-      link(entry, Entry.State.AVAILABLE);
-      queue.markDeliverable();
-    }
-  }
-
-  /** Shortens the delays of the records that {@link PushRetries} has marked, and makes those records suspects. */
-  void endOutageDelays() {
-    for (Entry entry : entries.byOffset().values().stream().filter(one -> one.recoveryMs > 0).toList()) {
-      if (entry.state == Entry.State.DELAYED && entry.recoveryMs < entry.untilMs) {
-        unlink(entry);
-        entry.untilMs = entry.recoveryMs;
-        link(entry, Entry.State.DELAYED);
-      }
-      entry.recoveryMs = Entry.SUSPECT;
-    }
-  }
-
-  /** Ends the leases and the delays that are due. */
-  void expire(Now now) {
-    while (!entries.leased().isEmpty() && entries.leased().first().expiryMs < now.monotonicMs()) {
-      Entry entry = entries.leased().first();
-      unlink(entry);
-      fail(entry, entry.holder, Settlement.DEFAULT, "The lease expired.", now);
-    }
-    while (!entries.delayed().isEmpty() && queue.rules().isDue(entries.delayed().first().untilMs, now)) {
-      // The stored time already implies this change, so the page is not written again.
-      entries.endFirstDelay();
-      queue.markDeliverable();
-    }
-    endExcessiveDelays(now);
-  }
-
-  /** Ends the delays that an earlier version has admitted and that are certainly mistakes. */
-  private void endExcessiveDelays(Now now) {
-    long latestMs = now.epochMs() + DeliverAt.HORIZON_MS;
-    if (!entries.delayed().isEmpty() && entries.delayed().last().untilMs > latestMs) {
-      // A record that has been delivered waits for a retry, not for its producer's time.
-      for (Entry entry : entries.delayed().descendingSet().stream().takeWhile(one -> one.untilMs > latestMs)
-          .filter(one -> one.deliveries == 0).limit(MAX_DEATHS_AT_ONCE).toList()) {
-        unlink(entry);
-        dieUndelivered(entry, now);
-      }
-    }
-  }
-
-  private void dieUndelivered(Entry entry, Now now) {
-    entry.state = Entry.State.DYING;
-    entry.holder = now.epochMs(); // distinguishes this death from a later one after a seek
-    die(entry, false, DeliverAt.TOO_LATE);
-  }
-
-  private void fail(Entry entry, long remainingHolder, long delayMs, String reason, Now now) {
-    QueueSettings settings = queue.definition().settings();
-    if (queue.rules().isExhausted(entry, settings)) {
-      die(entry, false, reason);
-    } else {
-      retry(entry, remainingHolder, delayMs == Settlement.DEFAULT ? settings.retryDelayMs(entry.deliveries) : delayMs,
-          now);
-    }
-  }
-
-  private void retry(Entry entry, long remainingHolder, long delayMs, Now now) {
-    entry.holder = remainingHolder;
-    entry.untilMs = now.epochMs() + delayMs;
-    link(entry, delayMs > 0 ? Entry.State.DELAYED : Entry.State.AVAILABLE);
-    if (delayMs == 0) {
-      queue.markDeliverable();
-    }
-  }
-
-  private void die(Entry entry, boolean rejected, String reason) {
-    dead++;
-    stored.markHeaderChanged();
-    if (queue.definition().settings().deadLetterTopic() != null) {
-      entry.rejected = rejected;
-      entry.reason = queue.affordable(reason);
-      link(entry, Entry.State.DYING);
-    }
-  }
-
-  /** Settles a dead record whose copy is acknowledged, or that is lost because its original is gone. */
-  void settleDead(long offset, long holder, boolean copied) {
-    Entry entry = entries.get(offset);
-    if (entry != null && entry.state == Entry.State.DYING && entry.holder == holder) {
-      unlink(entry);
-      lose(offset, copied ? 0 : 1);
-    }
-  }
-
   // ---- indexes: an entry is changed only between unlink and link
 
-  private void link(Entry entry, Entry.State state) {
+  void link(Entry entry, Entry.State state) {
     entry.state = state;
     add(entry);
     stored.markChanged(entry.offset);
@@ -510,7 +329,7 @@ public final class QueuePartition {
     entries.onBlockedChanged(entry);
   }
 
-  private void unlink(Entry entry) {
+  void unlink(Entry entry) {
     boolean wasFull = freeLeases() == 0;
     remove(entry);
     stored.markChanged(entry.offset);

@@ -136,7 +136,7 @@ public final class QueueState {
     }
     Long total = webhook.restarts();
     if (total == null ? webhook.hasRestartedSince(previous) : total > restarts) {
-      List.copyOf(active.values()).forEach(QueuePartition::endRetryDelays);
+      List.copyOf(active.values()).forEach(partition -> partition.deliveries().endRetryDelays());
       if (total != null) {
         restarts = total;
         trailing.add(new StateRecord(key(QueueRecordFormat.RESTARTS), QueueRecordFormat.value().number(total).bytes()));
@@ -195,7 +195,8 @@ public final class QueueState {
   /** Returns the new end of the lease for an extension, 0 for any other success, or {@link QueuePartition#LOST}. */
   public long settle(Lease lease, Settlement how, Now now) {
     QueuePartition partition = of(lease);
-    return partition == null ? QueuePartition.LOST : partition.settle(lease.offset(), lease.holder(), how, now);
+    return partition == null ? QueuePartition.LOST
+        : partition.deliveries().settle(lease.offset(), lease.holder(), how, now);
   }
 
   /** Returns the partition of a lease, or null if the queue has not touched it or a seek has ended the lease. */
@@ -206,13 +207,13 @@ public final class QueueState {
 
   /** Makes the records of a holder that never received them available again. Their deliveries do not count. */
   public void abandon(long holder, Now now) {
-    List.copyOf(active.values()).forEach(partition -> partition.abandon(holder, now));
+    List.copyOf(active.values()).forEach(partition -> partition.deliveries().abandon(holder, now));
   }
 
   /** Ends the leases and the delays that are due. */
   public void expire(Now now) {
     active.values().removeIf(partition -> !partition.hasEntries());
-    List.copyOf(active.values()).forEach(partition -> partition.expire(now));
+    List.copyOf(active.values()).forEach(partition -> partition.deliveries().expire(now));
   }
 
   /** Returns the number of records that the queue has read and not settled, except those that wait for their keys. */
@@ -233,7 +234,7 @@ public final class QueueState {
   public void settleDead(Lease lease, boolean copied) {
     QueuePartition partition = of(lease);
     if (partition != null) {
-      partition.settleDead(lease.offset(), lease.holder(), copied);
+      partition.deliveries().settleDead(lease.offset(), lease.holder(), copied);
     }
   }
 

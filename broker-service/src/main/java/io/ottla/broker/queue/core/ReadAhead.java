@@ -5,7 +5,6 @@ import io.ottla.common.record.ObjectSize;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,13 +13,11 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongBinaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A short-lived cache of a queue's available records, which plans the reads of the topic and leases the cached records.
- * Without it, a worker that receives one record at a time would make the coordinator fetch a whole batch for each. An
- * ordered queue also caches the next records of each key, so that an acknowledgement needs no read. The cache has
- * only records that match the current filter, so no other record is leased. Not thread-safe.
+ * Plans the reads of a queue's topic, and leases the records that those reads have put into the {@link RecordCache}.
+ * Without reading ahead, a worker that receives one record at a time would make the coordinator fetch a whole batch for
+ * each. Not thread-safe.
  */
 public final class ReadAhead {
   public static final int MAX_RECORDS = 4096;
@@ -30,11 +27,7 @@ public final class ReadAhead {
   static final long MAX_AGE_MS = 1_000;
   private static final int MIN_RECORDS = 64;
   private static final int MIN_READ_BYTES = 64 * 1024;
-  private static final int MAX_READ_BYTES = 2 * 1024 * 1024;
-  private static final long MAX_CACHED_BYTES = 2L * MAX_READ_BYTES;
-  /** Blocked records are cached only below this size, so that they alone never cause an eviction. */
-  private static final long MAX_BLOCKED_BYTES = MAX_CACHED_BYTES * 3 / 4;
-  private static final int MIN_CACHED_PER_KEY = 4;
+  static final int MAX_READ_BYTES = 2 * 1024 * 1024;
   /**
    * After a read that has found nothing to deliver, partitions with a backlog of blocked records are not read for this
    * time, while other records can be delivered. With more workers than keys, each acknowledgement would cause a read.
@@ -42,12 +35,8 @@ public final class ReadAhead {
   private static final long POLL_MS = 50;
 
   private final QueueState queue;
-  private final Map<Entry, Record> records = new HashMap<>();
-  /** By the hash of a key, about how many of its cached records are blocked. */
-  private final Map<Long, Integer> blockedByKey = new HashMap<>();
-  private long heapBytes;
-  private long filledMs;
-  private long bytesPerRecord = MAX_READ_BYTES;
+  private final RecordCache cache;
+  private final Intake intake;
   /** The size of the next read in records. It doubles with each read, and halves while no read is needed. */
   private int window = MIN_RECORDS;
   private long readMs;
@@ -55,9 +44,6 @@ public final class ReadAhead {
   private int lastServed = -1;
   private int lastReread = -1;
   private long nextPollMs = Long.MIN_VALUE;
-  /** The filter that the cached records have passed. */
-  private @Nullable String filter;
-  private boolean filtered;
 
   /**
    * A read of the topic, which the caller must execute and pass to {@link #apply}.
@@ -78,52 +64,26 @@ public final class ReadAhead {
 
   public ReadAhead(QueueState queue) {
     this.queue = queue;
+    this.cache = new RecordCache(queue);
+    this.intake = new Intake(queue, cache);
+  }
+
+  RecordCache cache() {
+    return cache;
   }
 
   public long heapBytes() {
-    return heapBytes;
+    return cache.heapBytes();
   }
 
   /** Clears the cache if it is too old or too large. */
   public void evict(Now now) {
-    if (now.monotonicMs() - filledMs > MAX_AGE_MS || heapBytes > MAX_CACHED_BYTES) {
-      clear();
-    }
-    followFilter();
-  }
-
-  private void clear() {
-    records.clear();
-    blockedByKey.clear();
-    heapBytes = 0;
-  }
-
-  /** Clears the cache if the filter has changed. */
-  void followFilter() {
-    if (!queue.rules().isCurrentFilter(filter, queue.definition().settings())) {
-      filter = queue.definition().settings().filter();
-      clear();
-    }
+    cache.evict(now);
   }
 
   /** Returns whether the filter has settled or failed any record since the last call. */
   public boolean takeFiltered() {
-    boolean result = filtered;
-    filtered = false;
-    return result;
-  }
-
-  @Nullable
-  Record cached(Entry entry) {
-    return records.get(entry);
-  }
-
-  void remove(Entry entry) {
-    Record record = records.remove(entry);
-    heapBytes -= record == null ? 0 : heapBytes(record);
-    if (!blockedByKey.isEmpty()) {
-      blockedByKey.computeIfPresent(entry.key(), (_, count) -> count == 1 ? null : count - 1);
-    }
+    return intake.takeFiltered();
   }
 
   /** Returns whether {@link #take} would reach one of these limits. */
@@ -131,13 +91,13 @@ public final class ReadAhead {
     if (!queue.delivers()) {
       return false;
     }
-    followFilter();
+    cache.followFilter();
     int count = 0;
     long bytes = 0;
     for (QueuePartition partition : queue.active().values()) {
       Iterator<Entry> entries = partition.available().iterator();
       for (int free = partition.freeLeases(); free > 0 && entries.hasNext(); free--) {
-        Record record = records.get(entries.next());
+        Record record = cache.get(entries.next());
         if (record == null) {
           break;
         }
@@ -159,7 +119,7 @@ public final class ReadAhead {
     if (!queue.delivers()) {
       return new ArrayList<>();
     }
-    followFilter();
+    cache.followFilter();
     List<QueuePartition> order = new ArrayList<>(queue.active().tailMap(lastServed, false).values());
     order.addAll(queue.active().headMap(lastServed, true).values());
     List<Message> messages = new ArrayList<>();
@@ -167,7 +127,7 @@ public final class ReadAhead {
     for (QueuePartition partition : order) {
       while (partition.freeLeases() > 0 && !partition.available().isEmpty()) {
         Entry entry = partition.available().first();
-        Record record = records.get(entry);
+        Record record = cache.get(entry);
         if (record == null) {
           break;
         }
@@ -175,8 +135,8 @@ public final class ReadAhead {
         if (messages.size() == maxRecords || (bytes > maxBytes && !messages.isEmpty())) {
           return messages;
         }
-        remove(entry);
-        messages.add(partition.lease(entry, record, holder, leaseMs, now));
+        cache.remove(entry);
+        messages.add(partition.deliveries().lease(entry, record, holder, leaseMs, now));
         lastServed = partition.number();
       }
     }
@@ -202,7 +162,7 @@ public final class ReadAhead {
     long span = 0;
     for (QueuePartition partition : queue.delivers() ? partitions : List.<QueuePartition>of()) {
       List<Entry> missing = partition.available().stream().limit(Math.min(partition.freeLeases(), demand))
-          .filter(entry -> !records.containsKey(entry)).toList();
+          .filter(entry -> cache.get(entry) == null).toList();
       Entry unknown = queue.order().firstUnknown(partition.number(), 0);
       if (unknown != null || (!missing.isEmpty() && partition.waitingForKey() > 0)) {
         offsets.put(partition.number(), (unknown != null ? unknown : missing.getFirst()).offset);
@@ -256,7 +216,7 @@ public final class ReadAhead {
 
   private Plan plan(SequencedMap<Integer, Long> offsets, int maxRecords, boolean admits, boolean blocked) {
     return new Plan(queue.definition().generation(), offsets, maxRecords,
-        Math.clamp(2 * bytesPerRecord * maxRecords, MIN_READ_BYTES, MAX_READ_BYTES), admits, blocked);
+        Math.clamp(2 * cache.bytesPerRecord() * maxRecords, MIN_READ_BYTES, MAX_READ_BYTES), admits, blocked);
   }
 
   /**
@@ -273,29 +233,28 @@ public final class ReadAhead {
         || !queue.rules().isCurrentFilter(results.filter(), queue.definition().settings())) {
       return false;
     }
-    followFilter();
     List<Record> found = next == reached ? read : read.stream().filter(record -> record.offset() < next).toList();
-    if (records.isEmpty()) {
-      filledMs = now.monotonicMs();
-    }
-    if (!found.isEmpty()) {
-      bytesPerRecord = found.stream().mapToLong(ReadAhead::heapBytes).sum() / found.size();
-    }
+    cache.beginRead(found, now);
     QueuePartition partition = queue.partition(number);
-    if (plan.admits()) {
-      int available = partition.available().size();
-      int backlog = partition.waitingForKey();
-      boolean complete = admit(partition, found, next, results, removed, now);
-      boolean deliverable = partition.available().size() > available;
-      partition.pacing().onRead(!deliverable && partition.waitingForKey() > backlog && hasManyKeys(partition, from));
-      if (!deliverable && !complete) {
-        partition.pacing().onStalled(now);
+    if (!plan.admits()) {
+      if (queue.order().isEnabled() && !Copies.areIn(number)) {
+        lastReread = number;
+        widen(found.size(), now);
       }
-      if (deliverable) {
-        nextPollMs = Long.MIN_VALUE;
-      }
-    } else {
-      refill(partition, found, from, next, results, now);
+      intake.refill(partition, found, from, next, results, now);
+      return true;
+    }
+    firstToRead = number + 1;
+    widen(found.size(), now);
+    int available = partition.available().size();
+    int backlog = partition.waitingForKey();
+    boolean complete = intake.admit(partition, found, next, results, removed, now);
+    boolean deliverable = partition.available().size() > available;
+    partition.pacing().onRead(!deliverable && partition.waitingForKey() > backlog && hasManyKeys(partition, from));
+    if (deliverable) {
+      nextPollMs = Long.MIN_VALUE;
+    } else if (!complete) {
+      partition.pacing().onStalled(now);
     }
     return true;
   }
@@ -305,109 +264,9 @@ public final class ReadAhead {
         .count() == KeyPacing.MANY_KEYS;
   }
 
-  /** Returns false if the partition has reached a limit before the last record. */
-  private boolean admit(QueuePartition partition, List<Record> found, long next, FilterResults results,
-      LongBinaryOperator removed, Now now) {
-    firstToRead = partition.number() + 1;
-    widen(found.size(), now);
-    int misses = 0;
-    for (Record record : found) {
-      if (!partition.canAdmit()) {
-        return false;
-      }
-      if (record.offset() >= partition.next() && queue.rules().isFilteredOut(results, record.offset())) {
-        misses++;
-      } else if (record.offset() >= partition.next()) {
-        countPassed(partition, record.offset(), true, misses, removed);
-        misses = 0;
-        long key = queue.order().isEnabled() ? KeyOrder.hash(record.key()) : KeyOrder.UNKNOWN;
-        Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), null, key, now);
-        if (passes(partition, entry, results, now)) {
-          cache(entry, record);
-        }
-      }
-    }
-    countPassed(partition, next, false, misses, removed);
-    partition.advanceTo(next);
-    return true;
-  }
-
-  /** Counts the non-matching and the lost records below an offset. They get no entries. */
-  private void countPassed(QueuePartition partition, long offset, boolean admitted, int misses,
-      LongBinaryOperator removed) {
-    partition.countGap(offset, admitted, misses == 0 ? removed : (from, to) -> removed.applyAsLong(from, to) - misses);
-    if (misses > 0) {
-      partition.countFiltered(misses);
-      filtered = true;
-    }
-  }
-
-  /** Returns whether a record matches. Any other record is settled or fails, once it could be delivered. */
-  private boolean passes(QueuePartition partition, Entry entry, FilterResults results, Now now) {
-    boolean miss = queue.rules().isFilteredOut(results, entry.offset);
-    String error = results.error(entry.offset);
-    if (miss && entry.state == Entry.State.AVAILABLE) {
-      partition.settleFiltered(entry);
-      filtered = true;
-    } else if (error != null && partition.available().contains(entry)) {
-      partition.failFilter(entry, error, now);
-      filtered = true;
-    }
-    return !miss && error == null;
-  }
-
   private void widen(int read, Now now) {
     readMs = now.monotonicMs();
     window = Math.min(MAX_RECORDS, window + read);
-  }
-
-  private void refill(QueuePartition partition, List<Record> found, long from, long next, FilterResults results,
-      Now now) {
-    if (queue.order().isEnabled() && !Copies.areIn(partition.number())) {
-      lastReread = partition.number();
-      widen(found.size(), now);
-    }
-    long gap = from;
-    for (Record record : found) {
-      if (gap < record.offset()) {
-        partition.forget(gap, record.offset()); // removed by compaction
-      }
-      gap = record.offset() + 1;
-      Entry entry = partition.entry(record.offset());
-      if (entry != null) {
-        if (queue.order().isEnabled() && entry.key() == KeyOrder.UNKNOWN) {
-          partition.setKey(entry, KeyOrder.hash(record.key()));
-        }
-        if (passes(partition, entry, results, now)) {
-          cache(entry, record);
-        }
-      }
-    }
-    partition.forget(gap, next);
-  }
-
-  private void cache(Entry entry, Record record) {
-    if (entry.state == Entry.State.AVAILABLE && (!entry.isBlocked() || isNeededSoon(entry))
-        && records.putIfAbsent(entry, record) == null) {
-      heapBytes += heapBytes(record);
-      if (entry.isBlocked()) {
-        blockedByKey.merge(entry.key(), 1, Integer::sum);
-      }
-    }
-  }
-
-  /**
-   * Returns whether a blocked record follows records that can be delivered, within its key's share of the cache.
-   * Without equal shares, the keys that find the cache full would need a read for each delivery.
-   */
-  private boolean isNeededSoon(Entry blocked) {
-    long share = Math.max(MIN_CACHED_PER_KEY, MAX_READ_BYTES / bytesPerRecord / queue.order().keys());
-    if (heapBytes >= MAX_BLOCKED_BYTES || blockedByKey.getOrDefault(blocked.key(), 0) >= share
-        || records.containsKey(blocked)) {
-      return false;
-    }
-    Entry previous = queue.order().previous(blocked);
-    return previous.state == Entry.State.LEASED || records.containsKey(previous);
   }
 
   /** Returns the estimated heap size of a record. */

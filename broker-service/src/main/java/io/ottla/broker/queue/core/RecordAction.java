@@ -36,8 +36,8 @@ public enum RecordAction {
       return Result.LEASED;
     }
     switch (this) {
-      case CANCEL -> partition.cancel(entry);
-      case DUE -> partition.endDelay(entry, now);
+      case CANCEL -> partition.deliveries().cancel(entry);
+      case DUE -> partition.deliveries().endDelay(entry, now);
     }
     return Result.DONE;
   }

@@ -30,7 +30,7 @@ public record ShareScope(List<Integer> partitions, int batchLimit, int minBytes,
 
   /** The records that a fetch would get now. */
   public static final class Selection {
-    private final ReadAhead cache;
+    private final RecordCache cache;
     private final int maxRecords;
     private final int maxBytes;
     private final ShareScope scope;
@@ -41,7 +41,7 @@ public record ShareScope(List<Integer> partitions, int batchLimit, int minBytes,
 
     private record Picked(QueuePartition partition, Entry entry, Record record) {}
 
-    private Selection(ReadAhead cache, int maxRecords, int maxBytes, ShareScope scope, int maxDeliveries) {
+    private Selection(RecordCache cache, int maxRecords, int maxBytes, ShareScope scope, int maxDeliveries) {
       this.cache = cache;
       this.maxRecords = maxRecords;
       this.maxBytes = maxBytes;
@@ -57,7 +57,7 @@ public record ShareScope(List<Integer> partitions, int batchLimit, int minBytes,
       Iterator<Entry> entries = partition.available().iterator();
       for (int free = partition.freeLeases(); !full && free > 0 && entries.hasNext();) {
         Entry entry = entries.next();
-        Record record = cache.cached(entry);
+        Record record = cache.get(entry);
         if (record == null || (picked.size() >= maxRecords && !continuesBatch(entry))) {
           break;
         }
@@ -95,7 +95,7 @@ public record ShareScope(List<Integer> partitions, int batchLimit, int minBytes,
       List<Message> messages = new ArrayList<>(picked.size());
       for (Picked one : picked) {
         cache.remove(one.entry());
-        messages.add(one.partition().lease(one.entry(), one.record(), holder, leaseMs, now));
+        messages.add(one.partition().deliveries().lease(one.entry(), one.record(), holder, leaseMs, now));
       }
       return messages;
     }
@@ -128,7 +128,8 @@ public record ShareScope(List<Integer> partitions, int batchLimit, int minBytes,
   }
 
   /** Selects either redriven copies or originals, because one response cannot have both in offset order. */
-  public Selection select(QueueState queue, ReadAhead cache, int maxRecords, int maxBytes) {
+  public Selection select(QueueState queue, ReadAhead readAhead, int maxRecords, int maxBytes) {
+    RecordCache cache = readAhead.cache();
     Selection selection =
         new Selection(cache, maxRecords, maxBytes, this, queue.definition().settings().maxDeliveries());
     if (!queue.delivers()) {

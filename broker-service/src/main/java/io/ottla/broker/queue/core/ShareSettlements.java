@@ -51,7 +51,7 @@ public record ShareSettlements(List<RangeSettlement> ranges, boolean repeated) {
         case RETURN -> Settlement.RETURN;
         case CLOSE, DETACH -> CLOSE;
       };
-      leased.get(i).forEach(entry -> partition.settle(entry.offset, one.range().holder(), how, now));
+      leased.get(i).forEach(entry -> partition.deliveries().settle(entry.offset, one.range().holder(), how, now));
     }
     return true;
   }

@@ -33,7 +33,8 @@ class LetterRecordGoldenTest {
     partition.advanceTo(40);
     partition.reopen(33, new LetterPosition(2, 51), KeyOrder.UNKNOWN);
     sample.settle(
-        partition.lease(partition.available().first(), new Record(33, TIME_MS, null, null, List.of()), -77, 9, NOW)
+        partition.deliveries()
+            .lease(partition.available().first(), new Record(33, TIME_MS, null, null, List.of()), -77, 9, NOW)
             .lease(),
         new Settlement(Settlement.Action.REJECT, 0, "invalid"), NOW);
     sample.reopenCopy(new LetterPosition(2, 52), KeyOrder.UNKNOWN);

@@ -141,7 +141,7 @@ class QueueRecordGoldenTest {
 
   private static Lease lease(QueuePartition partition, long offset) {
     Record record = new Record(offset, TIME_MS, null, null, List.of());
-    return partition.lease(partition.admit(offset, 0, NOW), record, -77, 20_000, NOW).lease();
+    return partition.deliveries().lease(partition.admit(offset, 0, NOW), record, -77, 20_000, NOW).lease();
   }
 
   private static QueueState restore(List<StateRecord> records) {
